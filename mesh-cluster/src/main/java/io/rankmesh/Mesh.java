@@ -3,7 +3,6 @@ package io.rankmesh;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Behavior;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import com.typesafe.config.ConfigFactory;
@@ -19,9 +18,8 @@ import io.rankmesh.internal.client.CodeUpload;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.EventStream;
 import io.rankmesh.internal.client.Ranks;
-import io.rankmesh.internal.client.WorldAcquisition;
 import io.rankmesh.internal.client.WorldClient;
-import io.rankmesh.internal.client.WorldCreation;
+import io.rankmesh.internal.client.WorldCreator;
 import io.rankmesh.internal.client.WorldLookup;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.MeshNode;
@@ -35,7 +33,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
@@ -186,8 +183,8 @@ public final class Mesh implements Extension, AutoCloseable {
    *     affected ranks and the causes.
    */
   public CompletableFuture<World> createWorld(WorldSpec spec) {
-    return this.<WorldSnapshot>create(
-            spec, (ready, live) -> WorldCreation.create(client, ready, live))
+    return shipCode(client.settings().applyTo(spec))
+        .thenCompose(new WorldCreator(client)::create)
         .thenApply(this::world);
   }
 
@@ -215,7 +212,7 @@ public final class Mesh implements Extension, AutoCloseable {
               + ": no other application can take over a world that stops with its creator; remove stopWithCreator(), or use createWorld");
     }
     return shipCode(client.settings().isOwnMesh() ? client.settings().applyTo(spec) : spec)
-        .thenCompose(ready -> WorldAcquisition.start(client, ready))
+        .thenCompose(new WorldCreator(client)::getOrCreate)
         .thenApply(this::world);
   }
 
@@ -223,23 +220,6 @@ public final class Mesh implements Extension, AutoCloseable {
     return CompletableFuture.completedFuture(spec)
         .thenApply(client.settings().debugging()::applyTo)
         .thenCompose(debugged -> CodeUpload.send(client, debugged));
-  }
-
-  /** Ships the code of a world, then starts the actor that completes the result. */
-  private <T> CompletableFuture<T> create(
-      WorldSpec spec,
-      BiFunction<WorldSpec, CompletableFuture<T>, Behavior<WorldCreation.Command>> creation) {
-    CompletableFuture<T> result = client.pending();
-    shipCode(client.settings().applyTo(spec))
-        .whenComplete(
-            (ready, failure) -> {
-              if (failure == null) {
-                client.start(creation.apply(ready, result), "create");
-              } else {
-                result.completeExceptionally(failure);
-              }
-            });
-    return result;
   }
 
   /**
@@ -250,7 +230,7 @@ public final class Mesh implements Extension, AutoCloseable {
    * @return fails with {@link MeshException} if the world is refused
    */
   public CompletableFuture<Done> requestWorld(WorldSpec spec) {
-    return create(spec, (ready, accepted) -> WorldCreation.request(client, ready, accepted));
+    return shipCode(client.settings().applyTo(spec)).thenCompose(new WorldCreator(client)::request);
   }
 
   /**

@@ -19,7 +19,7 @@ import io.rankmesh.internal.client.Attachment;
 import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.RankSignal;
-import io.rankmesh.internal.client.Rollout;
+import io.rankmesh.internal.client.Rollouts;
 import io.rankmesh.internal.diagnosis.HostLookup;
 import io.rankmesh.internal.diagnosis.Inspector;
 import io.rankmesh.internal.membership.ManualDowning;
@@ -239,7 +239,7 @@ public final class MeshAdmin {
    *     mesh.system.change-timeout} plus the grace period
    */
   public CompletableFuture<List<ProcInfo>> restart(SliceName ranks) {
-    return Rollout.restart(client, ranks, some -> new Change.Restart(ranks.world(), some));
+    return new Rollouts(client).restart(ranks, some -> new Change.Restart(ranks.world(), some));
   }
 
   /**
@@ -252,7 +252,7 @@ public final class MeshAdmin {
    *     WorldSpec#procsPerHost} ranks of a world.
    */
   public CompletableFuture<List<ProcInfo>> move(SliceName ranks, Optional<String> node) {
-    return Rollout.restart(client, ranks, some -> new Change.Move(ranks.world(), some, node));
+    return new Rollouts(client).restart(ranks, some -> new Change.Move(ranks.world(), some, node));
   }
 
   /**
@@ -281,12 +281,12 @@ public final class MeshAdmin {
    *     plus the longest grace period.
    */
   public CompletableFuture<Done> drain(String node) {
-    return Rollout.drain(client, new Change.Drain(node, false));
+    return new Rollouts(client).drain(new Change.Drain(node, false));
   }
 
   /** Drains a host like {@link #drain}, but stops the ranks that cannot move. */
   public CompletableFuture<Done> forceDrain(String node) {
-    return Rollout.drain(client, new Change.Drain(node, true));
+    return new Rollouts(client).drain(new Change.Drain(node, true));
   }
 
   /**
@@ -296,7 +296,7 @@ public final class MeshAdmin {
    * @return fails with {@link MeshException} if the host does not exist or is already shutting down
    */
   public CompletableFuture<Done> cancelDrain(String node) {
-    return Rollout.cancelDrain(client, node);
+    return new Rollouts(client).cancelDrain(node);
   }
 
   /**

@@ -3,7 +3,6 @@ package io.rankmesh;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
-import io.rankmesh.internal.client.ProgramExits;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueMesh;
@@ -36,7 +35,7 @@ public final class World extends WorldSlice {
    *     eviction, the message names the failed ranks
    */
   public CompletableFuture<ValueMesh<ProcExit>> exits() {
-    return ProgramExits.of(client());
+    return client().exits();
   }
 
   /**

@@ -9,8 +9,7 @@ import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.client.Ranks;
-import io.rankmesh.internal.client.Rollout;
-import io.rankmesh.internal.client.RunningRanks;
+import io.rankmesh.internal.client.Rollouts;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.supervision.MemberSpawner;
@@ -171,7 +170,7 @@ public sealed class WorldSlice permits World {
    *     terminated
    */
   public CompletableFuture<Done> whenRunning() {
-    return RunningRanks.await(client, new Ranks(slice.baseRanks().boxed().toList()));
+    return client.whenRunning(new Ranks(slice.baseRanks().boxed().toList()));
   }
 
   /**
@@ -209,7 +208,7 @@ public sealed class WorldSlice permits World {
 
   private CompletableFuture<List<ProcInfo>> restart(Function<RankSet, Change> change) {
     Ranks ranks = new Ranks(slice.baseRanks().boxed().toList());
-    return Rollout.restart(client.controlPlaneClient(), client.id(), found -> ranks, change);
+    return new Rollouts(client.controlPlaneClient()).restart(client.id(), found -> ranks, change);
   }
 
   /**

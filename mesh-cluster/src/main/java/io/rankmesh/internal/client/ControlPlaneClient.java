@@ -2,6 +2,8 @@ package io.rankmesh.internal.client;
 
 import akka.Done;
 import akka.actor.Address;
+import akka.actor.Cancellable;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
@@ -17,6 +19,7 @@ import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.client.RetriedRequest.Request;
 import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.system.Change;
@@ -59,7 +62,7 @@ public final class ControlPlaneClient {
   /** Matches no world, which gives the shortest reply. */
   private static final SnapshotFilter NOTHING = SnapshotFilter.world(WorldId.SYSTEM);
 
-  /** Maximum number of worlds for which {@link #hasStopped} remembers a stop. */
+  /** Maximum number of worlds for which {@link #whyMissing} remembers a stop. */
   private static final int MAX_STOPPED = 1_000;
 
   /** Maximum length of the failure of a job, in characters, so that it fits into a frame. */
@@ -187,6 +190,12 @@ public final class ControlPlaneClient {
 
   public CompletableFuture<SystemSnapshot> snapshot(SnapshotFilter filter) {
     return request(snapshotRequest(filter, settings.controlPlaneTimeout()));
+  }
+
+  /** Returns the state of one world; empty if it does not exist. */
+  CompletableFuture<Optional<WorldSnapshot>> snapshot(WorldId world) {
+    return snapshot(SnapshotFilter.world(world))
+        .thenApply(all -> all.worlds().stream().findFirst());
   }
 
   private static Request<SystemSnapshot> snapshotRequest(SnapshotFilter filter, Duration timeout) {
@@ -389,19 +398,30 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * Returns whether this client has requested that the world be stopped. If the control plane fails
-   * over during a stop, there may be no event that says why the world terminated.
+   * Returns why a world is missing, as far as this client knows. If the control plane fails over
+   * during a stop, there may be no event that says why the world terminated.
    */
-  boolean hasStopped(WorldId world) {
+  TerminationCause whyMissing(WorldId world) {
     synchronized (stopped) {
-      return hasStoppedAll || stopped.contains(world);
+      return hasStoppedAll || stopped.contains(world)
+          ? TerminationCause.STOPPED
+          : TerminationCause.GONE;
     }
   }
 
-  /** Records that a world stops with this client, until the returned action is run. */
+  /** Stops a world when this node shuts down, until the returned action is run. */
   Runnable own(WorldId world) {
     owned.add(world);
-    return () -> owned.remove(world);
+    Cancellable stopAtShutdown =
+        CoordinatedShutdown.get(system)
+            .addCancellableTask(
+                CoordinatedShutdown.PhaseBeforeServiceUnbind(),
+                "mesh-world-" + world,
+                () -> stop(world).thenApply(stopped -> Done.getInstance()));
+    return () -> {
+      stopAtShutdown.cancel();
+      owned.remove(world);
+    };
   }
 
   /**

@@ -1,105 +1,108 @@
 package io.rankmesh.internal.client;
 
-import akka.Done;
-import akka.actor.typed.ActorRef;
-import io.rankmesh.MeshException;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.client.Deadlines.Timeout;
+import io.rankmesh.internal.client.Verdict.Failed;
+import io.rankmesh.internal.client.Verdict.Failing;
+import io.rankmesh.internal.client.Verdict.Ignored;
+import io.rankmesh.internal.client.Verdict.Pending;
+import io.rankmesh.internal.client.Verdict.Reached;
+import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ValueMesh;
+import io.rankmesh.topology.WorldId;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
+import java.util.function.Supplier;
 
-/** Collects the exit status of a world's programs from its events. */
-public final class ProgramExits {
+/**
+ * The goal that all programs of a world have exited. It also collects the exits from events,
+ * because the world may be stopped as soon as it is over.
+ */
+final class ProgramExits implements Goal<Optional<WorldSnapshot>, ValueMesh<ProcExit>> {
   private static final ProcExit COMPLETED = new ProcExit(new Outcome.Exited(0), List.of());
   private static final ProcExit UNKNOWN = new ProcExit(new Outcome.Forgotten(), List.of());
 
-  private final WorldClient world;
-  private final CompletableFuture<ValueMesh<ProcExit>> result;
+  private final WorldId world;
+  private final int size;
+  private final Supplier<TerminationCause> termination;
   private final Map<Integer, ProcExit> exits = new HashMap<>();
 
-  private ProgramExits(WorldClient world) {
+  /**
+   * @param termination why the world is missing, as far as this client knows
+   */
+  ProgramExits(WorldId world, int size, Supplier<TerminationCause> termination) {
     this.world = world;
-    this.result = world.controlPlaneClient().pending();
+    this.size = size;
+    this.termination = termination;
   }
 
-  /** Completes when all programs have exited. */
-  public static CompletableFuture<ValueMesh<ProcExit>> of(WorldClient world) {
-    ProgramExits exits = new ProgramExits(world);
-    CompletableFuture<Done> terminated = new CompletableFuture<>();
-    ActorRef<EventStream.Command> events =
-        world
-            .controlPlaneClient()
-            .events(SnapshotFilter.world(world.id()), exits::onEvent, terminated);
-    terminated.whenComplete((done, failure) -> exits.fail("can no longer be observed: " + failure));
-    exits.result.whenComplete((all, failure) -> events.tell(new EventStream.Close()));
-    return exits.result;
+  @Override
+  public Deadlines deadlines() {
+    return Deadlines.NONE;
   }
 
-  private void onEvent(WorldEvent event) {
-    if (event instanceof WorldEvent.Current current) {
-      current.snapshot().worlds().stream()
-          .findFirst()
-          .ifPresentOrElse(
-              state -> {
-                state.procs().forEach(this::onState);
-                if (state.status().isOver()) {
-                  complete(state.status() instanceof WorldStatus.Completed ? COMPLETED : UNKNOWN);
-                }
-              },
-              this::onMissing);
-    } else if (event instanceof WorldEvent.ProcJoined joined) {
-      exits.remove(joined.proc().rank().value());
-    } else if (event instanceof WorldEvent.ProcLost lost) {
-      recordExit(lost.proc().rank().value(), lost.health());
-    } else if (event instanceof WorldEvent.ProcCompleted completed) {
-      exits.put(completed.proc().rank().value(), COMPLETED);
-    } else if (event instanceof WorldEvent.Completed) {
-      complete(COMPLETED);
-    } else if (event instanceof WorldEvent.Failed) {
-      complete(UNKNOWN);
-    } else if (event instanceof WorldEvent.Stopped) {
-      fail(TerminationCause.STOPPED.how());
-    } else if (event instanceof WorldEvent.Evicted evicted) {
-      fail("was evicted" + TerminationCause.lines(evicted.causes()));
+  @Override
+  public Verdict<ValueMesh<ProcExit>> onState(Optional<WorldSnapshot> state, Instant now) {
+    if (state.isEmpty()) {
+      return new Failing<>(error(termination.get().how()));
     }
+    if (!state.get().status().isOver()) {
+      return new Pending<>(List.of());
+    }
+    state.get().procs().forEach(proc -> record(proc.proc(), proc.health()));
+    return reached(state.get().status() instanceof WorldStatus.Completed ? COMPLETED : UNKNOWN);
   }
 
-  /** A stop may reach the control plane before the subscription does. */
-  private void onMissing() {
-    boolean isStopped = world.controlPlaneClient().hasStopped(world.id());
-    fail((isStopped ? TerminationCause.STOPPED : TerminationCause.GONE).how());
+  @Override
+  public Verdict<ValueMesh<ProcExit>> onChange(WorldEvent.Change change, Instant now) {
+    if (change instanceof WorldEvent.ProcJoined joined) {
+      exits.remove(joined.proc().rank().value());
+    } else if (change instanceof WorldEvent.ProcLost lost) {
+      record(lost.proc(), lost.health());
+    } else if (change instanceof WorldEvent.ProcCompleted completed) {
+      record(completed.proc(), new ProcHealth.Completed());
+    } else if (change instanceof WorldEvent.Completed) {
+      return reached(COMPLETED);
+    } else if (change instanceof WorldEvent.Failed) {
+      return reached(UNKNOWN);
+    } else if (change instanceof WorldEvent.Stopped) {
+      return new Failed<>(error(TerminationCause.STOPPED.how()));
+    } else if (change instanceof WorldEvent.Evicted evicted) {
+      return new Failed<>(error("was evicted" + TerminationCause.lines(evicted.causes())));
+    }
+    return new Ignored<>();
   }
 
-  private void onState(ProcInfo proc) {
-    recordExit(proc.proc().rank().value(), proc.health());
+  @Override
+  public Verdict<ValueMesh<ProcExit>> onReadFailure(
+      String cause, Optional<Timeout> expired, Instant now) {
+    return new Failed<>(error("can no longer be observed: " + cause));
   }
 
-  private void recordExit(int rank, ProcHealth health) {
+  private void record(ProcId proc, ProcHealth health) {
     if (health instanceof ProcHealth.Completed) {
-      exits.put(rank, COMPLETED);
+      exits.put(proc.rank().value(), COMPLETED);
     } else if (health instanceof ProcHealth.Exited exited) {
-      exits.put(rank, exited.exit());
+      exits.put(proc.rank().value(), exited.exit());
     }
   }
 
   /**
-   * @param others the exit status of ranks for which no event has arrived
+   * @param others the exit status of the ranks whose exit was not reported
    */
-  private void complete(ProcExit others) {
-    result.complete(ValueMesh.of(world.shape().size(), rank -> exits.getOrDefault(rank, others)));
+  private Verdict<ValueMesh<ProcExit>> reached(ProcExit others) {
+    return new Reached<>(ValueMesh.of(size, rank -> exits.getOrDefault(rank, others)));
   }
 
-  private void fail(String why) {
-    result.completeExceptionally(
-        new MeshException(
-            "world " + world.id() + ": not all of its programs have exited: it " + why));
+  private String error(String why) {
+    return "world " + world + ": not all of its programs have exited: it " + why;
   }
 }

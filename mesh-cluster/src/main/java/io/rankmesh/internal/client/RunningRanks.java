@@ -1,135 +1,92 @@
 package io.rankmesh.internal.client;
 
-import akka.Done;
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.Behavior;
-import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.MeshException;
-import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
-import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.internal.client.Deadlines.Timeout;
+import io.rankmesh.internal.client.Verdict.Failed;
+import io.rankmesh.internal.client.Verdict.Ignored;
+import io.rankmesh.internal.client.Verdict.Outdated;
+import io.rankmesh.internal.client.Verdict.Pending;
+import io.rankmesh.internal.client.Verdict.Reached;
+import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Waits until ranks are running, or can't return. Only a snapshot tells that, so the actor requests
- * one after each change of the world, and periodically.
+ * The goal that ranks run, and that messages of this client reach their procs. It has no deadline,
+ * and fails as soon as a rank can't return.
  */
-public final class RunningRanks {
+final class RunningRanks implements Goal<Optional<WorldSnapshot>, WorldSnapshot> {
+  private static final Logger LOG = LoggerFactory.getLogger(RunningRanks.class);
   private static final Duration REMINDER = Duration.ofSeconds(30);
 
-  private final ActorContext<Command> context;
-  private final Timers<Command> timers;
-  private final WorldClient world;
+  private final WorldId world;
   private final Ranks ranks;
-  private final CompletableFuture<Done> result;
-  private boolean isChecking;
-  private boolean isCheckDue;
-  private List<String> missing = List.of();
+  private final Supplier<Placement> placement;
+  private final Supplier<TerminationCause> termination;
+  private Instant remindedAt;
 
-  private sealed interface Command {}
-
-  private record Check() implements Command {}
-
-  private record Checked(SystemSnapshot snapshot, Throwable failure) implements Command {}
-
-  private record Remind() implements Command {}
-
-  private record WatchTerminated() implements Command {}
-
-  private record Completed() implements Command {}
-
-  private RunningRanks(
-      ActorContext<Command> context,
-      Timers<Command> timers,
-      WorldClient world,
+  /**
+   * @param placement where this client sends its messages
+   * @param termination why the world has terminated, as far as this client knows
+   */
+  RunningRanks(
+      WorldId world,
       Ranks ranks,
-      CompletableFuture<Done> result) {
-    context.setLoggerName(RunningRanks.class);
-    this.context = context;
-    this.timers = timers;
+      Supplier<Placement> placement,
+      Supplier<TerminationCause> termination,
+      Instant now) {
     this.world = world;
     this.ranks = ranks;
-    this.result = result;
+    this.placement = placement;
+    this.termination = termination;
+    this.remindedAt = now;
   }
 
-  /** Completes when the ranks are running, and messages of this client reach their procs. */
-  public static CompletableFuture<Done> await(WorldClient world, Ranks ranks) {
-    CompletableFuture<Done> result = world.controlPlaneClient().pending();
-    Behavior<Command> behavior =
-        Behaviors.setup(
-            context ->
-                Timers.withTimers(
-                    timers -> new RunningRanks(context, timers, world, ranks, result).start()));
-    world.controlPlaneClient().start(behavior, "running");
-    return result;
+  @Override
+  public Deadlines deadlines() {
+    return Deadlines.NONE;
   }
 
-  private Behavior<Command> start() {
-    ActorRef<WorldWatch.Command> watch = world.watch().watch();
-    context.watchWith(watch, new WatchTerminated());
-    watch.tell(
-        new WorldWatch.Listen(
-            context.messageAdapter(WorldWatch.News.class, news -> new Check()),
-            WorldEvent.Change.class));
-    context.pipeToSelf(result, (done, failure) -> new Completed());
-    timers.startTimerWithFixedDelay(new Remind(), REMINDER);
-    check();
-    return Behaviors.receive(Command.class)
-        .onMessage(Check.class, check -> check())
-        .onMessage(Checked.class, this::onChecked)
-        .onMessage(Remind.class, remind -> onRemind())
-        .onMessage(WatchTerminated.class, terminated -> onWorldTerminated())
-        .onMessage(Completed.class, completed -> Behaviors.stopped())
-        .build();
-  }
-
-  /** Many changes during one request cause only one more. */
-  private Behavior<Command> check() {
-    isCheckDue = isChecking;
-    if (!isChecking) {
-      isChecking = true;
-      context.pipeToSelf(
-          world.controlPlaneClient().snapshot(SnapshotFilter.world(world.id())), Checked::new);
+  @Override
+  public Verdict<WorldSnapshot> onState(Optional<WorldSnapshot> state, Instant now) {
+    if (state.isEmpty()) {
+      return terminated();
     }
-    return Behaviors.same();
+    List<String> missing = ranks.missing(state.get());
+    Optional<String> obstacle = obstacle(state.get(), ranks);
+    if (obstacle.isPresent()) {
+      return failed(obstacle.get() + TerminationCause.lines(missing));
+    }
+    return missing.isEmpty() && ranks.joined(state.get()).stream().allMatch(this::isPlaced)
+        ? new Reached<>(state.get())
+        : await(missing, now);
+  }
+
+  @Override
+  public Verdict<WorldSnapshot> onChange(WorldEvent.Change change, Instant now) {
+    if (change instanceof WorldEvent.Stopped) {
+      return terminated();
+    }
+    boolean isRelevant =
+        change instanceof WorldEvent.ProcJoined joined && isAwaited(joined.proc())
+            || change instanceof WorldEvent.ProcLost lost && isAwaited(lost.proc());
+    return isRelevant ? new Outdated<>() : new Ignored<>();
   }
 
   /** The ranks outlive an outage of the control plane, so the wait does too. */
-  private Behavior<Command> onChecked(Checked checked) {
-    isChecking = false;
-    if (checked.failure() != null) {
-      missing = List.of(checked.failure().getMessage());
-      return checkAgain();
-    }
-    List<WorldSnapshot> found = checked.snapshot().worlds();
-    return found.isEmpty() ? onWorldTerminated() : onSnapshot(found.get(0));
-  }
-
-  private Behavior<Command> onSnapshot(WorldSnapshot now) {
-    missing = ranks.missing(now);
-    Optional<String> obstacle = obstacle(now, ranks);
-    if (obstacle.isPresent()) {
-      return fail(obstacle.get() + TerminationCause.lines(missing));
-    }
-    if (missing.isEmpty() && ranks.joined(now).stream().allMatch(this::isPlaced)) {
-      result.complete(Done.getInstance());
-      return Behaviors.same();
-    }
-    return checkAgain();
-  }
-
-  private Behavior<Command> checkAgain() {
-    timers.startSingleTimer(new Check(), world.settings().retryInterval());
-    return isCheckDue ? check() : Behaviors.same();
+  @Override
+  public Verdict<WorldSnapshot> onReadFailure(
+      String cause, Optional<Timeout> expired, Instant now) {
+    return await(List.of(cause), now);
   }
 
   /** Returns why a rank can't return, if that is the case. */
@@ -141,38 +98,38 @@ public final class RunningRanks {
               .formatted(now.world(), abandoned));
     }
     boolean hasLost =
-        ranks.joined(now).stream().map(ProcInfo::health).anyMatch(RunningRanks::isFailure);
+        ranks.joined(now).stream().map(ProcInfo::health).anyMatch(TerminationCause::isFailure);
     return hasLost && !now.restartsLostRanks()
         ? Optional.of("it does not restart lost ranks; create it with WorldSpec.respawn()")
         : Optional.empty();
   }
 
-  private static boolean isFailure(ProcHealth health) {
-    return TerminationCause.isLoss(health) && !health.isStoppedOnRequest();
+  private boolean isAwaited(ProcId proc) {
+    return ranks.contains(proc.rank().value());
   }
 
   /** The snapshot may overtake the event that updates the placement. */
   private boolean isPlaced(ProcInfo proc) {
-    return world
-        .placement()
+    return placement
+        .get()
         .proc(proc.proc().rank().value())
         .filter(placed -> proc.incarnation().isNewerThan(placed.incarnation()))
         .isEmpty();
   }
 
-  private Behavior<Command> onRemind() {
-    context
-        .getLog()
-        .warn("world {}: still waiting for ranks{}", world.id(), TerminationCause.lines(missing));
-    return Behaviors.same();
+  private Verdict<WorldSnapshot> await(List<String> missing, Instant now) {
+    if (!now.isBefore(remindedAt.plus(REMINDER))) {
+      remindedAt = now;
+      LOG.warn("world {}: still waiting for ranks{}", world, TerminationCause.lines(missing));
+    }
+    return new Pending<>(missing);
   }
 
-  private Behavior<Command> onWorldTerminated() {
-    return fail("it " + world.watch().termination().getNow(TerminationCause.GONE).how());
+  private Verdict<WorldSnapshot> terminated() {
+    return failed("it " + termination.get().how());
   }
 
-  private Behavior<Command> fail(String why) {
-    result.completeExceptionally(new MeshException("world " + world.id() + ": " + why));
-    return Behaviors.same();
+  private Verdict<WorldSnapshot> failed(String why) {
+    return new Failed<>("world " + world + ": " + why);
   }
 }

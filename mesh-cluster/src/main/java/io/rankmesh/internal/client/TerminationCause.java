@@ -45,6 +45,11 @@ public record TerminationCause(String how) {
         || health instanceof ProcHealth.Expired expired && expired.isPermanent();
   }
 
+  /** Returns whether a proc in this state is lost, and was not stopped on request. */
+  static boolean isFailure(ProcHealth health) {
+    return isLoss(health) && !health.isStoppedOnRequest();
+  }
+
   /** Returns why a proc, or an actor on it, no longer replies. */
   public static String ofProc(ProcId proc, ProcHealth health, MeshName member) {
     String cause = "proc " + proc + " " + health;

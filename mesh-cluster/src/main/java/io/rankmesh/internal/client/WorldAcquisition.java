@@ -1,133 +1,83 @@
 package io.rankmesh.internal.client;
 
-import akka.actor.typed.ActorSystem;
-import io.rankmesh.MeshException;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.client.Deadlines.Timeout;
+import io.rankmesh.internal.client.Verdict.Failed;
+import io.rankmesh.internal.client.Verdict.Pending;
+import io.rankmesh.internal.client.Verdict.Reached;
 import io.rankmesh.protocol.system.WorldComparison;
-import io.rankmesh.protocol.time.AwakeClock;
-import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 /**
- * Gets or creates one world. Polls the control plane until the world runs or its name is free. It
- * never stops a world that another application has created. Only one step runs at a time.
+ * The goal of an application that shares a world with others: all ranks of the existing world run,
+ * or its name is free. The result is empty in the second case.
  */
-public final class WorldAcquisition {
-  private final ControlPlaneClient client;
+final class WorldAcquisition implements Goal<WorldAcquisition.State, Optional<WorldSnapshot>> {
   private final WorldSpec spec;
-  private final CompletableFuture<WorldSnapshot> result;
-  private long waitingSinceNanos = AwakeClock.nanos();
+  private final ClientSettings settings;
   private List<String> awaited = List.of();
 
-  private WorldAcquisition(ControlPlaneClient client, WorldSpec spec) {
-    this.client = client;
-    this.spec = spec;
-    this.result = client.pending();
-  }
-
   /**
-   * Returns the world once all its ranks run.
+   * How the world of the name compares with the specification.
    *
-   * @param spec its code has been uploaded
+   * @param world its snapshot, if it exists
    */
-  public static CompletableFuture<WorldSnapshot> start(ControlPlaneClient client, WorldSpec spec) {
-    WorldAcquisition acquisition = new WorldAcquisition(client, spec);
-    acquisition.check();
-    return acquisition.result;
+  record State(WorldComparison comparison, Optional<WorldSnapshot> world) {}
+
+  WorldAcquisition(WorldSpec spec, ClientSettings settings) {
+    this.spec = spec;
+    this.settings = settings;
   }
 
-  private void check() {
-    then(client.compare(spec), this::onCompared);
+  @Override
+  public Deadlines deadlines() {
+    return Deadlines.ofCreation(spec, settings);
   }
 
-  private void onCompared(WorldComparison comparison) {
-    if (comparison instanceof WorldComparison.Absent) {
-      create();
-    } else if (!(comparison instanceof WorldComparison.Exists exists)) {
-      await(List.of("the previous world of this name is being stopped"));
-    } else if (exists.differences().isEmpty()) {
-      then(client.snapshot(SnapshotFilter.world(spec.id())), now -> onSnapshot(now.worlds()));
-    } else {
-      fail(
-          "it exists, but differs from the specification; stop it first, or use it as it is with Mesh.world",
-          exists.differences());
+  @Override
+  public Verdict<Optional<WorldSnapshot>> onState(State state, Instant now) {
+    if (state.comparison() instanceof WorldComparison.Absent) {
+      return new Reached<>(Optional.empty());
     }
-  }
-
-  /** A creation also fails if another application was faster. */
-  private void create() {
-    CompletableFuture<WorldSnapshot> created = client.pending();
-    client.start(WorldCreation.create(client, spec, created), "create");
-    created.whenComplete(
-        (world, failure) -> {
-          if (failure == null) {
-            result.complete(world);
-          } else {
-            client.compare(spec).whenComplete((now, silence) -> onNotCreated(now, failure));
-          }
-        });
-  }
-
-  private void onNotCreated(WorldComparison now, Throwable failure) {
-    if (now instanceof WorldComparison.Exists) {
-      onCompared(now);
-    } else {
-      result.completeExceptionally(failure);
+    if (state.comparison() instanceof WorldComparison.Exists exists
+        && !exists.differences().isEmpty()) {
+      String why =
+          "it exists, but differs from the specification; stop it first, or use it as it is with Mesh.world";
+      return new Failed<>(error(why, exists.differences()));
     }
+    return state
+        .world()
+        .map(this::onWorld)
+        .orElseGet(() -> await(List.of("the previous world of this name is being stopped")));
   }
 
-  private void onSnapshot(List<WorldSnapshot> found) {
-    if (found.isEmpty()) {
-      check();
-      return;
-    }
-    List<String> missing = Ranks.ALL.missing(found.get(0));
-    Optional<String> obstacle = RunningRanks.obstacle(found.get(0), Ranks.ALL);
+  private Verdict<Optional<WorldSnapshot>> onWorld(WorldSnapshot world) {
+    List<String> missing = Ranks.ALL.missing(world);
     if (missing.isEmpty()) {
-      result.complete(found.get(0));
-    } else if (obstacle.isPresent()) {
-      fail(obstacle.get(), missing);
-    } else {
-      await(missing);
+      return new Reached<>(Optional.of(world));
     }
+    Optional<String> obstacle = RunningRanks.obstacle(world, Ranks.ALL);
+    return obstacle.isPresent() ? new Failed<>(error(obstacle.get(), missing)) : await(missing);
   }
 
-  /** Without a timeout in the specification, each change counts as progress. */
-  private void await(List<String> what) {
+  private Verdict<Optional<WorldSnapshot>> await(List<String> what) {
     if (!what.equals(awaited)) {
       awaited = what;
-      waitingSinceNanos = spec.timeout().isEmpty() ? AwakeClock.nanos() : waitingSinceNanos;
-      CodeUpload.PROGRESS.info(
-          "world {} is not live yet:{}", spec.id(), TerminationCause.lines(what));
+      WorldCreation.logProgress(spec.id(), what);
     }
-    Duration timeout = spec.timeout().orElse(client.settings().createWorldTimeout());
-    ActorSystem<?> system = client.system();
-    if (AwakeClock.nanos() - waitingSinceNanos > timeout.toNanos()) {
-      fail("not live after a wait of " + timeout.toMillis() + " ms; try again, or stop it", what);
-    } else {
-      system
-          .scheduler()
-          .scheduleOnce(client.settings().retryInterval(), this::check, system.executionContext());
-    }
+    return new Pending<>(what);
   }
 
-  private <T> void then(CompletableFuture<T> reply, Consumer<T> step) {
-    reply
-        .thenAccept(step)
-        .exceptionally(
-            failure -> {
-              result.completeExceptionally(failure);
-              return null;
-            });
+  @Override
+  public String timedOut(Timeout expired, State state) {
+    long millis = expired.after().toMillis();
+    return error("not live after a wait of " + millis + " ms; try again, or stop it", awaited);
   }
 
-  private void fail(String why, List<String> details) {
-    String text = "world " + spec.id() + ": " + why + TerminationCause.lines(details);
-    result.completeExceptionally(new MeshException(text));
+  private String error(String why, List<String> details) {
+    return "world " + spec.id() + ": " + why + TerminationCause.lines(details);
   }
 }

@@ -3,6 +3,7 @@ package io.rankmesh.internal.client;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
+import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
@@ -10,10 +11,13 @@ import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Caster.Tracking;
 import io.rankmesh.internal.cast.Initialization;
 import io.rankmesh.internal.cast.Locator;
+import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
+import io.rankmesh.topology.ValueMesh;
 import io.rankmesh.topology.WorldId;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -124,6 +128,44 @@ public final class WorldClient {
         .copy()
         .completeOnTimeout(
             Done.getInstance(), settings().retryInterval().toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /**
+   * Completes when the ranks are running, and messages of this client reach their procs. Cancelling
+   * the result ends the wait.
+   */
+  public CompletableFuture<Done> whenRunning(Ranks ranks) {
+    CompletableFuture<TerminationCause> termination = watch().termination();
+    RunningRanks goal =
+        new RunningRanks(
+            id,
+            ranks,
+            this::placement,
+            () -> termination.getNow(TerminationCause.GONE),
+            WallClock.now());
+    CompletableFuture<WorldSnapshot> running = WorldWaiter.follow(this, waitFor(goal));
+    CompletableFuture<Done> result = new CompletableFuture<>();
+    running.whenComplete(
+        (world, failure) -> {
+          if (failure == null) {
+            result.complete(Done.getInstance());
+          } else {
+            result.completeExceptionally(failure);
+          }
+        });
+    result.whenComplete((done, failure) -> running.cancel(false));
+    return result;
+  }
+
+  /** Completes when all programs have exited. */
+  public CompletableFuture<ValueMesh<ProcExit>> exits() {
+    ProgramExits goal = new ProgramExits(id, shape.size(), () -> controlPlane.whyMissing(id));
+    return WorldWaiter.follow(id, waitFor(goal));
+  }
+
+  private <T> WorldWaiter.Wait<Optional<WorldSnapshot>, T> waitFor(
+      Goal<Optional<WorldSnapshot>, T> goal) {
+    return new WorldWaiter.Wait<>(controlPlane, goal, () -> controlPlane.snapshot(id));
   }
 
   /** Returns a reference to the actor with this name on a rank, whether or not it is running. */

@@ -1,27 +1,44 @@
 package io.rankmesh.internal.client;
 
-import akka.pattern.Patterns;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.client.Deadlines.Timeout;
+import io.rankmesh.internal.client.Verdict.Pending;
+import io.rankmesh.internal.client.Verdict.Reached;
 import io.rankmesh.topology.WorldId;
-import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Finds an existing world. */
 public record WorldLookup(ControlPlaneClient client) {
+  /** The goal that no planned change is restarting ranks of a world. */
+  private record Settled(Deadlines deadlines) implements Goal<WorldSnapshot, WorldSnapshot> {
+    @Override
+    public Verdict<WorldSnapshot> onState(WorldSnapshot world, Instant now) {
+      return isRestartingAsPlanned(world)
+          ? new Pending<>(Ranks.ALL.missing(world))
+          : new Reached<>(world);
+    }
+
+    @Override
+    public String timedOut(Timeout expired, WorldSnapshot world) {
+      return notLive(world, Ranks.ALL.missing(world));
+    }
+  }
+
   /**
    * Returns the world, after waiting for ranks that a planned change is restarting. Fails with
    * {@link MeshException} if it does not exist or a proc is not running.
    */
   public CompletableFuture<WorldSnapshot> live(WorldId world) {
-    return await(world, found -> !isRestartingAsPlanned(found), Duration.ZERO)
+    return find(world)
+        .thenCompose(this::settled)
         .thenApply(
             found -> {
               requireRunning(found, Ranks.ALL);
@@ -33,36 +50,24 @@ public record WorldLookup(ControlPlaneClient client) {
     return world.status() instanceof WorldStatus.Updating && !Ranks.ALL.missing(world).isEmpty();
   }
 
-  /**
-   * Returns the world once it meets a condition, or as it is when the time that a planned change
-   * may take has passed.
-   *
-   * @param waited the time so far
-   */
-  CompletableFuture<WorldSnapshot> await(
-      WorldId world, Predicate<WorldSnapshot> condition, Duration waited) {
-    Duration interval = client.settings().retryInterval();
-    return find(world)
-        .thenCompose(
-            found ->
-                condition.test(found)
-                        || waited.compareTo(Rollout.idleTimeout(client, List.of(found))) > 0
-                    ? CompletableFuture.completedFuture(found)
-                    : Patterns.after(
-                        interval,
-                        client.system(),
-                        () -> await(world, condition, waited.plus(interval))));
+  private CompletableFuture<WorldSnapshot> settled(WorldSnapshot found) {
+    if (!isRestartingAsPlanned(found)) {
+      return CompletableFuture.completedFuture(found);
+    }
+    WorldId world = found.world();
+    Settled goal = new Settled(Deadlines.total(new Rollouts(client).idleTimeout(List.of(found))));
+    return WorldWaiter.follow(world, new WorldWaiter.Wait<>(client, goal, () -> find(world)));
   }
 
   /** Returns the world's snapshot. Fails with {@link MeshException} if the world does not exist. */
   public CompletableFuture<WorldSnapshot> find(WorldId world) {
     return client
-        .snapshot(SnapshotFilter.world(world))
+        .snapshot(world)
         .thenCompose(
-            snapshot ->
-                snapshot.worlds().isEmpty()
-                    ? missing(world).thenCompose(CompletableFuture::failedFuture)
-                    : CompletableFuture.completedFuture(snapshot.worlds().get(0)));
+            found ->
+                found
+                    .map(CompletableFuture::completedFuture)
+                    .orElseGet(() -> missing(world).thenCompose(CompletableFuture::failedFuture)));
   }
 
   private CompletableFuture<MeshException> missing(WorldId world) {
@@ -97,13 +102,16 @@ public record WorldLookup(ControlPlaneClient client) {
   public static void requireRunning(WorldSnapshot world, Ranks ranks) {
     List<String> missing = ranks.missing(world);
     if (world.status() instanceof WorldStatus.AwaitingCreation || !missing.isEmpty()) {
-      String remedy =
-          world.status() instanceof WorldStatus.Updating
-              ? "try again when its ranks have restarted"
-              : "wait for it, or stop it and create it again";
-      throw new MeshException(
-          "world %s: it is %s, not LIVE; %s%s"
-              .formatted(world.world(), world.status(), remedy, TerminationCause.lines(missing)));
+      throw new MeshException(notLive(world, missing));
     }
+  }
+
+  private static String notLive(WorldSnapshot world, List<String> missing) {
+    String remedy =
+        world.status() instanceof WorldStatus.Updating
+            ? "try again when its ranks have restarted"
+            : "wait for it, or stop it and create it again";
+    return "world %s: it is %s, not LIVE; %s%s"
+        .formatted(world.world(), world.status(), remedy, TerminationCause.lines(missing));
   }
 }

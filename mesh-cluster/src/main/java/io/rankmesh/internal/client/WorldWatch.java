@@ -331,10 +331,7 @@ public final class WorldWatch {
     if (isThere || lastSeenIn.filter(run -> !run.equals(state.executionId())).isPresent()) {
       return Optional.empty();
     }
-    return Optional.of(
-        world.controlPlaneClient().hasStopped(world.id())
-            ? TerminationCause.STOPPED
-            : TerminationCause.GONE);
+    return Optional.of(world.controlPlaneClient().whyMissing(world.id()));
   }
 
   private Behavior<Command> onExitsOverdue(Set<ProcId> procs) {

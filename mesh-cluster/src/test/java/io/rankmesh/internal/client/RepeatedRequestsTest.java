@@ -159,8 +159,8 @@ class RepeatedRequestsTest {
 
   private CompletableFuture<List<ProcInfo>> restart() {
     var restarted =
-        Rollout.restart(
-            calls, SliceName.parse("train[0]"), ranks -> new Change.Restart(TRAIN, ranks));
+        new Rollouts(calls)
+            .restart(SliceName.parse("train[0]"), ranks -> new Change.Restart(TRAIN, ranks));
     replyWith(Events.world(List.of(Events.proc(0, 1, Events.ALIVE))));
     return restarted;
   }

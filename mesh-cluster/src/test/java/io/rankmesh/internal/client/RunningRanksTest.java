@@ -44,7 +44,7 @@ class RunningRanksTest {
   void outlastsASilentControlPlane() {
     ControlPlaneClient client = new ControlPlaneClient(KIT.system(), KIT.spawn(controlPlane()));
     CompletableFuture<Done> running =
-        RunningRanks.await(new WorldClient(client, RUNNING), new Ranks(List.of(0)));
+        new WorldClient(client, RUNNING).whenRunning(new Ranks(List.of(0)));
 
     TIME.timePasses(client.settings().controlPlaneTimeout().multipliedBy(2));
     assertThat(running).isNotDone();

@@ -132,10 +132,9 @@ class SilentControlPlaneTest {
   private CompletableFuture<List<ProcInfo>> restart(String world) {
     Waiting.get(LOCAL.mesh().createWorld(WorldSpec.named(world).shape("slot=2")));
     last = message -> message instanceof SystemMessage.ApplyChange;
-    return Rollout.restart(
-        client(),
-        SliceName.parse(world + "[1]"),
-        ranks -> new Change.Restart(new WorldId(world), ranks));
+    return new Rollouts(client())
+        .restart(
+            SliceName.parse(world + "[1]"), ranks -> new Change.Restart(new WorldId(world), ranks));
   }
 
   @Test

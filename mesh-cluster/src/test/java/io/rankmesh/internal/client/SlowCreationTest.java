@@ -52,10 +52,8 @@ class SlowCreationTest {
   @DisplayName("SA-22: a creation fails only when no rank has joined for the idle timeout")
   void aCreationMayTakeAsLongAsItMakesProgress() {
     KIT.spawn(
-        WorldCreation.create(
-            new ControlPlaneClient(KIT.system(), controlPlane.ref()),
-            WorldSpec.named("train").shape("slot=3"),
-            result));
+        new WorldCreator(new ControlPlaneClient(KIT.system(), controlPlane.ref()))
+            .creation(WorldSpec.named("train").shape("slot=3"), result));
     ActorRef<WorldEvent> events =
         controlPlane.expectMessageClass(SystemMessage.Subscribe.class).subscriber();
     controlPlane

@@ -146,8 +146,8 @@ class SubscribersTest {
     CompletableFuture<WorldSnapshot> live = new CompletableFuture<>();
     var creation =
         kit.spawn(
-            WorldCreation.create(
-                new ControlPlaneClient(kit.system(), system.ref()), WorldSpec.named("slow"), live));
+            new WorldCreator(new ControlPlaneClient(kit.system(), system.ref()))
+                .creation(WorldSpec.named("slow"), live));
     var first = system.expectMessageClass(SystemMessage.Subscribe.class);
     system
         .expectMessageClass(SystemMessage.UpsertWorld.class)

@@ -82,8 +82,8 @@ class WorldCreationTest {
     controlPlane = KIT.createTestProbe(SystemMessage.class);
     creation =
         KIT.spawn(
-            WorldCreation.create(
-                new ControlPlaneClient(KIT.system(), controlPlane.ref()), spec, result));
+            new WorldCreator(new ControlPlaneClient(KIT.system(), controlPlane.ref()))
+                .creation(spec, result));
     subscription = controlPlane.expectMessageClass(SystemMessage.Subscribe.class);
     upsert = next(SystemMessage.UpsertWorld.class, any -> true);
   }

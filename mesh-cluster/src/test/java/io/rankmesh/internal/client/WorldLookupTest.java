@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.ProcHealth;
@@ -88,8 +87,11 @@ class WorldLookupTest {
         train(new WorldStatus.Updating(), List.of(new PendingRanks(rank(1), 1, "starting")), ALIVE);
 
     CompletableFuture<WorldSnapshot> world = lookUp(updating);
-    ManualTime.get(KIT.system())
-        .timePasses(ClientSettings.from(KIT.system().settings().config()).retryInterval());
+    var events = system.expectMessageClass(SystemMessage.Subscribe.class).subscriber();
+    reply(updating);
+    assertThat(world).isNotDone();
+
+    events.tell(new WorldEvent.Live(TRAIN));
     reply(train(new WorldStatus.Live(), List.of(), ALIVE, ALIVE));
 
     assertThat(get(world).procs()).hasSize(2);

@@ -1,0 +1,101 @@
+package io.rankmesh.internal.client;
+
+import akka.Done;
+import io.rankmesh.MeshException;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.protocol.system.Change;
+import io.rankmesh.protocol.system.ChangeReply;
+import io.rankmesh.protocol.system.Generation;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.SliceName;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Sends a {@link Change} and waits until the control plane has reached its generation, like {@code
+ * kubectl rollout status}. It decides nothing, so the change does not depend on this client.
+ */
+public record Rollouts(ControlPlaneClient client) {
+  /** Restarts or moves the ranks of a slice. */
+  public CompletableFuture<List<ProcInfo>> restart(
+      SliceName where, Function<RankSet, Change> change) {
+    return restart(where.world(), found -> Ranks.of(where, found), change);
+  }
+
+  /**
+   * Restarts or moves ranks.
+   *
+   * @param select selects the ranks of the world
+   * @param change builds the change of these ranks
+   * @return the new procs of all ranks that were restarted
+   */
+  public CompletableFuture<List<ProcInfo>> restart(
+      WorldId world, Function<WorldSnapshot, Ranks> select, Function<RankSet, Change> change) {
+    WorldLookup lookup = new WorldLookup(client);
+    return lookup
+        .find(world)
+        .thenCompose(
+            before -> {
+              RankSet ranks = RankSet.of(select.apply(before).requireAllIn(before).chosen());
+              Change edit = change.apply(ranks);
+              String subject = ranks.isEmpty() ? "world " + world : world + "[" + ranks + "]";
+              String noun = edit instanceof Change.Move ? "move" : "restart";
+              String watch = client.commands().line("world show", world);
+              return apply(edit, new Rollout(subject, noun, watch, idleTimeout(List.of(before))));
+            })
+        .thenApply(restarted -> new Ranks(restarted.stream().boxed().toList()))
+        .thenCompose(restarted -> lookup.find(world).thenApply(restarted::joined));
+  }
+
+  /** Drains a host, and waits until it has shut down. */
+  public CompletableFuture<Done> drain(Change.Drain drain) {
+    return client
+        .snapshot(SnapshotFilter.all())
+        .thenCompose(all -> apply(drain, ofHost(drain.node(), "drain", all.worlds())))
+        .thenApply(none -> Done.getInstance());
+  }
+
+  /** Cancels the drain of a host. */
+  public CompletableFuture<Done> cancelDrain(String node) {
+    return apply(new Change.CancelDrain(node), ofHost(node, "cancellation of the drain", List.of()))
+        .thenApply(none -> Done.getInstance());
+  }
+
+  /** By default, this outlasts the timeout of the control plane, whose error says more. */
+  Duration idleTimeout(List<WorldSnapshot> worlds) {
+    return worlds.stream()
+        .map(WorldSnapshot::gracePeriod)
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO)
+        .plus(client.settings().createWorldTimeout());
+  }
+
+  private Rollout ofHost(String node, String noun, List<WorldSnapshot> worlds) {
+    return new Rollout("host on " + node, noun, client.commands().line("top"), idleTimeout(worlds));
+  }
+
+  private CompletableFuture<RankSet> apply(Change change, Rollout goal) {
+    return client
+        .apply(change)
+        .exceptionally(
+            silence -> {
+              throw new MeshException(goal.unanswered(silence.getMessage()));
+            })
+        .thenCompose(reply -> await(reply, goal));
+  }
+
+  private CompletableFuture<RankSet> await(ChangeReply reply, Rollout goal) {
+    if (reply instanceof ChangeReply.Refused refused) {
+      throw new MeshException(refused.refusal().toString());
+    }
+    Generation generation = ((ChangeReply.Accepted) reply).generation();
+    return WorldWaiter.poll(
+        new WorldWaiter.Wait<>(client, goal, () -> client.progress(generation)));
+  }
+}

@@ -1,0 +1,133 @@
+package io.rankmesh.internal.client;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import io.rankmesh.MeshException;
+import io.rankmesh.WorldSpec;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.client.Verdict.Reached;
+import io.rankmesh.internal.client.WorldWaiter.Wait;
+import io.rankmesh.protocol.system.UpsertWorldReply;
+import io.rankmesh.protocol.system.WorldComparison;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Creates worlds. The code of each specification must have been uploaded. */
+public record WorldCreator(ControlPlaneClient client) {
+  /** The goal of a caller that does not wait for the ranks. */
+  private record Acceptance(Deadlines deadlines) implements Goal<Done, Done> {
+    @Override
+    public Verdict<Done> onChange(WorldEvent.Change change, Instant now) {
+      return new Reached<>(Done.getInstance());
+    }
+
+    @Override
+    public Verdict<Done> onState(Done state, Instant now) {
+      return new Reached<>(state);
+    }
+  }
+
+  /** Returns the world once it is LIVE. A world that does not become LIVE is stopped. */
+  public CompletableFuture<WorldSnapshot> create(WorldSpec spec) {
+    CompletableFuture<WorldSnapshot> result = client.pending();
+    client.start(creation(spec, result), "create");
+    return result;
+  }
+
+  /** Returns the behavior that completes the result of {@link #create}. */
+  Behavior<?> creation(WorldSpec spec, CompletableFuture<WorldSnapshot> result) {
+    WorldCreation goal = new WorldCreation(spec, client.settings());
+    Wait<Optional<WorldSnapshot>, WorldSnapshot> wait =
+        new Wait<>(client, goal, () -> client.snapshot(spec.id()), new CompletableFuture<>());
+    CompletableFuture<Done> accepted = new CompletableFuture<>();
+    wait.result()
+        .whenComplete(
+            (world, failure) -> {
+              if (failure == null) {
+                result.complete(world);
+                return;
+              }
+              CompletableFuture<?> stopped = stopIfAccepted(spec, accepted);
+              if (accepted.isDone() && !goal.hasTimedOutInSilence()) {
+                stopped.whenComplete((report, notStopped) -> result.completeExceptionally(failure));
+              } else {
+                result.completeExceptionally(failure); // the stop may never get a reply
+              }
+            });
+    return WorldWaiter.ofNewWorld(spec, owner -> upsert(spec, owner, accepted), wait);
+  }
+
+  /** Completes when the control plane has accepted the world. */
+  public CompletableFuture<Done> request(WorldSpec spec) {
+    Acceptance goal = new Acceptance(Deadlines.ofCreation(spec, client.settings()));
+    Wait<Done, Done> wait = new Wait<>(client, goal, client::ping);
+    CompletableFuture<Done> accepted = new CompletableFuture<>();
+    wait.result().exceptionallyCompose(failure -> stopIfAccepted(spec, accepted));
+    client.start(
+        WorldWaiter.ofNewWorld(spec, owner -> upsert(spec, owner, accepted), wait), "create");
+    return wait.result().copy();
+  }
+
+  /** Completes {@code accepted} only if the world is accepted, and before the returned future. */
+  private CompletableFuture<?> upsert(
+      WorldSpec spec, Optional<ActorRef<WorldEvent>> owner, CompletableFuture<Done> accepted) {
+    return client
+        .upsert(spec, owner)
+        .thenAccept(
+            reply -> {
+              if (reply instanceof UpsertWorldReply.Refused refused) {
+                throw new MeshException(refused.refusal().toString());
+              }
+              accepted.complete(Done.getInstance());
+            });
+  }
+
+  /**
+   * The control plane may accept a world after its creation has failed. Until it does, a world of
+   * that name belongs to another application.
+   */
+  private CompletableFuture<Done> stopIfAccepted(WorldSpec spec, CompletableFuture<Done> accepted) {
+    return accepted.thenCompose(done -> client.stop(spec.id()).thenApply(report -> done));
+  }
+
+  /**
+   * Returns the existing world once all its ranks run, or creates it. This never stops a world that
+   * another application has created.
+   */
+  public CompletableFuture<WorldSnapshot> getOrCreate(WorldSpec spec) {
+    WorldAcquisition goal = new WorldAcquisition(spec, client.settings());
+    return WorldWaiter.follow(spec.id(), new Wait<>(client, goal, () -> existing(spec)))
+        .thenCompose(
+            found ->
+                found.map(CompletableFuture::completedFuture).orElseGet(() -> createShared(spec)));
+  }
+
+  private CompletableFuture<WorldAcquisition.State> existing(WorldSpec spec) {
+    return client
+        .compare(spec)
+        .thenCompose(
+            comparison ->
+                comparison instanceof WorldComparison.Exists
+                    ? client
+                        .snapshot(spec.id())
+                        .thenApply(world -> new WorldAcquisition.State(comparison, world))
+                    : CompletableFuture.completedFuture(
+                        new WorldAcquisition.State(comparison, Optional.empty())));
+  }
+
+  /** A creation also fails if another application was faster. */
+  private CompletableFuture<WorldSnapshot> createShared(WorldSpec spec) {
+    return create(spec)
+        .exceptionallyCompose(
+            failure ->
+                client
+                    .compare(spec)
+                    .handle((now, silence) -> now instanceof WorldComparison.Exists)
+                    .thenCompose(
+                        exists ->
+                            exists ? getOrCreate(spec) : CompletableFuture.failedFuture(failure)));
+  }
+}
