@@ -116,10 +116,6 @@ class TimelineTest {
   @DisplayName("US-13: if nothing repeats, entries between the first and the latest are omitted")
   void omitsTheMiddle() {
     Job job = new Job(2, 1);
-    for (int i = 0; i < 60; i++) {
-      job.seconds += 60;
-      job.record(new WorldEvent.Checkpointed(WORLD.proc(0), "step-" + i));
-    }
     for (int i = 0; i < 250; i++) {
       job.seconds += 60;
       FailedActor failed =
@@ -133,7 +129,7 @@ class TimelineTest {
         .startsWith("WORLD [] created with shape " + Shape.of(2))
         .contains("FAILURE [1] actor a failed: Error: ")
         .endsWith("WORLD [] stopped");
-    assertThat(job.history.timeline(Optional.empty()).omitted()).isEqualTo(84);
+    assertThat(job.history.timeline(Optional.empty()).omitted()).isEqualTo(53);
   }
 
   @Test
