@@ -73,8 +73,6 @@
     <archunit.version>1.5.0</archunit.version>
     <selenium.version>4.55.0</selenium.version>
     <axe.version>4.11.1</axe.version>
-    <jmh.version>1.37</jmh.version>
-    <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <google-java-format.version>1.28.0</google-java-format.version>
   </properties>
 
@@ -148,16 +146,6 @@
         <groupId>com.deque.html.axe-core</groupId>
         <artifactId>selenium</artifactId>
         <version>${axe.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.hdrhistogram</groupId>
-        <artifactId>HdrHistogram</artifactId>
-        <version>${hdrhistogram.version}</version>
       </dependency>
       <dependency>
         <groupId>io.rankmesh</groupId>

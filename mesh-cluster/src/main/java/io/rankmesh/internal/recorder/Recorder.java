@@ -69,8 +69,8 @@ public final class Recorder {
 
   private record Queried(ReadHistory request) implements Command {}
 
-  /** Begins a round of sampling. Sent by the recorder's timer, or by a benchmark. */
-  public record Sample(Duration interval) implements Command {}
+  /** Begins a round of sampling. Sent by the recorder's timer. */
+  private record Sample(Duration interval) implements Command {}
 
   private record HostReplied(String host, Optional<HostUsage> usage) implements Command {}
 

@@ -1,4 +1,4 @@
-package io.rankmesh.benchmarks.lifecycle;
+package io.rankmesh.benchmarks;
 
 import io.rankmesh.admin.WorldEvent;
 import java.time.Duration;

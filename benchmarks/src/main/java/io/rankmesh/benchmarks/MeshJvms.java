@@ -1,4 +1,4 @@
-package io.rankmesh.benchmarks.lifecycle;
+package io.rankmesh.benchmarks;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
@@ -40,6 +40,8 @@ final class MeshJvms implements AutoCloseable {
 
   /** The log of all nodes. It is kept until the next run, so that a failure can be examined. */
   private static final Path LOG = Path.of("benchmarks", "target", "nodes.log");
+
+  private static final String CLASSES = "benchmarks/target/classes";
 
   /** The stores of the control plane nodes. */
   private final Path state = Files.createTempDirectory("mesh-benchmark");
@@ -84,7 +86,7 @@ final class MeshJvms implements AutoCloseable {
   void addHosts(int count) throws IOException {
     int known = idleHosts();
     for (int i = 0; i < count; i++) {
-      Process host = program("host");
+      Process host = program("host", "--classpath", CLASSES);
       hosts.add(host);
       awaitUp(host);
     }
@@ -180,7 +182,6 @@ final class MeshJvms implements AutoCloseable {
   @Override
   public void close() throws IOException {
     mesh.admin().shutdown().orTimeout(30, TimeUnit.SECONDS).exceptionally(e -> null).join();
-
     client.terminate();
     Stream.concat(systems.stream().map(SystemNode::process), hosts.stream())
         .filter(process -> !awaitExit(process))

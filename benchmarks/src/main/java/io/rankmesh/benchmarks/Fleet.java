@@ -1,4 +1,4 @@
-package io.rankmesh.benchmarks.scale;
+package io.rankmesh.benchmarks;
 
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.protocol.host.ClusterNode;
@@ -23,12 +23,7 @@ import java.util.stream.IntStream;
 final class Fleet {
   static final int PROCS_PER_HOST = 8;
 
-  /**
-   * Number of zones. Procs have the labels {@code zone=0} to {@code zone=99}, so a zone contains 1%
-   * of them.
-   */
-  static final int ZONES = 100;
-
+  private static final int ZONES = 100;
   private static final String WORLD = "train";
   private static final int HOST_PORT = 25520;
   private static final int FIRST_PROC_PORT = 40000;
@@ -44,19 +39,6 @@ final class Fleet {
 
     ClusterNode clusterNode() {
       return new ClusterNode(node, nodeUid);
-    }
-
-    /** Returns the join request of the proc if it depends on its host's node instead. */
-    JoinRequest join(long start, HostNode host) {
-      return new JoinRequest(
-          proc,
-          new Incarnation(start, nodeUid),
-          node,
-          host.clusterNode(),
-          pid,
-          address,
-          labels,
-          ProcLifecycle.MANAGED_BY_SYSTEM);
     }
 
     /** Returns the join request of the proc for this start. */
@@ -102,19 +84,10 @@ final class Fleet {
     return joinOrder;
   }
 
-  static ClusterNode clusterNode(HostNode host) {
-    return new ClusterNode(host.node(), host.incarnation().nodeUid());
-  }
-
-  HostNode host(int index) {
+  private HostNode host(int index) {
     String node = node(index, HOST_PORT);
     return new HostNode(
         node, new Incarnation(1, random.nextLong()), Optional.empty(), agent(node, "mesh-host"));
-  }
-
-  /** Returns the proc of a rank. */
-  Member member(int rank) {
-    return members.get(rank);
   }
 
   private Member newMember(int rank) {

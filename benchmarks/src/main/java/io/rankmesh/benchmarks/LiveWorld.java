@@ -1,18 +1,19 @@
-package io.rankmesh.benchmarks.scale;
+package io.rankmesh.benchmarks;
+
+import static io.rankmesh.benchmarks.Results.require;
 
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.Limits;
 import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.WorldRequest;
-import io.rankmesh.protocol.system.WorldSupervisionReply;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.Shape;
@@ -28,8 +29,8 @@ import java.util.Set;
  * evict it. Each step checks its result, so that a benchmark can't measure a step without effect.
  */
 final class LiveWorld {
-  static final Instant NOW = Instant.parse("2026-11-21T12:00:00Z");
-  static final Limits LIMITS =
+  private static final Instant NOW = Instant.parse("2026-11-21T12:00:00Z");
+  private static final Limits LIMITS =
       new Limits(
           Duration.ofSeconds(6),
           Duration.ofMinutes(2),
@@ -50,12 +51,9 @@ final class LiveWorld {
     this.starts = new long[fleet.size()];
   }
 
-  /** Registers the hosts, creates the world and lets its procs join. */
   static LiveWorld of(Fleet fleet) {
     LiveWorld world = new LiveWorld(fleet);
-    world.hostsArrive();
-    world.create();
-    world.procsJoin();
+    world.start();
     return world;
   }
 
@@ -64,17 +62,22 @@ final class LiveWorld {
     return worlds;
   }
 
-  void hostsArrive() {
-    fleet
-        .hosts()
-        .forEach(
-            host -> {
-              worlds.hosts().arrived(host, NOW);
-              heed();
-            });
+  /** Registers the hosts, creates the world and lets its procs join. */
+  void start() {
+    for (HostNode host : fleet.hosts()) {
+      worlds.hosts().arrived(host, NOW);
+      heed();
+    }
+    worlds.upsert(request(), NOW);
+    heed();
+    for (int rank : fleet.joinOrder()) {
+      worlds.join(fleet.members().get(rank).join(starts[rank]), NOW);
+      heed();
+    }
+    require(live, "the world is not LIVE after all its procs have joined");
   }
 
-  static WorldRequest request(Fleet fleet, Recovery recovery) {
+  private WorldRequest request() {
     return new WorldRequest(
         "benchmark",
         fleet.world(),
@@ -83,45 +86,35 @@ final class LiveWorld {
         new Environment.Jvm(List.of()),
         Labels.none(),
         Labels.none(),
-        recovery,
+        new Recovery.Evict(),
         ProcLifecycle.MANAGED_BY_SYSTEM,
         Duration.ofSeconds(30),
         Optional.empty());
   }
 
-  void create() {
-    worlds.upsert(request(fleet, new Recovery.Evict()), NOW);
-    heed();
-  }
-
-  void procsJoin() {
-    for (int rank : fleet.joinOrder()) {
-      worlds.join(fleet.members().get(rank).join(starts[rank]), NOW);
-      heed();
-    }
-    require(live, "the world is not LIVE after all its procs have joined");
-  }
-
-  void loseSightOf(int rank) {
+  private void loseSightOf(int rank) {
     worlds.hosts().unreachable(fleet.members().get(rank).clusterNode(), NOW);
     heed();
     require(!live, "the world is LIVE with an unreachable proc");
   }
 
-  void seeAgain(int rank) {
+  /** Makes a proc unreachable and reachable again. These are two health changes. */
+  void flap(int rank) {
+    loseSightOf(rank);
     worlds.hosts().reachable(fleet.members().get(rank).clusterNode(), NOW);
     heed();
     require(live, "the world is not LIVE with all its procs reachable");
   }
 
   /** Removes a host from the cluster. Its JVM procs continue to run. */
-  List<Effect> loseHost(int index) {
-    worlds.hosts().removed(Fleet.clusterNode(fleet.hosts().get(index)), NOW);
-    return worlds.takeEffects(NOW);
+  void lose(HostNode host) {
+    worlds.hosts().removed(host.clusterNode(), NOW);
+    heed();
   }
 
-  List<WorldSnapshot> snapshot(SnapshotFilter filter) {
-    return worlds.snapshot(filter);
+  void snapshot() {
+    int procs = worlds.snapshot(SnapshotFilter.all()).get(0).procs().size();
+    require(procs == fleet.size(), "the snapshot lacks procs");
   }
 
   /** Evicts the world. A proc stays unreachable, and no proc replies to the request to stop. */
@@ -129,16 +122,7 @@ final class LiveWorld {
     loseSightOf(0);
     passes(new Deadline.Eviction(fleet.world()));
     passes(new Deadline.StopTimeout(fleet.world()));
-  }
-
-  void requireNothingLeft() {
-    require(worlds.snapshot(SnapshotFilter.all()).isEmpty(), "a world is left");
-    require(
-        worlds.supervision(fleet.world()) instanceof WorldSupervisionReply.NotSupervised,
-        "the evicted world is still supervised");
-    require(
-        fleet.members().stream().allMatch(member -> worlds.lookup(member.proc()).isEmpty()),
-        "a proc of the evicted world still has an address");
+    require(worlds.snapshot(SnapshotFilter.all()).isEmpty(), "the evicted world is left");
   }
 
   private void passes(Deadline deadline) {
@@ -168,12 +152,6 @@ final class LiveWorld {
       live = true;
     } else if (event instanceof WorldEvent.Unhealthy || event instanceof WorldEvent.Stopped) {
       live = false;
-    }
-  }
-
-  static void require(boolean condition, String otherwise) {
-    if (!condition) {
-      throw new IllegalStateException(otherwise);
     }
   }
 }

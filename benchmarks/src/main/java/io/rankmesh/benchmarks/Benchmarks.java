@@ -1,0 +1,71 @@
+package io.rankmesh.benchmarks;
+
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Runs one benchmark, and prints its results as a Markdown table. */
+@Command(name = "benchmark", description = "Runs a benchmark of docs/reference/performance.md.")
+public final class Benchmarks implements Callable<Integer> {
+  private enum Name {
+    STARTUP,
+    RECOVERY,
+    CALLS,
+    CASTS,
+    COLLECTIVES,
+    SCALE
+  }
+
+  @Parameters(
+      paramLabel = "NAME",
+      description = "startup, recovery, calls, casts, collectives or scale.")
+  private Name name;
+
+  @Option(
+      names = "--jvms",
+      paramLabel = "N",
+      defaultValue = "4",
+      description = "Number of JVM procs, or of hosts for casts (default: ${DEFAULT-VALUE}).")
+  private int jvms;
+
+  @Option(
+      names = "--procs",
+      paramLabel = "N",
+      defaultValue = "1000",
+      description = "Number of local or simulated procs (default: ${DEFAULT-VALUE}).")
+  private int procs;
+
+  @Option(
+      names = "--max-runs",
+      paramLabel = "N",
+      description = "Limit the runs and the warm-up of each operation, for a quick trial.")
+  private Optional<Integer> maxRuns = Optional.empty();
+
+  @Option(names = "--help", usageHelp = true, description = "Show this help and exit.")
+  private boolean help;
+
+  private Benchmarks() {}
+
+  /** Runs the benchmark. The exit code is 0 if all measurements succeed. */
+  public static void main(String[] args) {
+    System.exit(
+        new CommandLine(new Benchmarks()).setCaseInsensitiveEnumValuesAllowed(true).execute(args));
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    Results results = new Results(System.out, maxRuns.orElse(Integer.MAX_VALUE));
+    switch (name) {
+      case STARTUP -> LifecycleBenchmarks.startup(results, jvms, procs);
+      case RECOVERY -> LifecycleBenchmarks.recovery(results, jvms);
+      case CALLS -> MessagingBenchmarks.calls(results, jvms);
+      case CASTS -> MessagingBenchmarks.casts(results, jvms, procs);
+      case COLLECTIVES -> MessagingBenchmarks.collectives(results, jvms);
+      case SCALE -> ScaleBenchmark.run(results, procs);
+    }
+    return 0;
+  }
+}

@@ -1,0 +1,56 @@
+package io.rankmesh.benchmarks;
+
+import io.rankmesh.protocol.host.HostNode;
+import java.lang.ref.Reference;
+import java.util.Iterator;
+import java.util.Random;
+
+/** Measures the decisions of the control plane's core, without actors, network or storage. */
+final class ScaleBenchmark {
+  /** The serial collector leaves some garbage, except in every fourth full collection. */
+  private static final int COLLECTIONS = 4;
+
+  private ScaleBenchmark() {}
+
+  static void run(Results results, int procs) throws Exception {
+    Fleet fleet = new Fleet(procs);
+    // A control plane rarely creates or evicts a large world, so these run without a warm-up.
+    LiveWorld first = new LiveWorld(fleet);
+    results.measure("create and join all", 0, 1, () -> Results.time(first::start));
+    results.measure("eviction", 0, 1, () -> Results.time(first::evict));
+
+    LiveWorld world = LiveWorld.of(fleet);
+    Random random = new Random(1);
+    results.measure(
+        "health change",
+        50_000,
+        50_000,
+        () -> Results.time(() -> world.flap(random.nextInt(procs))).dividedBy(2));
+    results.measure("snapshot of all", 50, 50, () -> Results.time(world::snapshot));
+    Iterator<HostNode> hosts = fleet.hosts().iterator();
+    int losses = Math.min(100, fleet.hosts().size());
+    results.measure("host loss", 0, losses, () -> Results.time(() -> world.lose(hosts.next())));
+    results.print("memory per proc", retainedBytes(procs) / procs + " B");
+    Reference.reachabilityFence(world);
+    Reference.reachabilityFence(first);
+  }
+
+  /** Returns the heap that the core retains for a world, including its names and addresses. */
+  private static long retainedBytes(int procs) {
+    long before = usedBytes();
+    Object core = LiveWorld.of(new Fleet(procs)).core();
+    long after = usedBytes();
+    Reference.reachabilityFence(core);
+    return after - before;
+  }
+
+  private static long usedBytes() {
+    Runtime runtime = Runtime.getRuntime();
+    long least = Long.MAX_VALUE;
+    for (int i = 0; i < COLLECTIONS; i++) {
+      System.gc();
+      least = Math.min(least, runtime.totalMemory() - runtime.freeMemory());
+    }
+    return least;
+  }
+}
