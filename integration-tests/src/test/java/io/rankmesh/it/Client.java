@@ -16,8 +16,9 @@ import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.SliceName;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 
-/** A client of a mesh: a node in this JVM that joins the cluster. */
+/** A client of a mesh: a node in this JVM. */
 public final class Client implements AutoCloseable {
   /**
    * Settings for leaving without waiting. The other nodes are ended next, so they need not be
@@ -27,9 +28,24 @@ public final class Client implements AutoCloseable {
       "akka.coordinated-shutdown.run-by-actor-system-terminate = off";
 
   private final ActorSystem<Void> system;
+  private final Supplier<Mesh> mesh;
 
   private Client(ActorSystem<Void> system) {
+    this(system, () -> Mesh.get(system));
+  }
+
+  private Client(ActorSystem<Void> system, Supplier<Mesh> mesh) {
     this.system = system;
+    this.mesh = mesh;
+  }
+
+  /** Attaches to the mesh as a command does, without joining the cluster. */
+  public static Client attached(String address) {
+    ActorSystem<Void> system =
+        NodeConfig.startClient(
+            NodeConfig.SYSTEM_NAME, NodeConfig.detached().address("127.0.0.1", 0).load());
+    Mesh mesh = Waiting.get("the mesh at " + address, Mesh.attach(system, List.of(address)));
+    return new Client(system, () -> mesh);
   }
 
   /** Joins the mesh with a node at {@code address}, and these settings. */
@@ -73,7 +89,7 @@ public final class Client implements AutoCloseable {
   }
 
   private Mesh mesh() {
-    return Mesh.get(system);
+    return mesh.get();
   }
 
   @Override

@@ -58,7 +58,7 @@ public final class RunningMesh implements AutoCloseable {
 
   /** Spawns an actor of a type that the procs know on all ranks of a world. */
   public void spawn(String world, String name, String type, String params) {
-    try (Client client = Client.of(seed)) {
+    try (Client client = Client.attached(seed)) {
       Waiting.get("the spawn of " + name, client.actor(world, name).spawn(type, params));
     }
   }

@@ -107,7 +107,7 @@ class RunIT {
 
         String type = GreetingProgram.class.getName() + "#greeter";
         String params = "{\"word\": \"Hi\", \"time\": \"PT1S\"}";
-        try (Client client = Client.of(mesh.seed())) {
+        try (Client client = Client.attached(mesh.seed())) {
           Waiting.until(
               "an actor of the sent code",
               () ->

@@ -90,7 +90,7 @@ final class LatestStacks {
         .thenApply(done -> shown(worlds));
   }
 
-  /** Reads the stacks for a one-off report, bypassing the cache. */
+  /** Reads the stacks for a command, bypassing the cache. */
   CompletableFuture<Map<WorldId, WorldStacks>> readOnce(List<WorldSnapshot> all) {
     List<CompletableFuture<WorldStacks>> replies = running(all).stream().map(this::ask).toList();
     return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
