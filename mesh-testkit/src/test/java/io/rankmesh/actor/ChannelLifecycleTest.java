@@ -108,7 +108,7 @@ class ChannelLifecycleTest {
       World world = mesh.world(twoSlots("slot=2"));
       ActorMesh<Command> first = get(world.at(0).spawn("m", TYPE, new Params()));
       CompletableFuture<String> early = send(first, 0, "initial", 1);
-      assertThat(members(first, 0)).doesNotContain("slot=2");
+      assertThat(members(first, 0)).isEqualTo("slot=2[slot=0]");
       assertThat(early).isNotDone();
 
       get(world.at(1).spawn("m", TYPE, new Params()));

@@ -27,14 +27,14 @@ class OperationsIT {
 
   @Test
   @DisplayName(
-      "SA-26, SA-27, SA-28: planned changes that overlap lose no message, and are no failures")
+      "SA-26, SA-27: planned changes that overlap lose no message, and are no failures")
   void plannedChangesLoseNothing() throws IOException {
     assertThat(run(false).counts().takenAlong()).isZero();
   }
 
   @Test
   @DisplayName(
-      "SA-26, SA-27, SA-28: planned changes converge while ranks, hosts, the control plane and"
+      "SA-26, SA-27: planned changes converge while ranks, hosts, the control plane and"
           + " clients are killed; each message is delivered once or returned")
   void changesConvergeDespiteKills() throws IOException {
     run(true);
