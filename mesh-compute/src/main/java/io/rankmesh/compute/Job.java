@@ -68,7 +68,10 @@ final class Job {
 
   private record CheckProcs() implements Command {}
 
-  private record ProcsRunning() implements Command {}
+  /**
+   * @param hadAllMembers whether no member was down when the check began
+   */
+  private record ProcsRunning(boolean hadAllMembers) implements Command {}
 
   private record MembersTerminated() implements Command {}
 
@@ -147,7 +150,7 @@ final class Job {
         .onMessage(MemberRestarted.class, restarted -> onMemberRestarted(restarted.replacement()))
         .onMessage(GraceExpired.class, expired -> onGraceExpired(expired.attempt()))
         .onMessage(CheckProcs.class, check -> checkProcs())
-        .onMessage(ProcsRunning.class, running -> onProcsRunning())
+        .onMessage(ProcsRunning.class, running -> onProcsRunning(running.hadAllMembers()))
         .onMessage(CannotContinue.class, cannot -> onCannotContinue(cannot.why()))
         .onMessage(MembersTerminated.class, terminated -> onMembersTerminated())
         .onMessage(Stop.class, stop -> fail(stop.cause()))
@@ -247,13 +250,15 @@ final class Job {
    */
   private Behavior<Command> checkProcs() {
     if (state.phase() == JobState.Phase.RECOVERING && procsRunning.isEmpty()) {
+      boolean hasAllMembers = state.hasAllMembers();
       procsRunning = Optional.of(ranks.whenRunning());
       context.pipeToSelf(
           procsRunning
               .get()
               .thenCombine(aborted, (running, replies) -> running)
               .thenCompose(running -> members.failures()),
-          (reported, failure) -> failure == null ? new ProcsRunning() : cannotContinue(failure));
+          (reported, failure) ->
+              failure == null ? new ProcsRunning(hasAllMembers) : cannotContinue(failure));
     }
     return Behaviors.same();
   }
@@ -263,8 +268,12 @@ final class Job {
     return new CannotContinue(cause.getMessage());
   }
 
-  private Behavior<Command> onProcsRunning() {
+  /** A check that began before the last member was back has missed the losses since then. */
+  private Behavior<Command> onProcsRunning(boolean hadAllMembers) {
     procsRunning = Optional.empty();
+    if (!hadAllMembers && state.hasAllMembers()) {
+      return checkProcs();
+    }
     state.onProcsRunning();
     return advance();
   }
