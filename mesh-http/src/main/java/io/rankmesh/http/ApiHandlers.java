@@ -19,7 +19,7 @@ import io.rankmesh.internal.view.TimelineView;
 import io.rankmesh.internal.view.UsageByRank;
 import io.rankmesh.internal.view.WorldDetails;
 import io.rankmesh.internal.view.WorldOverview;
-import io.rankmesh.internal.view.WorldView;
+import io.rankmesh.internal.view.WorldSummary;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
@@ -56,8 +56,8 @@ final class ApiHandlers {
     return overview.get();
   }
 
-  CompletableFuture<WorldView.All> worlds() {
-    return mesh.snapshot(SnapshotFilter.all()).thenApply(WorldView.All::of);
+  CompletableFuture<WorldSummary.All> worlds() {
+    return mesh.snapshot(SnapshotFilter.all()).thenApply(WorldSummary.All::of);
   }
 
   CompletableFuture<HostsView> hosts() {

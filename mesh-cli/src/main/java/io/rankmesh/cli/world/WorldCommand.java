@@ -10,7 +10,7 @@ import io.rankmesh.cli.client.StopProgress;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.internal.view.StopView;
 import io.rankmesh.internal.view.TextRenderer;
-import io.rankmesh.internal.view.WorldView;
+import io.rankmesh.internal.view.WorldSummary;
 import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -39,7 +39,7 @@ public final class WorldCommand {
     @Override
     protected int run(Connection connection) {
       return print(
-          WorldView.All.of(Await.value(connection.attach().snapshot(SnapshotFilter.all()))),
+          WorldSummary.All.of(Await.value(connection.attach().snapshot(SnapshotFilter.all()))),
           TextRenderer::worlds);
     }
   }

@@ -76,10 +76,10 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
     return new OverviewReader(mesh, SnapshotFilter.world(state.world())).readFinished();
   }
 
-  private List<WorldView> others(List<FinishedWorld> all) {
+  private List<WorldSummary> others(List<FinishedWorld> all) {
     return all.stream()
         .filter(other -> !id().equals(Optional.of(other.id())))
-        .map(other -> WorldView.of(other.last(), Optional.of(other)))
+        .map(other -> WorldSummary.of(other.last(), Optional.of(other)))
         .toList();
   }
 

@@ -58,7 +58,7 @@ public final class OverviewText {
 
   /** Renders the status of a world, then what needs attention, the most important first. */
   public static List<String> lines(WorldOverview overview, Instant now) {
-    WorldView world = overview.world();
+    WorldSummary world = overview.world();
     String since = Words.after(" for ", world.since().map(time -> Words.between(time, now)));
     List<String> lines = new ArrayList<>();
     lines.add(
@@ -91,7 +91,7 @@ public final class OverviewText {
   }
 
   /** Returns the number of ranks in each state, such as {@code 997 of 1000 ranks alive, 3 lost}. */
-  private static String rankCounts(WorldView world) {
+  private static String rankCounts(WorldSummary world) {
     RankState normal =
         world.lastStatus() instanceof WorldStatus.Completed ? RankState.COMPLETED : RankState.ALIVE;
     String others =
@@ -153,7 +153,7 @@ public final class OverviewText {
 
   /** Renders the state of a rank in one line, with its place in the shape and its process. */
   public static String rank(WorldOverview overview, int rank) {
-    WorldView world = overview.world();
+    WorldSummary world = overview.world();
     boolean hasPoint = world.shape().isKnown() && world.shape().dimensions().size() > 1;
     String state =
         overview.procs().stream()
@@ -177,7 +177,7 @@ public final class OverviewText {
             Words.after(": ", rank.cause()));
   }
 
-  private static Optional<String> pending(WorldView world, int rank) {
+  private static Optional<String> pending(WorldSummary world, int rank) {
     return world.pending().stream()
         .filter(
             ranks -> ranks.first().rank().value() <= rank && rank <= ranks.last().rank().value())
@@ -195,14 +195,14 @@ public final class OverviewText {
     if (shown < 1) {
       return List.of();
     }
-    Stream<WorldView> first =
+    Stream<WorldSummary> first =
         overview.finished().stream()
             .sorted(Comparator.comparing(WorldOverview::severity))
             .limit(shown)
             .map(WorldOverview::world);
     List<String> lines =
         new ArrayList<>(
-            finished(first, "FINISHED", WorldView::name, overview.at()).lines().toList());
+            finished(first, "FINISHED", WorldSummary::name, overview.at()).lines().toList());
     if (shown < count) {
       lines.add("and " + Words.count(count - shown, "more finished world"));
     }
@@ -210,7 +210,7 @@ public final class OverviewText {
   }
 
   /** Renders finished worlds of the same name; empty if there are none. */
-  static String namesakes(List<WorldView> worlds, Instant now) {
+  static String namesakes(List<WorldSummary> worlds, Instant now) {
     String table =
         finished(
             worlds.stream().limit(MAX_FINISHED),
@@ -221,10 +221,10 @@ public final class OverviewText {
   }
 
   private static String finished(
-      Stream<WorldView> worlds, String title, Function<WorldView, ?> name, Instant now) {
+      Stream<WorldSummary> worlds, String title, Function<WorldSummary, ?> name, Instant now) {
     Table table = new Table(title, "OUTCOME", "AGO", "RAN", "RANKS", "CAUSE");
-    for (WorldView world : worlds.toList()) {
-      WorldView.Ending ending = world.ending().orElseThrow();
+    for (WorldSummary world : worlds.toList()) {
+      WorldSummary.Ending ending = world.ending().orElseThrow();
       table.row(
           name.apply(world),
           ending.outcome(),

@@ -24,7 +24,7 @@ record ProblemsText(ZoneId zone) {
   private static final double MILLIS = 1000;
 
   /** Returns the failures, and what will happen to the world; empty if there are none. */
-  String of(WorldView world) {
+  String of(WorldSummary world) {
     if (world.problems().causes().isEmpty()) {
       return "";
     }
@@ -108,7 +108,7 @@ record ProblemsText(ZoneId zone) {
   }
 
   /** Returns the restarts and how long the world is kept. */
-  private String outlook(WorldView world) {
+  private String outlook(WorldSummary world) {
     ProblemsView problems = world.problems();
     List<String> parts = new ArrayList<>();
     problems

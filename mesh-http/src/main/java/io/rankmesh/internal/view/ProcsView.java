@@ -32,7 +32,7 @@ import java.util.Optional;
  */
 public record ProcsView(
     List<Proc> procs,
-    List<WorldView.Pending> pending,
+    List<WorldSummary.Pending> pending,
     List<HostInfo> unresponsiveHosts,
     @JsonIgnore boolean hasWorlds,
     @JsonIgnore String silence) {
@@ -124,7 +124,7 @@ public record ProcsView(
         procs,
         worlds.stream()
             .flatMap(world -> world.pending().stream())
-            .map(WorldView.Pending::of)
+            .map(WorldSummary.Pending::of)
             .toList(),
         worlds.stream()
             .flatMap(world -> world.hosts().stream())

@@ -33,9 +33,9 @@ public final class TextRenderer {
   private TextRenderer() {}
 
   /** Renders a row for each world. */
-  public static String worlds(WorldView.All all) {
+  public static String worlds(WorldSummary.All all) {
     Table table = new Table("WORLD", "STATUS", "SHAPE", "HOSTS", "PROCS", "LABELS");
-    for (WorldView world : all.worlds()) {
+    for (WorldSummary world : all.worlds()) {
       table.row(
           world.name(),
           world.status(),
@@ -47,13 +47,13 @@ public final class TextRenderer {
     return table.textOr("there are no worlds");
   }
 
-  static String size(WorldView world) {
+  static String size(WorldSummary world) {
     return world.size().map(String::valueOf).orElse("?");
   }
 
   /** Renders the status, failures, hosts and ranks of a world. */
   public static String world(WorldDetails details, Instant now) {
-    WorldView world = details.world();
+    WorldSummary world = details.world();
     return Words.blocks(
         List.of(
             heading(world, now),
@@ -64,7 +64,7 @@ public final class TextRenderer {
             stderr(details)));
   }
 
-  private static String heading(WorldView world, Instant now) {
+  private static String heading(WorldSummary world, Instant now) {
     String status =
         world
             .ending()
@@ -86,7 +86,7 @@ public final class TextRenderer {
         "world %s %s\nshape %s%s%s".formatted(world.name(), status, world.shape(), size, labels));
   }
 
-  private static String ending(WorldView world, WorldView.Ending ending) {
+  private static String ending(WorldSummary world, WorldSummary.Ending ending) {
     String causes = Words.lines(ending.otherCauses().stream().map("CAUSE  "::concat));
     String exits =
         Words.lines(
@@ -95,7 +95,7 @@ public final class TextRenderer {
     return Words.blocks(List.of(causes, exits));
   }
 
-  private static String hosts(WorldView world) {
+  private static String hosts(WorldSummary world) {
     Table table = new Table("HOST", "NODE");
     for (HostView host : world.hosts()) {
       String lost = "lost, with " + world.name() + "[" + host.ranks() + "]";
@@ -115,14 +115,14 @@ public final class TextRenderer {
           rank.node().orElseThrow(),
           Words.labels(rank.labels()));
     }
-    for (WorldView.Pending pending : details.world().pending()) {
+    for (WorldSummary.Pending pending : details.world().pending()) {
       table.row(range(pending), pending.activity(), "-", "-", "-");
     }
     return table.textOr("");
   }
 
   /** Formats ranks, for example {@code train[3]} or {@code train[3] to train[7]}. */
-  static String range(WorldView.Pending ranks) {
+  static String range(WorldSummary.Pending ranks) {
     return ranks.count() == 1 ? ranks.first().toString() : ranks.first() + " to " + ranks.last();
   }
 
@@ -224,7 +224,7 @@ public final class TextRenderer {
           proc.state().map(ChildState::name).orElse(proc.health())
               + proc.cause().map(": "::concat).orElse(silence));
     }
-    for (WorldView.Pending ranks : view.pending()) {
+    for (WorldSummary.Pending ranks : view.pending()) {
       table.row(range(ranks), "-", "-", "-", "-", "-", "-", Words.firstLine(ranks.activity()));
     }
     boolean isShared = view.procs().stream().anyMatch(proc -> !proc.usage().shared().isEmpty());
@@ -338,7 +338,7 @@ public final class TextRenderer {
         "%s  %-14s  %-14s  %s".formatted(time, world, title, text).stripTrailing());
   }
 
-  private static String state(WorldView world) {
+  private static String state(WorldSummary world) {
     String alive = ", %s of %s procs alive".formatted(world.healthyRanks(), size(world));
     return world.status() + ", shape " + world.shape() + (world.lastStatus().isOver() ? "" : alive);
   }

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** A world with each rank that has joined. */
-public record WorldDetails(@JsonUnwrapped WorldView world, List<RankView> procs) {
+public record WorldDetails(@JsonUnwrapped WorldSummary world, List<RankView> procs) {
   public static WorldDetails of(WorldSnapshot world) {
     return of(world, Optional.empty());
   }
 
   static WorldDetails of(WorldSnapshot world, Optional<FinishedWorld> finished) {
-    return new WorldDetails(WorldView.of(world, finished), RankView.of(world.procs()));
+    return new WorldDetails(WorldSummary.of(world, finished), RankView.of(world.procs()));
   }
 }

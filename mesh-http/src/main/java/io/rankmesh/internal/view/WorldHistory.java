@@ -21,7 +21,7 @@ public record WorldHistory(
     @JsonUnwrapped UsageView usage,
     int omitted,
     List<String> notes,
-    @JsonIgnore List<WorldView> namesakes) {
+    @JsonIgnore List<WorldSummary> namesakes) {
 
   private static final int EVENTS = 10;
   static final int TOP_RANKS = 10;
@@ -49,7 +49,7 @@ public record WorldHistory(
         List.of());
   }
 
-  WorldHistory withNamesakes(List<WorldView> others) {
+  WorldHistory withNamesakes(List<WorldSummary> others) {
     return new WorldHistory(details, timeline, usage, omitted, notes, others);
   }
 }

@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
  * @param procs the ranks that have joined, which would make the document too large
  */
 public record WorldOverview(
-    @JsonUnwrapped WorldView world,
+    @JsonUnwrapped WorldSummary world,
     String headline,
     Map<String, String> commands,
     @JsonUnwrapped UsageView usage,
@@ -54,7 +54,7 @@ public record WorldOverview(
     Optional<StacksView.Slowest> slowest = stacks.flatMap(StacksView.Slowest::of);
     Severity severity = Severity.of(world, !outliers.isEmpty() || slowest.isPresent(), now);
     return new WorldOverview(
-        WorldView.of(world),
+        WorldSummary.of(world),
         (world.status() + " " + severity.warning(world.status())).strip(),
         commands.of(world),
         UsageView.of(usage, order, TOP_RANKS, outliers),
@@ -65,7 +65,7 @@ public record WorldOverview(
 
   static WorldOverview of(FinishedWorld world, WorldUsage usage, SuggestedCommands commands) {
     return new WorldOverview(
-        WorldView.of(world.last(), Optional.of(world)),
+        WorldSummary.of(world.last(), Optional.of(world)),
         world.outcome().name(),
         commands.of(world),
         UsageView.of(

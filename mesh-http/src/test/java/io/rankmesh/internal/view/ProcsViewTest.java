@@ -77,7 +77,7 @@ class ProcsViewTest {
     assertThat(Words.firstLine("waiting for a host")).isEqualTo("waiting for a host");
     assertThat(Words.firstLine("lost: it exited with code 3; last lines of stderr:\n  a; b"))
         .isEqualTo("lost: it exited with code 3");
-    assertThat(TextRenderer.range(WorldView.Pending.of(pending(2, "x"))))
+    assertThat(TextRenderer.range(WorldSummary.Pending.of(pending(2, "x"))))
         .isEqualTo("train[2] to train[3]");
   }
 

@@ -25,7 +25,7 @@ record Rendered(String text, String jsonLine) {
   }
 
   static Rendered worlds(SystemSnapshot system) {
-    return of(WorldView.All.of(system), TextRenderer::worlds);
+    return of(WorldSummary.All.of(system), TextRenderer::worlds);
   }
 
   static Rendered history(WorldHistory history) {
@@ -33,7 +33,7 @@ record Rendered(String text, String jsonLine) {
   }
 
   static Rendered problems(WorldSnapshot world, ZoneId zone) {
-    WorldView view = WorldView.of(world);
+    WorldSummary view = WorldSummary.of(world);
     return new Rendered(new ProblemsText(zone).of(view), JsonWriter.line(view.problems()));
   }
 

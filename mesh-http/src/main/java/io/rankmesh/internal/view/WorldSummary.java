@@ -26,7 +26,7 @@ import java.util.Optional;
  * @param ranks the number of ranks in each state
  * @param lastStatus the status while the world existed
  */
-public record WorldView(
+public record WorldSummary(
     WorldId name,
     String status,
     Optional<Instant> since,
@@ -41,9 +41,9 @@ public record WorldView(
     @JsonIgnore WorldStatus lastStatus) {
 
   /** The worlds that exist. */
-  public record All(List<WorldView> worlds) {
+  public record All(List<WorldSummary> worlds) {
     public static All of(SystemSnapshot system) {
-      return new All(system.worlds().stream().map(WorldView::of).toList());
+      return new All(system.worlds().stream().map(WorldSummary::of).toList());
     }
   }
 
@@ -89,12 +89,13 @@ public record WorldView(
   /** Ranks that have ended in the same way. */
   public record Exit(RankSet ranks, String text) {}
 
-  static WorldView of(WorldSnapshot world) {
+  static WorldSummary of(WorldSnapshot world) {
     return of(world, Optional.empty());
   }
 
-  static WorldView of(WorldSnapshot world, Optional<FinishedWorld> finished) {
-    return new WorldView(
+  static WorldSummary of(WorldSnapshot world, Optional<FinishedWorld> finished) {
+    boolean isAbridged = finished.isPresent() && world.procs().isEmpty() && world.hosts().isEmpty();
+    return new WorldSummary(
         world.world(),
         finished.map(one -> one.outcome().name()).orElse(world.status().toString()),
         world.status() instanceof WorldStatus.Unhealthy unhealthy
@@ -104,7 +105,7 @@ public record WorldView(
         Optional.of(world.shape()).filter(Shape::isKnown).map(Shape::size),
         world.labels(),
         counts(world, finished),
-        HostView.of(world),
+        isAbridged ? List.of() : HostView.of(world),
         world.pending().stream().map(Pending::of).toList(),
         ProblemsView.of(world),
         finished.map(Ending::of),

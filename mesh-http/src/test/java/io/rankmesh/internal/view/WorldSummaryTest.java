@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-class WorldViewTest {
+class WorldSummaryTest {
   @Test
   @DisplayName(
       "SA-8: a world is shown with the health of each rank, and the stderr of exited procs")
