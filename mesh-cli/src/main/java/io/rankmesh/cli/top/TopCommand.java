@@ -6,7 +6,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
-import io.rankmesh.internal.view.MeshState;
+import io.rankmesh.internal.view.MeshReading;
 import io.rankmesh.internal.view.Overview;
 import io.rankmesh.internal.view.OverviewReader;
 import io.rankmesh.internal.view.OverviewText;
@@ -52,7 +52,7 @@ public final class TopCommand extends MeshCommand {
         return ExitCode.OK;
       }
     }
-    MeshState state = Await.value(new OverviewReader(mesh, worlds).readOnce());
+    MeshReading state = Await.value(new OverviewReader(mesh, worlds).readOnce());
     return print(Overview.of(state, order), overview -> OverviewText.of(overview, order));
   }
 }

@@ -9,7 +9,7 @@ import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
-import io.rankmesh.internal.view.MeshState;
+import io.rankmesh.internal.view.MeshReading;
 import io.rankmesh.internal.view.Overview;
 import io.rankmesh.internal.view.OverviewReader;
 import io.rankmesh.protocol.time.WallClock;
@@ -58,8 +58,8 @@ final class TopSession {
    * screen.
    */
   void run(Mesh mesh, Measure order) {
-    MeshState first =
-        new MeshState(Await.value(mesh.snapshot(worlds)), Map.of(), Map.of(), WallClock.now());
+    MeshReading first =
+        new MeshReading(Await.value(mesh.snapshot(worlds)), Map.of(), Map.of(), WallClock.now());
     OverviewPane pane = new OverviewPane(Overview.of(first, order), OverviewPane.hasColours());
     pane.sortBy(order);
     TopView view = new TopView(pane, ZoneId.systemDefault(), this::execute);
@@ -115,7 +115,7 @@ final class TopSession {
       while (!isClosedWithin(PAUSE_MS)) {
         changes.drainPermits();
         Object next = Await.value(CompletableFuture.anyOf(reader.read(), terminated));
-        if (next instanceof MeshState state) {
+        if (next instanceof MeshReading state) {
           Overview overview = Overview.of(state, Measure.CPU);
           screen.post(() -> view.show(overview));
         } else {

@@ -14,7 +14,7 @@ import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.admin.WorldUsage;
-import io.rankmesh.internal.view.MeshState;
+import io.rankmesh.internal.view.MeshReading;
 import io.rankmesh.internal.view.Overview;
 import io.rankmesh.rootcause.RootCauses;
 import io.rankmesh.topology.HostId;
@@ -60,7 +60,7 @@ class TopViewTest {
   private static Overview overview(Map<WorldId, WorldUsage> usage, String... worlds) {
     List<WorldSnapshot> all = Stream.of(worlds).sorted().map(TopViewTest::world).toList();
     return Overview.of(
-        new MeshState(new SystemSnapshot(all, List.of(), "run", 1), Map.of(), usage, NOW),
+        new MeshReading(new SystemSnapshot(all, List.of(), "run", 1), Map.of(), usage, NOW),
         Measure.CPU);
   }
 

@@ -53,16 +53,16 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
   }
 
   /** Reads the history of the world. If the recorder does not reply, the view says so. */
-  public CompletableFuture<WorldHistory> history(Mesh mesh) {
+  public CompletableFuture<WorldWithHistory> history(Mesh mesh) {
     boolean isOver = finished.isPresent() || state.status().isOver();
     return mesh.admin()
         .usage(state.world(), id())
         .thenApply(usage -> isOver ? usage : UsageView.running(usage, state))
         .thenCombine(
             mesh.admin().timeline(SliceName.all(state.world()), id()),
-            (usage, timeline) -> WorldHistory.of(details(), usage, timeline))
+            (usage, timeline) -> WorldWithHistory.of(details(), usage, timeline))
         .orTimeout(OverviewReader.commandTimeout(mesh).toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionally(failure -> WorldHistory.unknown(details(), reason(failure)))
+        .exceptionally(failure -> WorldWithHistory.unknown(details(), reason(failure)))
         .thenCombine(
             finishedOfThisName(mesh), (history, all) -> history.withNamesakes(others(all)));
   }

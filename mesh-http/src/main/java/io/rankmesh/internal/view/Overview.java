@@ -34,7 +34,7 @@ public record Overview(
    *
    * @param order selects the top ranks of each world
    */
-  public static Overview of(MeshState state, Measure order) {
+  public static Overview of(MeshReading state, Measure order) {
     SystemSnapshot system = state.system();
     SuggestedCommands commands =
         new SuggestedCommands(state.commands(), system, state.finished().orElse(List.of()));
@@ -65,7 +65,7 @@ public record Overview(
         system.drainingHosts());
   }
 
-  private static List<String> notes(MeshState state) {
+  private static List<String> notes(MeshReading state) {
     List<String> notes = new ArrayList<>();
     if (state.usage().isEmpty() || state.finished().isEmpty()) {
       notes.add("usage and finished worlds are unknown: " + OverviewReader.NO_REPLY);

@@ -77,12 +77,12 @@ public final class OverviewReader {
   }
 
   /** Returns the state for a live view. Its stacks, if any, are at most 60 s old. */
-  public CompletableFuture<MeshState> read() {
+  public CompletableFuture<MeshReading> read() {
     return read(stacks::read, REFRESH_TIMEOUT);
   }
 
   /** Returns the state for a command, with fresh stacks from the hosts that reply. */
-  public CompletableFuture<MeshState> readOnce() {
+  public CompletableFuture<MeshReading> readOnce() {
     return read(stacks::readOnce, commandTimeout(mesh));
   }
 
@@ -96,7 +96,7 @@ public final class OverviewReader {
     return finished.getOrLatest(commandTimeout(mesh)).thenApply(all -> all.orElse(List.of()));
   }
 
-  private CompletableFuture<MeshState> read(
+  private CompletableFuture<MeshReading> read(
       Function<List<WorldSnapshot>, CompletableFuture<Map<WorldId, WorldStacks>>> readStacks,
       Duration timeout) {
     var used = usage.getOrLatest(timeout);
@@ -106,7 +106,7 @@ public final class OverviewReader {
     return CompletableFuture.allOf(doing, used, ended)
         .thenApply(
             done ->
-                new MeshState(
+                new MeshReading(
                     snapshot.join(),
                     doing.join(),
                     used.join(),

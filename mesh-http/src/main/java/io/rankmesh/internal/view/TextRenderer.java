@@ -146,7 +146,7 @@ public final class TextRenderer {
   }
 
   /** Renders a world with its last events, its usage and the other worlds of its name. */
-  public static String history(WorldHistory history, Instant now) {
+  public static String history(WorldWithHistory history, Instant now) {
     WorldId name = history.details().world().name();
     UsageView usage = history.usage();
     String totals = UsageText.totals(usage);
@@ -156,13 +156,14 @@ public final class TextRenderer {
             timeline(history),
             (totals.isEmpty() ? "" : "all ranks: " + totals + "\n")
                 + String.join(
-                    "\n", UsageText.table(name, usage, Measure.CPU, WorldHistory.TOP_RANKS + 2)),
+                    "\n",
+                    UsageText.table(name, usage, Measure.CPU, WorldWithHistory.TOP_RANKS + 2)),
             Words.lines(usage.outliers().stream().map(outlier -> UsageText.outlier(name, outlier))),
             Words.lines(history.notes().stream()),
             OverviewText.namesakes(history.namesakes(), now)));
   }
 
-  private static String timeline(WorldHistory history) {
+  private static String timeline(WorldWithHistory history) {
     Table table = new Table("TIME", "EVENT", "RANKS", "");
     for (TimelineEntry entry : history.timeline()) {
       Duration length = Duration.between(entry.from(), entry.to());

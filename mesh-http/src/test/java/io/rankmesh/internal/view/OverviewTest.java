@@ -62,7 +62,7 @@ class OverviewTest {
 
     Rendered overview =
         Rendered.overview(
-            new MeshState(
+            new MeshReading(
                 Scenes.snapshot(Scenes.UNHEALTHY), Map.of(Scenes.TRAIN, stacks), Map.of(), NOW));
 
     assertThat(List.of(overview.text(), overview.jsonLine()))
@@ -75,7 +75,7 @@ class OverviewTest {
     SystemSnapshot system =
         new SystemSnapshot(List.of(), List.of(), List.of(Scenes.NODE), "run", 1, Optional.empty());
 
-    assertThat(Rendered.overview(new MeshState(system, Map.of(), Map.of(), NOW)).text())
+    assertThat(Rendered.overview(new MeshReading(system, Map.of(), Map.of(), NOW)).text())
         .endsWith("1 host, 1 draining\n\nDRAINING  10.0.0.1:25521");
     assertThat(JsonWriter.line(HostsView.of(system))).contains("\"draining\":true");
   }
@@ -85,7 +85,7 @@ class OverviewTest {
   void showsWhatNeedsAttention() {
     Rendered overview =
         Rendered.overview(
-            new MeshState(
+            new MeshReading(
                 Scenes.snapshot(Scenes.UNHEALTHY), Map.of(Scenes.TRAIN, STACKS), Map.of(), NOW));
 
     assertThat(overview.text())
@@ -106,7 +106,8 @@ class OverviewTest {
 
   @Test
   void showsThatThereIsNothing() {
-    assertThat(Rendered.overview(new MeshState(Scenes.snapshot(), Map.of(), Map.of(), NOW)).text())
+    assertThat(
+            Rendered.overview(new MeshReading(Scenes.snapshot(), Map.of(), Map.of(), NOW)).text())
         .isEqualTo("there are no worlds; 0 hosts");
   }
 }

@@ -28,7 +28,7 @@ record Rendered(String text, String jsonLine) {
     return of(WorldSummary.All.of(system), TextRenderer::worlds);
   }
 
-  static Rendered history(WorldHistory history) {
+  static Rendered history(WorldWithHistory history) {
     return of(history, view -> TextRenderer.history(view, Instant.EPOCH));
   }
 
@@ -37,7 +37,7 @@ record Rendered(String text, String jsonLine) {
     return new Rendered(new ProblemsText(zone).of(view), JsonWriter.line(view.problems()));
   }
 
-  static Rendered overview(MeshState state) {
+  static Rendered overview(MeshReading state) {
     return of(Overview.of(state, Measure.CPU), view -> OverviewText.of(view, Measure.CPU));
   }
 

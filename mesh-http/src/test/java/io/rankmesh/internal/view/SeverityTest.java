@@ -38,7 +38,7 @@ class SeverityTest {
   @Test
   @DisplayName("ST-20: the worst world comes first, in the text and in JSON")
   void theWorstWorldComesFirst() {
-    MeshState overview =
+    MeshReading overview =
         overview(
             world("a", LIVE, ALIVE, Optional.empty()),
             world("b", UNHEALTHY, ALIVE, Optional.empty()),
@@ -59,7 +59,7 @@ class SeverityTest {
   @Test
   @DisplayName("ST-21: a world that is LIVE again is healthy only 10 min after its last failure")
   void aRecentFailureIsNotHealthy() {
-    MeshState overview =
+    MeshReading overview =
         overview(recovered("a", Duration.ofMinutes(10)), recovered("b", Duration.ofMinutes(9)));
 
     assertThat(Overview.of(overview, Measure.CPU).worlds())
@@ -74,7 +74,7 @@ class SeverityTest {
   void tellsThatTheRecorderIsSilent() {
     Rendered report =
         Rendered.overview(
-            new MeshState(
+            new MeshReading(
                 Scenes.snapshot(),
                 Map.of(),
                 Optional.empty(),
@@ -87,8 +87,8 @@ class SeverityTest {
     assertThat(report.jsonLine()).contains("\"notes\":[\"" + note);
   }
 
-  private static MeshState overview(WorldSnapshot... worlds) {
-    return new MeshState(Scenes.snapshot(worlds), Map.of(), Map.of(), NOW);
+  private static MeshReading overview(WorldSnapshot... worlds) {
+    return new MeshReading(Scenes.snapshot(worlds), Map.of(), Map.of(), NOW);
   }
 
   private static WorldSnapshot recovered(String name, Duration ago) {

@@ -135,7 +135,7 @@ class UsageViewTest {
   void extendsTheOverview() {
     Rendered overview =
         Rendered.overview(
-            new MeshState(
+            new MeshReading(
                 Scenes.snapshot(Scenes.UNHEALTHY), Map.of(), Map.of(Scenes.TRAIN, LOCAL), NOW));
 
     assertThat(overview.text())
@@ -164,7 +164,8 @@ class UsageViewTest {
             "'omitted':3,'series':{'cpu':{'at':[7],'min':[0],'median':[0.123],'max':[1],"
                 + "'total':[2.5],'minRank':[3],'maxRank':[4]}}}");
     assertThat(
-            Rendered.history(WorldHistory.of(WorldDetails.of(Scenes.UNHEALTHY), LOCAL, timeline))
+            Rendered.history(
+                    WorldWithHistory.of(WorldDetails.of(Scenes.UNHEALTHY), LOCAL, timeline))
                 .text())
         .contains("FAILURE  11     exited (11s)\nand 5 earlier events", "all ranks: CPU 139%")
         .doesNotContain("FAILURE  1 ")

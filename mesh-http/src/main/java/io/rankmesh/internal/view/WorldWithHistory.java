@@ -15,7 +15,7 @@ import java.util.List;
  * @param notes what is missing, and why
  * @param namesakes other finished worlds of this name, newest first
  */
-public record WorldHistory(
+public record WorldWithHistory(
     @JsonUnwrapped WorldDetails details,
     List<TimelineEntry> timeline,
     @JsonUnwrapped UsageView usage,
@@ -26,10 +26,10 @@ public record WorldHistory(
   private static final int EVENTS = 10;
   static final int TOP_RANKS = 10;
 
-  static WorldHistory of(WorldDetails details, WorldUsage usage, WorldTimeline timeline) {
+  static WorldWithHistory of(WorldDetails details, WorldUsage usage, WorldTimeline timeline) {
     List<TimelineEntry> all = timeline.entries();
     int first = Math.max(0, all.size() - EVENTS);
-    return new WorldHistory(
+    return new WorldWithHistory(
         details,
         all.subList(first, all.size()),
         UsageView.of(usage, Measure.CPU, TOP_RANKS, Outlier.of(usage)),
@@ -38,9 +38,9 @@ public record WorldHistory(
         List.of());
   }
 
-  static WorldHistory unknown(WorldDetails details, String reason) {
+  static WorldWithHistory unknown(WorldDetails details, String reason) {
     WorldUsage none = UsageView.noSamples(details.world().name());
-    return new WorldHistory(
+    return new WorldWithHistory(
         details,
         List.of(),
         UsageView.of(none, Measure.CPU, TOP_RANKS, List.of()),
@@ -49,7 +49,7 @@ public record WorldHistory(
         List.of());
   }
 
-  WorldHistory withNamesakes(List<WorldSummary> others) {
-    return new WorldHistory(details, timeline, usage, omitted, notes, others);
+  WorldWithHistory withNamesakes(List<WorldSummary> others) {
+    return new WorldWithHistory(details, timeline, usage, omitted, notes, others);
   }
 }

@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param finished newest first; empty if the recorder has not replied
  * @param at the time of the snapshot
  */
-public record MeshState(
+public record MeshReading(
     SystemSnapshot system,
     Map<WorldId, WorldStacks> stacks,
     Optional<Map<WorldId, WorldUsage>> usage,
@@ -28,7 +28,7 @@ public record MeshState(
     Instant at) {
 
   /** Creates a state without finished worlds. */
-  public MeshState(
+  public MeshReading(
       SystemSnapshot system,
       Map<WorldId, WorldStacks> stacks,
       Map<WorldId, WorldUsage> usage,
