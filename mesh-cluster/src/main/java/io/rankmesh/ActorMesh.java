@@ -6,16 +6,17 @@ import akka.actor.typed.ActorRef;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
+import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.StatusMesh;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableException;
+import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.internal.ask.ActorCalls;
 import io.rankmesh.internal.ask.AskMessages;
 import io.rankmesh.internal.ask.AskTimeout;
 import io.rankmesh.internal.ask.Recipients;
 import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Caster.Group;
-import io.rankmesh.internal.cast.Initialization;
 import io.rankmesh.internal.cast.SentCast;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.link.Links;
@@ -54,9 +55,10 @@ import java.util.function.Supplier;
  * outpaces the members fills their queues. {@link #deliver}, {@link #sink} and {@link #flow}
  * provide back-pressure.
  *
- * <p>If members restart ({@link Ownership#restartOnFailure}), a planned restart, move or drain
- * returns nothing: messages and asks are held, and reach the successor in order, after its
- * {@linkplain #onReplaced initialization}.
+ * <p>During a planned restart, move or drain, a member finishes its mailbox. Later messages are
+ * returned as {@link UndeliverableReason.ProcLost} with {@code isPlanned}, and asks fail with
+ * {@link FailureKind#STOPPED_ON_REQUEST}, until the member has been {@linkplain #onReplaced
+ * restarted}.
  *
  * <p>Indices and ranks are relative to this mesh or slice: ranks are 0 to {@link #size} - 1, in
  * row-major order of its {@link #shape}.
@@ -67,7 +69,6 @@ public final class ActorMesh<M> {
   private final WorldClient world;
   private final Shared shared;
   private final Slice slice;
-  private final Optional<Initialization> initialization; // in the handle of a successor
   private final Supplier<Group> members;
 
   /**
@@ -87,16 +88,10 @@ public final class ActorMesh<M> {
   record Owned(MemberSpawner spawner, SupervisorHandle supervisor) {}
 
   ActorMesh(WorldClient world, Shared shared, Slice slice) {
-    this(world, shared, slice, Optional.empty());
-  }
-
-  private ActorMesh(
-      WorldClient world, Shared shared, Slice slice, Optional<Initialization> initialization) {
-    this.initialization = initialization;
     this.world = world;
     this.shared = shared;
     this.slice = slice;
-    this.members = world.members(shared.name(), slice, initialization);
+    this.members = world.members(shared.name(), slice);
   }
 
   /** Returns the name of the actor on each rank. */
@@ -133,7 +128,7 @@ public final class ActorMesh<M> {
    * @throws IllegalArgumentException if the dimension or an index does not exist
    */
   public ActorMesh<M> slice(String dimension, Selection positions) {
-    return new ActorMesh<>(world, shared, slice.select(dimension, positions), initialization);
+    return new ActorMesh<>(world, shared, slice.select(dimension, positions));
   }
 
   /**
@@ -143,8 +138,7 @@ public final class ActorMesh<M> {
    *     form a slice
    */
   public ActorMesh<M> withLabel(String key, String value) {
-    return new ActorMesh<>(
-        world, shared, world.placement().withLabel(slice, key, value), initialization);
+    return new ActorMesh<>(world, shared, world.placement().withLabel(slice, key, value));
   }
 
   /**
@@ -153,8 +147,7 @@ public final class ActorMesh<M> {
    * @throws IndexOutOfBoundsException if the rank is not in 0 to {@link #size} - 1
    */
   public ActorMesh<M> at(int rank) {
-    return new ActorMesh<>(
-        world, shared, Slice.ofRank(world.shape(), slice.baseRank(rank)), initialization);
+    return new ActorMesh<>(world, shared, Slice.ofRank(world.shape(), slice.baseRank(rank)));
   }
 
   /**
@@ -317,8 +310,7 @@ public final class ActorMesh<M> {
    * Prepares a request to every member. The {@link Ask} determines how replies are collected.
    *
    * <p>If the message is a record with {@code replyTo} as a component, one copy is sent to each
-   * node. Otherwise a separate message is created and sent for each member, and created again, on
-   * another thread, if it is held for a successor.
+   * node. Otherwise a separate message is created and sent for each member.
    *
    * @param replies type of the replies
    * @param message creates the message; its argument is the {@code replyTo} reference
@@ -414,8 +406,8 @@ public final class ActorMesh<M> {
 
   /**
    * Calls the listener each time a member has been restarted, after a failure or a planned change
-   * ({@link FailurePolicy#REPLACE_RANK}). What the listener casts or asks reaches the successor
-   * before the messages of any other sender, including those that were held for it.
+   * ({@link FailurePolicy#REPLACE_RANK}). The new member has no state, and the messages of other
+   * senders may reach it before those of the listener.
    *
    * <pre>{@code
    * workers.onReplaced(replaced -> workers.at(replaced.rank()).cast(new Init(state)));
@@ -428,32 +420,6 @@ public final class ActorMesh<M> {
    */
   public void onReplaced(Consumer<MemberReplacement> listener) {
     supervisor().onReplaced(listener);
-  }
-
-  /**
-   * Initializes each successor like {@link #onReplaced}, but asynchronously. Until the returned
-   * stage completes, only the given handle reaches the successor, and all other messages are held.
-   *
-   * <pre>{@code
-   * workers.onReplacedAsync(
-   *     (replaced, successor) ->
-   *         store.load(replaced.rank()).thenCompose(state -> successor.deliver(new Init(state))));
-   * }</pre>
-   *
-   * <p>If the initializer fails or exceeds {@code mesh.client.advanced.spawn-timeout}, that is a
-   * failure of the member. It is restarted again, and the messages stay held.
-   *
-   * @param initializer receives a slice with the successor alone; called on an actor's thread, and
-   *     must not block
-   * @throws IllegalStateException if this handle is from {@link WorldSlice#actors}
-   */
-  public void onReplacedAsync(
-      BiFunction<MemberReplacement, ActorMesh<M>, ? extends CompletionStage<?>> initializer) {
-    supervisor()
-        .initializeWith(
-            (replaced, its) ->
-                initializer.apply(
-                    replaced, new ActorMesh<>(world, shared, its.slice(), Optional.of(its))));
   }
 
   /**

@@ -11,7 +11,6 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.client.Attachment;
 import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.CodeUpload;
@@ -24,6 +23,7 @@ import io.rankmesh.internal.client.WorldLookup;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.launch.ProcHost;
+import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.recorder.Recorder;
 import io.rankmesh.protocol.system.StopScope;
@@ -94,7 +94,7 @@ public final class Mesh implements Extension, AutoCloseable {
         ended,
         () -> {
           if (!system().getWhenTerminated().toCompletableFuture().isDone()) {
-            Casts.get(system()).drain().join();
+            Links.get(system()).drain().join();
           }
           action.run();
         });
@@ -103,8 +103,8 @@ public final class Mesh implements Extension, AutoCloseable {
   /**
    * Closes the connection that {@link #connect} opened, or stops the mesh that it started in this
    * JVM. Worlds on other nodes keep running. First waits for messages that are still being
-   * transferred or held for a restarting member, at most for {@code mesh.link.delivery-timeout}.
-   * Has no effect on a mesh from {@link #get} or {@link #attach}.
+   * transferred, at most for {@code mesh.link.delivery-timeout}. Has no effect on a mesh from
+   * {@link #get} or {@link #attach}.
    */
   @Override
   public void close() {

@@ -64,9 +64,7 @@ public final class NamedActor {
                         Slice.all(world.shape()),
                         type,
                         world.controlPlaneClient().codec().encodeJson(params),
-                        Optional.empty(),
-                        false,
-                        false))
+                        Optional.empty()))
         .thenApply(started -> started.stream().map(GspawnResult.Success::actorId).toList());
   }
 

@@ -54,8 +54,8 @@ public record Ownership(
   /**
    * Restarts a failed member on its rank, with the same parameters. The member restarts immediately
    * if its proc is alive. If the proc is lost, the member restarts when the proc has been replaced,
-   * which requires a world with {@link WorldSpec#respawn()}. During a planned restart, move or
-   * drain, messages to the member are held for its successor ({@link ActorMesh#onReplaced}).
+   * which requires a world with {@link WorldSpec#respawn()}. The member also restarts after a
+   * planned restart, move or drain, which is no failure.
    *
    * <p>The actor mesh fails if a member fails more than {@code mesh.client.max-restarts} times
    * within {@code mesh.client.restart-window}.

@@ -2,13 +2,16 @@ package io.rankmesh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.ActorType;
+import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
@@ -16,17 +19,18 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** Numbers that one actor sends to a restartable one, which reports each to it. */
+/** Numbers that one actor sends to another, which reports each to it. Thread-safe. */
 final class NumberStream {
   static final ActorType<Report, String> SOURCE =
       ActorType.of("number-source", Report.class, String.class, NumberStream::source);
-  static final ActorType<Numbered, String> SINK =
-      ActorType.of("number-sink", Numbered.class, String.class, NumberStream::sink);
+  static final ActorType<Message, String> SINK =
+      ActorType.of("number-sink", Message.class, String.class, NumberStream::sink);
 
   /** The streams of the sources in this JVM. */
   static final Map<ProcId, NumberStream> ALL = new ConcurrentHashMap<>();
@@ -37,10 +41,16 @@ final class NumberStream {
   private final Ports ports;
   private final Queue<Report> reports = new ConcurrentLinkedQueue<>();
   private final Queue<Undeliverable> returned = new ConcurrentLinkedQueue<>();
-  private final BitSet casts = new BitSet();
+  private final Map<Integer, Reply<Integer>> replies = new ConcurrentHashMap<>();
+  private final BitSet byName = new BitSet();
   private int sent;
+  private int asked;
 
-  record Numbered(int number, ActorId source) implements MeshSerializable {}
+  sealed interface Message extends MeshSerializable {}
+
+  record Numbered(int number, ActorId source) implements Message {}
+
+  record Asked(Numbered numbered, ActorRef<Integer> replyTo) implements Message {}
 
   record Report(int number, long incarnation) implements MeshSerializable {}
 
@@ -66,53 +76,89 @@ final class NumberStream {
         });
   }
 
-  private static Behavior<Numbered> sink(SpawnContext spawn, String unused) {
+  private static Behavior<Message> sink(SpawnContext spawn, String unused) {
     return Behaviors.receiveMessage(
         message -> {
-          spawn.ports().send(message.source(), new Report(message.number(), spawn.startNumber()));
+          Numbered numbered = message instanceof Asked ask ? ask.numbered() : (Numbered) message;
+          spawn.ports().send(numbered.source(), new Report(numbered.number(), spawn.startNumber()));
+          if (message instanceof Asked ask) {
+            ask.replyTo().tell(numbered.number());
+          }
           return Behaviors.same();
         });
   }
 
-  /** Sends a few numbers by name, and every third as a cast if a mesh is given. */
-  void sendTo(ActorId sink, Optional<ActorMesh<Numbered>> mesh) {
-    for (int i = 0; i < 5 && sent - reports.size() < WINDOW; i++) {
-      Numbered message = new Numbered(sent++, ports.id());
-      if (mesh.isPresent() && sent % 3 == 0) {
-        casts.set(message.number());
-        mesh.get().cast(message);
-      } else {
-        ports.send(sink, message);
-      }
+  /** Sends a number by name. */
+  synchronized void sendTo(ActorId sink) {
+    if (hasRoom()) {
+      byName.set(sent);
+      ports.send(sink, next());
     }
   }
 
-  /** Returns true if the sink has reported from this incarnation, or the stream has failed. */
+  /** Casts a number to the only member of a mesh, and asks it with the next one. */
+  synchronized void sendTo(ActorMesh<Message> sink) {
+    if (hasRoom()) {
+      sink.onReturned(returned::add);
+      sink.cast(next());
+      Numbered numbered = next();
+      asked++;
+      sink.ask(Integer.class, replyTo -> new Asked(numbered, replyTo))
+          .gather()
+          .thenAccept(gathered -> replies.put(numbered.number(), gathered.replies().get(0)));
+    }
+  }
+
+  private Numbered next() {
+    return new Numbered(sent++, ports.id());
+  }
+
+  private boolean hasRoom() {
+    return sent - outcomes().count() < WINDOW;
+  }
+
+  /** Returns the numbers that were handled or have come back. */
+  private IntStream outcomes() {
+    return Stream.of(
+            reports.stream().map(Report::number),
+            returned.stream().map(back -> ((Numbered) back.message()).number()),
+            replies.keySet().stream()
+                .filter(number -> replies.get(number) instanceof Reply.Failure))
+        .flatMapToInt(numbers -> numbers.mapToInt(Integer::intValue));
+  }
+
+  /** Returns true if the sink has reported from this incarnation. */
   boolean hasReached(long incarnation) {
-    return !returned.isEmpty()
-        || reports.stream().anyMatch(report -> report.incarnation() == incarnation);
+    return reports.stream().anyMatch(report -> report.incarnation() == incarnation);
+  }
+
+  /** Asserts that each number was handled once and in order, or came back for a planned change. */
+  synchronized void assertComplete() {
+    Waiting.until("all outcomes", () -> outcomes().count() >= sent && replies.size() == asked);
+    assertThat(returned.stream().map(Undeliverable::reason).distinct())
+        .allMatch(why -> why instanceof ProcLost lost && lost.isPlanned());
+    assertThat(replies.values().stream().filter(Reply.Failure.class::isInstance).distinct())
+        .allMatch(reply -> ((Reply.Failure<?>) reply).kind() == FailureKind.STOPPED_ON_REQUEST);
+    assertThat(outcomes().sorted().toArray()).isEqualTo(IntStream.range(0, sent).toArray());
+    assertOrdered();
   }
 
   /**
    * Reports of different incarnations may overtake each other, and a cast may overtake messages by
-   * name that wait for the address of the successor.
+   * name that wait for an address.
    */
-  void assertComplete() {
-    Waiting.until("all reports", () -> reports.size() >= sent || !returned.isEmpty());
-    assertThat(returned).isEmpty();
+  private void assertOrdered() {
     List<Report> all =
         reports.stream().sorted(Comparator.comparingLong(Report::incarnation)).toList();
     int lastByName = -1;
     int last = -1;
     for (int i = 0; i < all.size(); i++) {
       int number = all.get(i).number();
-      boolean isCast = casts.get(number);
       assertThat(number)
           .as("%s: %s", ports, all.subList(Math.max(0, i - 3), Math.min(all.size(), i + 8)))
-          .isGreaterThan(isCast ? last : lastByName);
-      lastByName = isCast ? lastByName : number;
+          .isGreaterThan(byName.get(number) ? lastByName : last);
+      lastByName = byName.get(number) ? number : lastByName;
       last = Math.max(last, number);
     }
-    assertThat(all).hasSize(sent);
   }
 }

@@ -149,8 +149,6 @@ class OwnedMeshTest {
                 world.slice(),
                 Echo.TYPE.name(),
                 world.client().controlPlaneClient().codec().encode(new Echo.Params(-1)),
-                Optional.of(lease),
-                false,
-                false));
+                Optional.of(lease)));
   }
 }

@@ -10,25 +10,31 @@ import io.rankmesh.Echo.Heard;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.cast.Caster;
+import io.rankmesh.internal.cast.Casts;
+import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -120,19 +126,18 @@ class RequestedRestartsTest {
   }
 
   @Test
-  @DisplayName("RT-14: messages by name follow a rank to each host, and overtake no cast")
-  void messagesByNameFollowALocalRank() {
+  @DisplayName("while a local rank moves, each message is handled once or returned as planned")
+  void messagesFollowALocalRank() {
     assertMessagesFollow(WorldSpec.named("followed").shape("slot=1").local(), 3);
   }
 
   @Test
-  @Tag("faults")
-  @DisplayName("RT-14: messages by name follow a rank with its own JVM")
-  void messagesByNameFollowAProcess() {
+  @DisplayName("while a JVM proc moves, each message is handled once or returned as planned")
+  void messagesFollowAProcess() {
     assertMessagesFollow(WorldSpec.named("pursued").shape("slot=1").jvm(), 1);
   }
 
-  /** Each host has a sender. The one on the owner's node also casts. */
+  /** Each host has a sender. The one on the owner's node also casts and asks. */
   private static void assertMessagesFollow(WorldSpec spec, int moves) {
     World senders =
         get(
@@ -150,32 +155,72 @@ class RequestedRestartsTest {
     var state = get(local.mesh().snapshot(SnapshotFilter.world(world.id()))).worlds().get(0);
     int first = hosts.indexOf(state.hosts().get(0).node());
 
-    streams(senders).forEach(stream -> stream.sendTo(name, Optional.empty()));
+    Queue<MemberReplacement> replaced = new ConcurrentLinkedQueue<>();
+    sink.onReplaced(replaced::add);
+    NumberStream own = NumberStream.ALL.get(senders.id().proc(hosts.indexOf(self)));
+    Runnable burst =
+        () -> {
+          streams(senders).forEach(stream -> stream.sendTo(name));
+          own.sendTo(sink);
+        };
+    burst.run();
     streams(senders).forEach(NumberStream::assertComplete);
-    for (int step = 0; step <= moves; step++) {
-      CompletableFuture<List<ProcInfo>> change =
-          step == 0 ? world.restart() : world.moveTo(hosts.get((first + step) % 3));
-      Waiting.until(
-          "the successor",
-          () -> {
-            senders
-                .procs()
-                .forEach(
-                    proc ->
-                        NumberStream.ALL
-                            .get(proc.proc())
-                            .sendTo(
-                                name, Optional.of(sink).filter(any -> proc.node().equals(self))));
-            return change.isDone()
-                && streams(senders)
-                    .allMatch(
-                        stream -> stream.hasReached(get(change).get(0).incarnation().start()));
-          });
+
+    ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
+    try {
+      clock.scheduleWithFixedDelay(burst, 0, 2, TimeUnit.MILLISECONDS);
+      for (int step = 0; step <= moves; step++) {
+        var change = step == 0 ? world.restart() : world.moveTo(hosts.get((first + step) % 3));
+        long start = get(change).get(0).incarnation().start();
+        Waiting.until(
+            "the new member", () -> streams(senders).allMatch(stream -> stream.hasReached(start)));
+      }
+    } finally {
+      clock.shutdown();
     }
 
     streams(senders).forEach(NumberStream::assertComplete);
+    assertThat(get(sink.failures())).isEmpty();
+    assertThat(replaced).hasSize(moves + 1).allMatch(again -> again.failure().isEmpty());
     get(world.stop());
     get(senders.stop());
+  }
+
+  @Test
+  @DisplayName("an ask that a member has begun but not answered before a move fails")
+  void failsAnAbandonedAsk() {
+    World world = get(local.mesh().createWorld(WorldSpec.named("silent").shape("slot=1").local()));
+    ActorMesh<Command> mesh =
+        get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1), Ownership.restartOnFailure()));
+    var ignored = mesh.ask(Heard.class, Echo.StaySilent::new).within(Duration.ofHours(1)).one();
+    get(mesh.deliver(new Echo.Remember("after the ask")));
+
+    get(world.move());
+
+    assertThatThrownBy(() -> get(ignored))
+        .hasMessageContainingAll("silent[0]", "stopped on request");
+    get(world.stop());
+  }
+
+  @Test
+  @DisplayName("a cast is returned for a rank whose proc the sender does not know")
+  void returnsACastToARankWithoutAProc() {
+    World world = get(local.mesh().createWorld(WorldSpec.named("partial").shape("slot=2").local()));
+    get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1)));
+    WorldSnapshot all =
+        get(local.mesh().snapshot(SnapshotFilter.world(world.id()))).worlds().get(0);
+    WorldClient view =
+        new WorldClient(
+            world.client().controlPlaneClient(),
+            all.with(all.hosts(), all.procs().subList(0, 1), List.of()));
+    Queue<Undeliverable> returned = new ConcurrentLinkedQueue<>();
+    Caster caster = Casts.get(local.system()).caster(returned::add);
+
+    var sent = caster.deliver(view.placement().group("echo", world.slice()), new Echo.Remember(""));
+
+    assertThatThrownBy(() -> get(sent.outcome())).hasMessageContaining("partial[1]");
+    assertThat(returned).hasSize(1);
+    get(world.stop());
   }
 
   private static Stream<NumberStream> streams(World senders) {

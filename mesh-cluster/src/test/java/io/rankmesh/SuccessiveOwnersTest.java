@@ -89,9 +89,7 @@ class SuccessiveOwnersTest {
                 world.slice(),
                 Echo.TYPE.name(),
                 encodedParams(),
-                Optional.of(Duration.ofMillis(50)),
-                false,
-                false));
+                Optional.of(Duration.ofMillis(50))));
     ActorMesh<Command> orphans = world.actors("echo", Command.class);
     Waiting.untilAsserted(
         () ->

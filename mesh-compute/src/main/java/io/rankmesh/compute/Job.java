@@ -90,7 +90,6 @@ final class Job {
   private final CompletableFuture<MeshFailure> meshFailure;
   private final JobState state;
   private final CompletableFuture<List<byte[]>> result;
-  private CompletableFuture<?> aborted = CompletableFuture.completedFuture(null);
   private Optional<CompletableFuture<Done>> procsRunning = Optional.empty(); // while it is awaited
   private int loggedAttempt;
 
@@ -244,19 +243,14 @@ final class Job {
 
   /**
    * A proc may have been replaced although the loss of its member is not reported yet. Asking for
-   * the failures puts each such {@link MemberLost} ahead of {@link ProcsRunning}. A proc that is
-   * stopping on request still counts as running, but the abort of its member waits for the
-   * successor.
+   * the failures puts each such {@link MemberLost} ahead of {@link ProcsRunning}.
    */
   private Behavior<Command> checkProcs() {
     if (state.phase() == JobState.Phase.RECOVERING && procsRunning.isEmpty()) {
       boolean hasAllMembers = state.hasAllMembers();
       procsRunning = Optional.of(ranks.whenRunning());
       context.pipeToSelf(
-          procsRunning
-              .get()
-              .thenCombine(aborted, (running, replies) -> running)
-              .thenCompose(running -> members.failures()),
+          procsRunning.get().thenCompose(running -> members.failures()),
           (reported, failure) ->
               failure == null ? new ProcsRunning(hasAllMembers) : cannotContinue(failure));
     }
@@ -324,13 +318,10 @@ final class Job {
 
   /** Ignores failed replies. A cast would be returned for a lost member, and logged. */
   private void abort(int attempt, Fault fault) {
-    aborted =
-        members
-            .ask(
-                JobMember.Acknowledged.class,
-                replyTo -> new JobMember.Abort(attempt, fault, replyTo))
-            .within(POLL)
-            .gather();
+    members
+        .ask(JobMember.Acknowledged.class, replyTo -> new JobMember.Abort(attempt, fault, replyTo))
+        .within(POLL)
+        .gather();
   }
 
   /** The world has terminated, or no member is left, or one has failed too often. */

@@ -147,8 +147,12 @@ final class JobState {
     }
   }
 
-  /** Records a restart, move or drain of a member's rank. It explains what its peers have seen. */
+  /**
+   * Records a restart, move or drain of a member's rank, which explains what its peers have seen.
+   * The next attempt waits for the new member, because a proc that is stopping counts as running.
+   */
   void onStoppedOnRequest(int index, Fault stop) {
+    down.set(index);
     if (results[index] == null) {
       ended.set(index);
       fault =

@@ -233,9 +233,10 @@ final class TaskFarm<R> {
     return tryAgain(new BackoffElapsed(worker, !isProcLost), backoff);
   }
 
+  /** Spawns right away, because the new proc reports the planned stop until it has a worker. */
   private Behavior<Command> onStoppedOnRequest(int worker, String cause) {
     scheduler.onStoppedOnRequest(worker);
-    return tryAgain(new BackoffElapsed(worker, false), outages.onStoppedOnRequest(worker, cause));
+    return tryAgain(new BackoffElapsed(worker, true), outages.onStoppedOnRequest(worker, cause));
   }
 
   private Behavior<Command> tryAgain(BackoffElapsed elapsed, Duration backoff) {

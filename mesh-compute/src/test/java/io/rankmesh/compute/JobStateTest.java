@@ -160,6 +160,8 @@ class JobStateTest {
       job.onStoppedOnRequest(1, stopped);
       assertThat(phase()).isEqualTo(RECOVERING);
       assertThat(job.fault()).isEqualTo(stopped);
+      job.onProcsRunning();
+      assertThat(phase()).as("without the new member").isEqualTo(RECOVERING);
       resume();
     }
 

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
  *       have been delivered before that, but is never delivered afterwards.
  * </ul>
  *
- * <p>During a planned restart, move or drain, messages to the inbox of an actor that its owner
- * restarts are held for the successor. A held message is serialized, even on the same node.
+ * <p>During a planned restart, move or drain, messages to the inbox of an actor are returned as
+ * {@link UndeliverableReason.ProcLost}, with {@code isPlanned}.
  */
 public interface Ports {
   /** Returns the actor that owns these ports: the sender of every message sent with them. */

@@ -6,7 +6,6 @@ import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 
 /** The reason why a message was returned to its sender. {@code toString} returns readable text. */
 public sealed interface UndeliverableReason {
@@ -16,14 +15,6 @@ public sealed interface UndeliverableReason {
    */
   default boolean isCertain() {
     return true;
-  }
-
-  /**
-   * Returns what this reason means for a message to the inbox of an actor: {@link Restarting} if it
-   * is the planned stop of the actor's proc, and the actor has a successor.
-   */
-  default UndeliverableReason forActor(ActorId actor) {
-    return this;
   }
 
   /**
@@ -81,41 +72,19 @@ public sealed interface UndeliverableReason {
    * The proc of the destination has terminated, or was lost with its host.
    *
    * @param cause one line that continues a sentence about the proc: {@code was killed by signal 9}
-   * @param isPlanned whether the proc was stopped for a restart, move or drain
-   * @param restarting names of the actors that have successors after a planned stop
+   * @param isPlanned whether the proc was stopped for a restart, move or drain. The rank then
+   *     returns, and the message can be sent again when its actor has been restarted.
    */
-  record ProcLost(ProcId proc, String cause, boolean isPlanned, Set<String> restarting)
-      implements UndeliverableReason {
-    public ProcLost {
-      restarting = Set.copyOf(restarting);
-    }
+  record ProcLost(ProcId proc, String cause, boolean isPlanned) implements UndeliverableReason {
 
     /** Creates the reason for a proc that was not stopped as planned. */
     public ProcLost(ProcId proc, String cause) {
-      this(proc, cause, false, Set.of());
-    }
-
-    @Override
-    public UndeliverableReason forActor(ActorId actor) {
-      boolean hasSuccessor = actor.owner().equals(proc) && restarting.contains(actor.name());
-      return hasSuccessor ? new Restarting(actor) : this;
+      this(proc, cause, false);
     }
 
     @Override
     public String toString() {
       return "proc " + proc + " " + cause;
-    }
-  }
-
-  /**
-   * The actor was stopped for a planned change, such as a move or a drain, and is restarted
-   * afterwards. Such messages are held for the successor, except those of a channel and those that
-   * initialize an earlier successor.
-   */
-  record Restarting(ActorId actor) implements UndeliverableReason {
-    @Override
-    public String toString() {
-      return actor + " is restarting";
     }
   }
 

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * How the process of a proc exited.
@@ -12,19 +11,10 @@ import java.util.Set;
  * @param stderrTail the last lines of standard error, oldest first
  * @param at when the process exited or began to fail, on its host's clock; empty if it was merely
  *     stopped on request, or there was no process
- * @param restartableActors names of the actors that their owners start again in the next start of
- *     the rank; empty unless the proc was stopped on request
  */
-public record ProcExit(
-    Outcome outcome, List<String> stderrTail, Optional<Instant> at, Set<String> restartableActors) {
+public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instant> at) {
   public ProcExit {
     stderrTail = List.copyOf(stderrTail);
-    restartableActors = Set.copyOf(restartableActors);
-  }
-
-  /** Creates an exit without restartable actors. */
-  public ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instant> at) {
-    this(outcome, stderrTail, at, Set.of());
   }
 
   /** Creates an exit without a time. */
@@ -34,12 +24,7 @@ public record ProcExit(
 
   /** Returns the exit without its time, to compare it with others. */
   public ProcExit untimed() {
-    return new ProcExit(outcome, stderrTail, Optional.empty(), restartableActors);
-  }
-
-  /** Returns the same exit with these restartable actors. */
-  public ProcExit with(Set<String> actors) {
-    return new ProcExit(outcome, stderrTail, at, actors);
+    return new ProcExit(outcome, stderrTail, Optional.empty());
   }
 
   /** Attributes this exit to the shutdown of its host, which began at the given time. */
@@ -49,7 +34,7 @@ public record ProcExit(
     }
     Outcome next =
         new Outcome.HostShutDown(host, isClean() ? 128 + Outcome.Preempted.SIGNAL : code());
-    return new ProcExit(next, stderrTail, Optional.of(began), restartableActors);
+    return new ProcExit(next, stderrTail, Optional.of(began));
   }
 
   /** Returns true if the process exited with code 0. */

@@ -4,7 +4,6 @@ import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.topology.ProcId;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The health of a proc as known to the control plane. The text form continues a sentence that
@@ -27,11 +26,7 @@ public sealed interface ProcHealth {
 
   /** Returns why messages to a proc that has terminated with this health are undeliverable. */
   default ProcLost loss(ProcId proc) {
-    return new ProcLost(
-        proc,
-        summary(),
-        isStoppedOnRequest(),
-        this instanceof Restarting restarting ? restarting.actors() : Set.of());
+    return new ProcLost(proc, summary(), isStoppedOnRequest());
   }
 
   /** Returns the text form without the standard error of an exited process. */
@@ -106,21 +101,8 @@ public sealed interface ProcHealth {
     }
   }
 
-  /**
-   * The proc was stopped on request and is being restarted, on this host or another one.
-   *
-   * @param actors names of the actors that their owners start again. Messages to them are held.
-   */
-  record Restarting(Set<String> actors) implements ProcHealth {
-    public Restarting {
-      actors = Set.copyOf(actors);
-    }
-
-    /** Creates the health of a proc without restartable actors. */
-    public Restarting() {
-      this(Set.of());
-    }
-
+  /** The proc was stopped on request and is being restarted, on this host or another one. */
+  record Restarting() implements ProcHealth {
     @Override
     public String toString() {
       return "was stopped on request and is restarting";

@@ -11,7 +11,6 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The state of one world at the time of the query.
@@ -170,16 +169,10 @@ public record WorldSnapshot(
    * @param first the lowest rank
    * @param count number of ranks, at least 1
    * @param activity the phase, as text
-   * @param restarting as in {@link ProcHealth.Restarting}, if the ranks were stopped on request
    */
-  public record PendingRanks(ProcId first, int count, String activity, Set<String> restarting) {
-    /** Creates ranks without restartable actors. */
-    public PendingRanks(ProcId first, int count, String activity) {
-      this(first, count, activity, Set.of());
-    }
+  public record PendingRanks(ProcId first, int count, String activity) {
 
     public PendingRanks {
-      restarting = Set.copyOf(restarting);
       if (count < 1) {
         throw new IllegalArgumentException("count at " + first + " must be >= 1, was " + count);
       }

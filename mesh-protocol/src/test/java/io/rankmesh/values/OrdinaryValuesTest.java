@@ -554,8 +554,6 @@ class OrdinaryValuesTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            false,
-            false,
             Application.someone());
 
     assertThat(sent(spawn)).isEqualTo(spawn);

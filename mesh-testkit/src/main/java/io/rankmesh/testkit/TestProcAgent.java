@@ -33,7 +33,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -85,7 +84,7 @@ public final class TestProcAgent {
             ProcessHandle.current().pid(),
             HostSettings.from(config).labels(),
             types,
-            Set.of(),
+            false,
             Optional.of(host.ref()),
             controlPlane.ref(),
             settings,

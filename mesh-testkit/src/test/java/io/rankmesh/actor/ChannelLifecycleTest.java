@@ -81,7 +81,7 @@ class ChannelLifecycleTest {
   }
 
   @Test
-  @DisplayName("RT-12: a planned stop holds no message of a channel, and is named as the cause")
+  @DisplayName("RT-12: a planned stop returns the messages of a channel, and is named as the cause")
   void aPlannedStopReturnsMessages() {
     try (TestMesh mesh = TestMesh.start()) {
       World world = mesh.world(twoSlots("slot=2").jvm().gracePeriod(Duration.ofHours(1)));

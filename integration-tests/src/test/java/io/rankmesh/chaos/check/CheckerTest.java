@@ -198,6 +198,16 @@ class CheckerTest {
   }
 
   @Test
+  void acceptsOnlyCertainReturnsForAPlannedChange() {
+    String planned = "proc ring[1] was stopped on request and is restarting";
+    steady().sent(A, B, 11, 26).at(27, new Fact.Returned(Facts.message(A, B, 11), true, planned));
+    assertThat(broken()).isEmpty();
+
+    facts.sent(A, B, 12, 28).at(29, new Fact.Returned(Facts.message(A, B, 12), false, planned));
+    assertThat(broken()).containsExactly(Guarantee.PLANNED_CHANGES_LOSE_NOTHING);
+  }
+
+  @Test
   void detectsAFailureWithoutAFault() {
     steady().at(30, new Fact.Failure("ring[1]", "was restarted"));
     assertThat(broken()).containsExactly(Guarantee.PLANNED_CHANGES_ARE_NO_FAILURES);
@@ -206,16 +216,7 @@ class CheckerTest {
     assertThat(broken()).isEmpty();
   }
 
-  @Test
-  void detectsAMessageBeforeTheInitialization() {
-    steady().life(SECOND_B, 2, 101, 110).delivered(A, SECOND_B, 11, 102);
-    facts.at(103, new Fact.Initialized(SECOND_B));
-
-    assertThat(broken()).containsExactly(Guarantee.INITIALIZED_FIRST);
-  }
-
   private Facts steady() {
-    facts.at(1, new Fact.Initialized(A)).at(1, new Fact.Initialized(B));
     return facts.reached(Milestone.STEADY, 2);
   }
 

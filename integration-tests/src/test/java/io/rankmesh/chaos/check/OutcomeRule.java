@@ -50,7 +50,7 @@ final class OutcomeRule implements Rule {
     return entries.get(entries.size() - 1).nanos();
   }
 
-  /** The order holds across the incarnations of a rank, since held messages go to a successor. */
+  /** The order holds across the incarnations of a rank. */
   private void judgeOrder(History history, Consumer<Violation> breach) {
     Pauses pauses = new Pauses(history, bounds);
     Map<String, Entry> latest = new HashMap<>();

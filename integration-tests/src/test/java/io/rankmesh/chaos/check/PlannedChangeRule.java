@@ -3,16 +3,14 @@ package io.rankmesh.chaos.check;
 import io.rankmesh.chaos.fact.Entry;
 import io.rankmesh.chaos.fact.Fact;
 import io.rankmesh.chaos.fact.Fact.Milestone;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * From the moment at which a mesh is steady until the next fault, no message is returned and no
- * member fails, whatever is restarted, moved or drained. A member gets its initialization before
- * any other message. Applies to runs that have been {@linkplain Milestone#STEADY steady}.
+ * From the moment at which a mesh is steady until the next fault, no member fails, whatever is
+ * restarted, moved or drained. A message is handled, or comes back as certainly not delivered
+ * because of the change. Applies to runs that have been {@linkplain Milestone#STEADY steady}.
  */
 final class PlannedChangeRule implements Rule {
   @Override
@@ -25,7 +23,10 @@ final class PlannedChangeRule implements Rule {
     for (MessageFacts story : history.stories()) {
       Optional<Entry> since = story.sent().flatMap(sent -> lastBefore(sent, steady));
       Optional<Entry> loss = story.loss();
-      if (since.isPresent() && loss.isPresent() && noneBetween(since.get(), loss.get(), faults)) {
+      if (since.isPresent()
+          && loss.isPresent()
+          && !isRefusedAsPlanned(story, loss.get())
+          && noneBetween(since.get(), loss.get(), faults)) {
         breach.accept(story.breaks(Guarantee.PLANNED_CHANGES_LOSE_NOTHING));
       }
     }
@@ -40,7 +41,18 @@ final class PlannedChangeRule implements Rule {
                 List.of(entry)));
       }
     }
-    judgeInitializations(history, breach);
+  }
+
+  /** A sender that has missed a drain may only learn that the host has left. */
+  private static boolean isRefusedAsPlanned(MessageFacts story, Entry loss) {
+    String reason =
+        loss.fact() instanceof Fact.Returned back
+            ? back.reason()
+            : ((Fact.Unanswered) loss.fact()).reason();
+    return story.received().isEmpty()
+        && !reason.contains("may have been delivered")
+        && (story.returned().isEmpty() || story.isCertainlyNotDelivered())
+        && (reason.contains("on request") || reason.contains("was removed from the cluster"));
   }
 
   private static Optional<Entry> lastBefore(Entry limit, List<Entry> entries) {
@@ -49,21 +61,5 @@ final class PlannedChangeRule implements Rule {
 
   private static boolean noneBetween(Entry from, Entry to, List<Entry> entries) {
     return entries.stream().noneMatch(it -> from.nanos() < it.nanos() && it.nanos() < to.nanos());
-  }
-
-  private static void judgeInitializations(History history, Consumer<Violation> breach) {
-    Set<String> judged = new HashSet<>();
-    for (Entry entry : history.all(Fact.class)) {
-      if (entry.fact() instanceof Fact.Initialized initialized) {
-        judged.add(initialized.instance());
-      } else if (entry.fact() instanceof Fact.Received first && judged.add(first.instance())) {
-        breach.accept(
-            new Violation(
-                Guarantee.INITIALIZED_FIRST,
-                first.message().destination(),
-                first.message().toString(),
-                List.of(entry)));
-      }
-    }
   }
 }

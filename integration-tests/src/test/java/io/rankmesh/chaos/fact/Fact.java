@@ -11,9 +11,6 @@ public sealed interface Fact {
   /** The instance is running. */
   record Beat(String instance) implements Fact {}
 
-  /** The instance has received its initialization from its owner. */
-  record Initialized(String instance) implements Fact {}
-
   /** The owner of the actor on this proc was notified of its failure. */
   record Failure(String proc, String cause) implements Fact {}
 

@@ -38,7 +38,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Scanner;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -85,7 +84,7 @@ final class TrialNode {
             ProcessHandle.current().pid(),
             Labels.none(),
             ActorTypes.of(List.of()),
-            Set.of(),
+            false,
             Optional.empty(),
             nobody,
             ProcSettings.from(system.settings().config()),

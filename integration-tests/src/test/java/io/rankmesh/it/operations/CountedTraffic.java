@@ -34,8 +34,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
- * Owns a {@link Counter} on each rank of a world, and initializes each new one. Casts to them 100
- * times a second, asks them after every tenth cast, and records the outcomes. Thread-safe.
+ * Owns a {@link Counter} on each rank of a world. Casts to them 100 times a second, asks them after
+ * every tenth cast, and records the outcomes. Thread-safe.
  */
 public final class CountedTraffic implements AutoCloseable {
   private static final String NAME = "counter";
@@ -72,10 +72,7 @@ public final class CountedTraffic implements AutoCloseable {
     this.mesh = Waiting.get(world.spawn(NAME, Counter.TYPE, params, ownership));
     mesh.onFailure(
         failure -> log.add(new Fact.Failure(failure.actor().owner().toString(), failure.cause())));
-    mesh.onReplaced(
-        next -> world.actors(NAME, Command.class).at(next.rank()).cast(new Counter.Initialize()));
     mesh.onReturned(this::onReturned);
-    mesh.cast(new Counter.Initialize());
     traffic = clock.scheduleAtFixedRate(this::next, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
   }
 
@@ -124,7 +121,6 @@ public final class CountedTraffic implements AutoCloseable {
     }
   }
 
-  /** A returned initialization matters only if its member then receives other messages. */
   private void onReturned(Undeliverable back) {
     if (back.message() instanceof Count count) {
       MessageId id = id(back.destination().owner().owner().rank().value(), count.number());
@@ -153,11 +149,11 @@ public final class CountedTraffic implements AutoCloseable {
 
   /** Stops to send, waits until the counters have handled everything, and stops them. */
   public void finish() {
-    assertRunning();
+    awaitAnswers();
     traffic.cancel(false);
     Waiting.get(CompletableFuture.runAsync(() -> log.add(new Fact.Beat(self)), clock));
     Waiting.until("the outcomes of all asks", () -> openAsks.get() == 0);
-    Waiting.get("the outcomes of all casts", mesh.deliver(new Counter.Initialize()));
+    Waiting.get("the outcomes of all casts", mesh.deliver(new Counter.Flush()));
     Waiting.get("the stop of the counters", mesh.stop());
   }
 

@@ -34,8 +34,8 @@ public final class Counter {
 
   sealed interface Command extends MeshSerializable {}
 
-  /** Stands for the state that an owner gives to a new member. */
-  record Initialize() implements Command {}
+  /** Has no effect. Its outcome follows those of all earlier casts. */
+  record Flush() implements Command {}
 
   record Count(String sender, long number, byte[] content) implements Command {}
 
@@ -78,7 +78,7 @@ public final class Counter {
 
   private Behavior<Command> running() {
     return Behaviors.receive(Command.class)
-        .onMessage(Initialize.class, state -> add(new Fact.Initialized(self)))
+        .onMessage(Flush.class, flush -> Behaviors.same())
         .onMessage(Count.class, this::onCount)
         .onMessage(Ask.class, this::onAsk)
         .onMessage(Beat.class, beat -> add(new Fact.Beat(self)))

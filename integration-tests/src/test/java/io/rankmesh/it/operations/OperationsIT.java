@@ -26,7 +26,8 @@ class OperationsIT {
   private static final int ROUNDS = Integer.getInteger("operations.rounds", 4);
 
   @Test
-  @DisplayName("SA-26, SA-27: planned changes that overlap lose no message, and are no failures")
+  @DisplayName(
+      "SA-26, SA-27: planned changes that overlap leave no outcome unknown, and are no failures")
   void plannedChangesLoseNothing() throws IOException {
     assertThat(run(false).counts().takenAlong()).isZero();
   }

@@ -5,15 +5,12 @@ import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
-import io.rankmesh.protocol.cast.CastEnvelope.Purpose;
 import io.rankmesh.topology.ValueOverlay;
 
 /** A cast on the link from its sender to a node with members. */
 record CastHop(CastEnvelope envelope, Source source) implements Outgoing.Listener {
   /** The sender of an envelope. Called on any thread. */
   interface Source {
-    /** Records that the cast is about to be sent to a node. */
-    void hopStarted();
 
     /** Records members that the cast cannot be delivered to. Called before their hop is done. */
     void report(ValueOverlay<UndeliverableReason> reasons);
@@ -24,14 +21,12 @@ record CastHop(CastEnvelope envelope, Source source) implements Outgoing.Listene
 
   /** Sends a cast to another node. */
   static void send(Casts casts, String node, CastEnvelope envelope, Source source) {
-    source.hopStarted();
     String lane =
         envelope
             .ask()
             .map(CastAsk::lane)
             .orElseGet(() -> Target.lane(envelope.world(), envelope.actor()));
-    String suffix = envelope.purpose() == Purpose.DELIVER ? "" : "/" + envelope.purpose();
-    Target target = Casts.target(envelope.world(), envelope.actor() + suffix, lane + suffix);
+    Target target = Casts.target(envelope.world(), envelope.actor(), lane);
     casts.post(node, target, envelope, new CastHop(envelope, source));
   }
 

@@ -12,31 +12,19 @@ import java.util.concurrent.CompletionStage;
  * Finishes the casts and asks that have reached a node before it exits. A cast that the node does
  * not acknowledge has an unknown outcome for its members here.
  *
- * <p>Members that have not begun are reported by the usual checks. The node's own messages may
- * still come back from a restarting actor, and wait for its successor.
- *
- * @param sent completes when the messages that were in flight at the start have had time to return
+ * <p>Members that have not begun are reported by the usual checks.
  */
-record CastShutdown(
-    ActorSystem<?> system,
-    Casts casts,
-    long start,
-    CompletableFuture<Done> sent,
-    CompletableFuture<Done> done) {
+record CastShutdown(ActorSystem<?> system, Casts casts, long start, CompletableFuture<Done> done) {
   /** Completes when nothing is left, or after {@link LinkSettings#linger}. */
   static CompletionStage<Done> run(ActorSystem<?> system, Casts casts) {
-    CompletableFuture<Done> sent = casts.links.drain(casts.links.settings().patience());
     CastShutdown shutdown =
-        new CastShutdown(system, casts, AwakeClock.nanos(), sent, new CompletableFuture<>());
+        new CastShutdown(system, casts, AwakeClock.nanos(), new CompletableFuture<>());
     shutdown.check();
     return shutdown.done;
   }
 
   private boolean isFinished() {
-    return sent.isDone()
-        && casts.holds.whenReleased().isEmpty()
-        && casts.open.isAcknowledged()
-        && casts.asks.isFlushed();
+    return casts.open.isAcknowledged() && casts.asks.isFlushed();
   }
 
   private void check() {

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.cast;
 
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.internal.cast.SentCast.Content;
+import io.rankmesh.internal.cast.SentCast.Part;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.Payload;
@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -64,31 +63,30 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
    * #cast}.
    */
   public void scatter(Group group, IntFunction<?> messageOf) {
-    scatter(group, messageOf, Optional.empty(), Optional.empty(), /* isAwaited= */ false);
+    scatter(group, messageOf, Optional.empty(), /* isAwaited= */ false);
   }
 
   /** Scatters messages whose sender waits, as in {@link #deliver}. */
   public SentCast deliverEach(Group group, IntFunction<?> messageOf) {
-    return scatter(group, messageOf, Optional.empty(), Optional.empty(), /* isAwaited= */ true);
+    return scatter(group, messageOf, Optional.empty(), /* isAwaited= */ true);
   }
 
   /** Sends every member its own request. Throws like {@link #ask}. */
   public SentCast askEach(Group group, IntFunction<?> messageOf, LongFunction<CastAsk> ask) {
-    return scatter(group, messageOf, Optional.empty(), Optional.of(ask), /* isAwaited= */ false);
+    return scatter(group, messageOf, Optional.of(ask), /* isAwaited= */ false);
   }
 
   /**
    * Sends every member a request that depends on its node. Throws like {@link #ask}.
    *
-   * @param onNode creates the request from the rank and the node; called again, on another thread,
-   *     if the request is held for a successor
+   * @param onNode creates the request from the rank and the node
    */
   public SentCast askEach(
       Group group, BiFunction<Integer, String, ?> onNode, LongFunction<CastAsk> ask) {
     Map<Integer, String> nodes = new HashMap<>();
     group.nodes().forEach(at -> at.members().ranks().forEach(rank -> nodes.put(rank, at.node())));
     IntFunction<?> messageOf = rank -> onNode.apply(rank, nodes.get(rank));
-    return scatter(group, messageOf, Optional.of(onNode), Optional.of(ask), /* isAwaited= */ false);
+    return scatter(group, messageOf, Optional.of(ask), /* isAwaited= */ false);
   }
 
   private SentCast cast(
@@ -102,20 +100,17 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
       parts.add(new Part(node, List.of(message), List.of(payload)));
     }
     MessageBody body = body(message, payload);
-    Content content =
-        new Content(
-            rank -> body, rank -> {}, payload.size(), transferBytes, true, Optional.empty());
-    return new SentCast(this, group, content, ask, isAwaited).send(parts);
+    return new SentCast(this, group, rank -> body, payload.size(), transferBytes, ask, isAwaited)
+        .send(parts);
   }
 
   /** Sends nothing unless every message can be sent. */
   private SentCast scatter(
       Group group,
       IntFunction<?> messageOf,
-      Optional<BiFunction<Integer, String, ?>> onNode,
       Optional<LongFunction<CastAsk>> askOfSize,
       boolean isAwaited) {
-    Map<Integer, MessageBody> bodies = new ConcurrentHashMap<>();
+    Map<Integer, MessageBody> bodies = new HashMap<>();
     List<Part> parts = new ArrayList<>();
     long size = 0;
     Optional<Payload> previous = Optional.empty();
@@ -133,8 +128,7 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
     for (Part part : parts) {
       ask.ifPresent(asked -> part.messages().forEach(message -> Template.check(message, asked)));
     }
-    Content content = new Content(bodies::get, bodies::remove, size, transferBytes, false, onNode);
-    return new SentCast(this, group, content, ask, isAwaited).send(parts);
+    return new SentCast(this, group, bodies::get, size, transferBytes, ask, isAwaited).send(parts);
   }
 
   /** A member, with its incarnation, and its own message. */
@@ -193,10 +187,6 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
         batch.stream().map(Addressed::payload).toList());
   }
 
-  MessageBody body(Object message) {
-    return body(message, casts.codec.encode(message));
-  }
-
   private MessageBody body(Object message, Payload payload) {
     return MessageBody.serialized(
         message.getClass(), payload, kept -> casts.codec.decode(kept, Object.class));
@@ -217,52 +207,19 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
   }
 
   /**
-   * Lets the messages to a group follow members that restart.
-   *
-   * @param version differs between placements that differ in an incarnation
-   * @param initialization present in the handle with which an owner initializes a successor
-   */
-  public record Tracking(Locator locator, long version, Optional<Initialization> initialization) {}
-
-  /**
    * Actors of the same name on ranks of a world, grouped by node.
    *
    * @param actor name of the actors on each rank
    * @param slice the part of the world; empty if the ranks do not form a slice
    * @param nodes the members on each node
-   * @param tracking empty if messages are meant for these incarnations only
    */
-  public record Group(
-      WorldId world,
-      String actor,
-      Optional<Slice> slice,
-      List<NodeMembers> nodes,
-      Optional<Tracking> tracking) {
+  public record Group(WorldId world, String actor, Optional<Slice> slice, List<NodeMembers> nodes) {
 
     /**
      * The incarnation of a member whose proc is not known yet. It is listed on the sender's node,
-     * which rejects its messages at once, so that they are held.
+     * which rejects its messages at once, so that they are returned.
      */
     public static final long NO_PROC = Long.MIN_VALUE;
-
-    /** Creates a group whose messages are never held. */
-    public Group(WorldId world, String actor, Optional<Slice> slice, List<NodeMembers> nodes) {
-      this(world, actor, slice, nodes, Optional.empty());
-    }
-
-    public Group with(Tracking newTracking) {
-      return new Group(world, actor, slice, nodes, Optional.of(newTracking));
-    }
-
-    boolean contains(ActorId member) {
-      int rank = member.owner().rank().value();
-      return member.equals(member(rank)) && incarnation(rank).isPresent();
-    }
-
-    /** Returns the incarnation of a member's proc. */
-    Optional<Long> incarnation(int rank) {
-      return nodes.stream().flatMap(node -> node.members().get(rank).stream()).findAny();
-    }
 
     /** Returns the member on a rank. */
     public ActorId member(int rank) {

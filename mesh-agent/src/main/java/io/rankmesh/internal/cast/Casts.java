@@ -1,6 +1,5 @@
 package io.rankmesh.internal.cast;
 
-import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
@@ -20,7 +19,6 @@ import io.rankmesh.protocol.cast.CastId;
 import io.rankmesh.protocol.cast.CastReturned;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
-import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Incarnation;
@@ -31,7 +29,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -65,7 +62,6 @@ public final class Casts implements Extension, LinkedProc {
   final OpenAsks asks;
   final OpenCasts open;
   final Members.Cache members;
-  final CastHolds holds;
 
   /** The casts of this node without a complete outcome, by the id of each of their envelopes. */
   final Map<CastId, CastHop.Source> sent = new ConcurrentHashMap<>();
@@ -79,9 +75,7 @@ public final class Casts implements Extension, LinkedProc {
     this.links = Links.get(system);
     this.codec = new PayloadCodec(system);
     this.asks = new OpenAsks(system);
-    this.holds = new CastHolds(this);
-    this.open =
-        new OpenCasts(asks, holds, links.rejected(), 2 * links.settings().delivery() + LATE);
+    this.open = new OpenCasts(asks, 2 * links.settings().delivery() + LATE);
     this.members = new Members.Cache(links);
     this.actor =
         system.systemActorOf(
@@ -114,35 +108,6 @@ public final class Casts implements Extension, LinkedProc {
     return shared;
   }
 
-  public CastHolds holds() {
-    return holds;
-  }
-
-  /**
-   * Completes when the links are {@linkplain Links#drain drained} and no message is held, and at
-   * the latest after the delivery timeout.
-   */
-  public CompletableFuture<Done> drain() {
-    CompletableFuture<Done> drained = new CompletableFuture<>();
-    AwakeClock.after(Duration.ofNanos(links.settings().delivery()))
-        .thenRun(() -> drained.complete(Done.getInstance()));
-    drain(drained);
-    return drained;
-  }
-
-  private void drain(CompletableFuture<Done> drained) {
-    Optional<CompletableFuture<Done>> held = holds.whenReleased();
-    held.orElseGet(links::drain)
-        .thenRun(
-            () -> {
-              if (held.isEmpty() && holds.whenReleased().isEmpty()) {
-                drained.complete(Done.getInstance());
-              } else if (!drained.isDone()) {
-                drain(drained);
-              }
-            });
-  }
-
   /** Returns which members on this node have replied to the open and the most recent asks. */
   public List<AskProgress> asks(WorldId world) {
     return asks.progress(world);
@@ -166,13 +131,8 @@ public final class Casts implements Extension, LinkedProc {
     return new Target(CASTS.port(number), Target.OF_NODE, lane);
   }
 
-  /** Returns a number that increases in the order in which this node sends casts and messages. */
-  public long nextNumber() {
-    return castsMade.incrementAndGet();
-  }
-
   CastId nextId() {
-    return new CastId(links.uid(), nextNumber());
+    return new CastId(links.uid(), castsMade.incrementAndGet());
   }
 
   /** Returns the address of this node. */

@@ -4,13 +4,10 @@ import io.rankmesh.actor.CastPoint;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
-import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
-import io.rankmesh.internal.link.RejectedSenders;
 import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.protocol.cast.CastEnvelope;
-import io.rankmesh.protocol.cast.CastEnvelope.Purpose;
 import io.rankmesh.protocol.cast.CastReturned;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.time.AwakeClock;
@@ -90,7 +87,6 @@ final class LocalFanout {
 
   /** Delivers a cast of this node to its members on this node. */
   void handOutHere(CastHop.Source source) {
-    source.hopStarted();
     handOut(new LocalRoute(source));
   }
 
@@ -112,21 +108,7 @@ final class LocalFanout {
     if (refusal.isPresent()) { // an earlier copy may still begin; otherwise the sweep reports it
       return routes.size() > 1 ? Optional.empty() : refusal;
     }
-    if (envelope.purpose() == Purpose.PROBE) {
-      casts.links.rejected().remove(sender(index));
-      settled(settle(index) ? 1 : 0);
-      return Optional.empty();
-    }
-    if (envelope.purpose() == Purpose.DELIVER
-        && casts.links.rejected().contains(() -> sender(index))) {
-      return Optional.of(new Restarting(members.id(index)));
-    }
     return hand(receiver, index, from);
-  }
-
-  private RejectedSenders.Key sender(int index) {
-    long incarnation = envelope.members().get(members.ranks()[index]).orElseThrow();
-    return new RejectedSenders.Key(envelope.id().origin(), members.id(index), incarnation);
   }
 
   /**
@@ -180,7 +162,7 @@ final class LocalFanout {
   void sweep(long now) {
     Optional<UndeliverableReason> exit =
         casts.links.isClosing() ? Optional.of(new NodeRemoved(casts.self())) : Optional.empty();
-    fail(i -> members.isGone(i) ? Optional.of(members.whyGone(i)) : exit);
+    fail(i -> members.isGone(i) ? Optional.of(members.missing(i)) : exit);
     if (reports.wereReturned() && routes.stream().anyMatch(DeliveryRoute::isOpen)) {
       reports.resend();
     }
@@ -213,7 +195,9 @@ final class LocalFanout {
         Optional<UndeliverableReason> why = reasonOf.apply(i);
         if (why.isPresent() && settle(i)) {
           failed++;
-          if (!isReportedWithReplies(i, why.get())) {
+          if (replies.isPresent()) {
+            replies.get().missed(i, why.get());
+          } else {
             failures.put(members.ranks()[i], why.get());
           }
         }
@@ -223,22 +207,6 @@ final class LocalFanout {
       report(ValueOverlay.of(failures));
     }
     settled(failed);
-  }
-
-  /**
-   * Records a member that cannot receive the cast. A request that its sender may hold comes back
-   * like a cast, before the acknowledgement, so that later messages can't overtake it.
-   */
-  private boolean isReportedWithReplies(int index, UndeliverableReason why) {
-    if (why instanceof Restarting && envelope.purpose() == Purpose.DELIVER) {
-      casts.links.rejected().add(sender(index), AwakeClock.nanos());
-    }
-    if (CastHolds.mayBeHeld(why)) {
-      replies.ifPresent(collector -> collector.leave(index));
-      return false;
-    }
-    replies.ifPresent(collector -> collector.missed(index, why));
-    return replies.isPresent();
   }
 
   /**

@@ -2,16 +2,11 @@ package io.rankmesh.internal.cast;
 
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
-import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.protocol.cast.CastEnvelope;
-import io.rankmesh.protocol.cast.CastEnvelope.Purpose;
 import io.rankmesh.protocol.cast.Replies.Failure;
-import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ValueOverlay;
@@ -24,7 +19,6 @@ import java.util.stream.IntStream;
  * Thread-safe, because the arrays are never changed.
  *
  * @param incarnations start of the incarnation of each member's proc, by rank
- * @param includesClosed whether successors that are being initialized count
  * @param ranks rank of each member in the world
  * @param receivers receiver of each member; null for missing members, for which {@link #missing}
  *     returns the reason
@@ -34,7 +28,6 @@ record Members(
     WorldId world,
     String actor,
     ValueOverlay<Long> incarnations,
-    boolean includesClosed,
     int[] ranks,
     LocalReceiver[] receivers) {
 
@@ -42,15 +35,12 @@ record Members(
     ValueOverlay<Long> members = envelope.members();
     int[] ranks = members.ranks().toArray();
     LocalReceiver[] none = new LocalReceiver[ranks.length];
-    boolean isInitial = envelope.purpose() == Purpose.INITIALIZE;
-    return new Members(links, envelope.world(), envelope.actor(), members, isInitial, ranks, none)
-        .now();
+    return new Members(links, envelope.world(), envelope.actor(), members, ranks, none).now();
   }
 
   /** Returns whether the envelope is for these members. */
   boolean areOf(CastEnvelope envelope) {
     return incarnations.equals(envelope.members())
-        && includesClosed == (envelope.purpose() == Purpose.INITIALIZE)
         && actor.equals(envelope.actor())
         && world.equals(envelope.world());
   }
@@ -82,7 +72,7 @@ record Members(
     for (int i = 0; i < ranks.length; i++) {
       current[i] = isGone(i) ? find(ranks[i]) : receivers[i];
     }
-    return new Members(links, world, actor, incarnations, includesClosed, ranks, current);
+    return new Members(links, world, actor, incarnations, ranks, current);
   }
 
   private LocalReceiver find(int rank) {
@@ -94,12 +84,7 @@ record Members(
       return null;
     }
     PortId port = proc.actor(actor, 0).inbox();
-    Optional<InboundPort> inbox = includesClosed ? here.findEvenIfClosed(port) : here.find(port);
-    return inbox.orElse(null) instanceof LocalReceiver receiver ? receiver : null;
-  }
-
-  ActorId id(int index) {
-    return world.proc(ranks[index]).actor(actor, 0);
+    return here.find(port).orElse(null) instanceof LocalReceiver receiver ? receiver : null;
   }
 
   /** Returns true if any actor of this name on this node, member or not, has no cast to handle. */
@@ -108,17 +93,6 @@ record Members(
         .local(world)
         .flatMap(proc -> proc.find(proc.id().actor(actor, 0).inbox()).stream())
         .anyMatch(port -> port instanceof LocalReceiver other && other.backlog().isEmpty());
-  }
-
-  /**
-   * Returns why a member that is gone has not begun a cast. What a failed actor has left in its
-   * mailbox must not be held, because its successor may already have handled later casts.
-   */
-  UndeliverableReason whyGone(int index) {
-    UndeliverableReason why = missing(index);
-    return why instanceof Restarting && receivers[index] != null
-        ? receivers[index].whyClosed().orElseGet(() -> new NoSuchName(id(index)))
-        : why;
   }
 
   UndeliverableReason missing(int index) {

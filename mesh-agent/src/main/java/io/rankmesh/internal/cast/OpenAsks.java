@@ -4,7 +4,6 @@ import akka.actor.typed.ActorSystem;
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
-import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.admin.AskProgress;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.Target;
@@ -83,7 +82,7 @@ final class OpenAsks {
 
   /** Returns whether a member is missing because its proc was stopped on request. */
   static boolean isPlanned(UndeliverableReason why) {
-    return why instanceof Restarting || why instanceof ProcLost lost && lost.isPlanned();
+    return why instanceof ProcLost lost && lost.isPlanned();
   }
 
   /** Sends replies to the caller. If the link returns them, their members fail. */

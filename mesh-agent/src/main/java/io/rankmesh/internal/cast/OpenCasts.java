@@ -5,7 +5,6 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
-import io.rankmesh.internal.link.RejectedSenders;
 import io.rankmesh.protocol.cast.CastId;
 import io.rankmesh.protocol.time.AwakeClock;
 import java.time.Duration;
@@ -28,9 +27,7 @@ final class OpenCasts {
   /** Exceeds the number of casts that can be in transit to a node. */
   private static final int EXPIRED_KEPT = 131_072;
 
-  private final RejectedSenders rejected;
   private final OpenAsks asks;
-  private final CastHolds holds;
   private final long forgetAfter;
   private final Map<CastId, LocalFanout> fanouts = new ConcurrentHashMap<>();
   private final AtomicBoolean isChecking = new AtomicBoolean();
@@ -41,9 +38,7 @@ final class OpenCasts {
 
   private record Tick() {}
 
-  OpenCasts(OpenAsks asks, CastHolds holds, RejectedSenders rejected, long forgetAfter) {
-    this.rejected = rejected;
-    this.holds = holds;
+  OpenCasts(OpenAsks asks, long forgetAfter) {
     this.asks = asks;
     this.forgetAfter = forgetAfter;
   }
@@ -85,12 +80,11 @@ final class OpenCasts {
     return Behaviors.same();
   }
 
-  /** Reports the members that have terminated since the last check, and returns held casts. */
+  /** Reports the members that have terminated since the last check. */
   private Behavior<Object> onStopped() {
     fanouts.values().stream()
         .filter(fanout -> !fanout.isOver())
         .forEach(fanout -> fanout.sweep(AwakeClock.nanos()));
-    holds.terminate();
     return Behaviors.same();
   }
 
@@ -138,7 +132,7 @@ final class OpenCasts {
   }
 
   boolean isEmpty() {
-    return fanouts.isEmpty() && asks.isEmpty() && holds.isEmpty();
+    return fanouts.isEmpty() && asks.isEmpty();
   }
 
   /**
@@ -160,7 +154,5 @@ final class OpenCasts {
       }
     }
     asks.tick(now);
-    rejected.forgetBefore(now - forgetAfter);
-    holds.tick();
   }
 }

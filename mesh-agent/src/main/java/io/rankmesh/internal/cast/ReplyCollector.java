@@ -45,7 +45,6 @@ final class ReplyCollector {
   /** The positions that have not replied. This field and those below are guarded by this. */
   private final BitSet awaited = new BitSet();
 
-  private final BitSet left = new BitSet(0); // the members whose request has gone back
   private ReplyBatch batch = new ReplyBatch();
   private int serializing; // replies that are neither awaited nor in a batch
   private int sending; // batches that the link does not have yet
@@ -75,9 +74,7 @@ final class ReplyCollector {
 
   private void close() {
     for (int i = 0; i < positions.length; i++) {
-      if (!left.get(i)) {
-        asks.refs.close(replyName(i));
-      }
+      asks.refs.close(replyName(i));
     }
     asks.remove(id, this);
   }
@@ -97,14 +94,6 @@ final class ReplyCollector {
   /** Records that a member cannot receive the request. */
   void missed(int index, UndeliverableReason why) {
     fail(index, OpenAsks.undeliverable(why));
-  }
-
-  /** Leaves a member to the sender, which may ask its successor, even on this node. */
-  synchronized void leave(int index) {
-    left.set(index);
-    asks.refs.close(replyName(index));
-    settle(index);
-    flushIfComplete();
   }
 
   private synchronized void fail(int index, Failure failure) {
@@ -202,15 +191,15 @@ final class ReplyCollector {
 
   /**
    * Records a failure for each member whose actor has terminated. Its reply may be on its way
-   * through another actor, so a member fails only if it is found gone twice. A request that may be
-   * held is left to the {@link LocalFanout}.
+   * through another actor, so a member fails only if it is found gone twice. The {@link
+   * LocalFanout} reports a request that a planned stop has kept from beginning, as not delivered.
    */
   private void findGone() {
     BitSet silent = awaitedNow();
     for (int i = 0; i < positions.length; i++) {
       if (silent.get(positions[i])
           && members.isGone(i)
-          && (hasBegun[i] || !CastHolds.mayBeHeld(members.whyGone(i)))) {
+          && (hasBegun[i] || !OpenAsks.isPlanned(members.missing(i)))) {
         if (gone.get(i)) {
           fail(i, members.failure(i));
         }

@@ -13,8 +13,5 @@
  * begun receive it. Each member therefore handles the cast once, or the cast is returned for that
  * member. The sender's node keeps the message in a {@link io.rankmesh.internal.cast.SentCast} until
  * every member has such an outcome, so only the reasons travel back.
- *
- * <p>A cast that comes back because its member restarts waits in the {@link
- * io.rankmesh.internal.cast.CastHolds}, with all later ones, and is then sent to the successor.
  */
 package io.rankmesh.internal.cast;

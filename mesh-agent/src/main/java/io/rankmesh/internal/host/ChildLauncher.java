@@ -55,7 +55,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -123,7 +122,7 @@ final class ChildLauncher {
         startAgent(
             proc,
             setup.pid(),
-            launch.expected(),
+            launch.isPlannedRestart(),
             epoch,
             code -> host.tell(exited(proc, new Outcome.Exited(code))));
     return new LocalChild(
@@ -141,7 +140,7 @@ final class ChildLauncher {
    * @param onTerminated called with the exit code when the agent has terminated
    */
   private ActorRef<ProcMessage> startAgent(
-      ProcStart proc, long pid, Set<String> expected, Epoch epoch, IntConsumer onTerminated) {
+      ProcStart proc, long pid, boolean isPlannedRestart, Epoch epoch, IntConsumer onTerminated) {
     ActorRef<Command> host = context.getSelf();
     ProcSetup procSetup =
         new ProcSetup(
@@ -153,7 +152,7 @@ final class ChildLauncher {
             pid,
             setup.settings().labels(),
             setup.actorTypes(),
-            expected,
+            isPlannedRestart,
             Optional.of(host.unsafeUpcast()),
             controlPlane,
             setup.procSettings(),
@@ -177,7 +176,7 @@ final class ChildLauncher {
    */
   ProcessChild startAgent(ProcStart proc, ProcessChild program, Epoch epoch) {
     long pid = program.launched().join().pid();
-    ActorRef<ProcMessage> agent = startAgent(proc, pid, Set.of(), epoch, code -> {});
+    ActorRef<ProcMessage> agent = startAgent(proc, pid, false, epoch, code -> {});
     return new ProcessChild(
         program.code(),
         program.launched(),
@@ -355,7 +354,7 @@ final class ChildLauncher {
             host(),
             launch.shape(),
             localRank,
-            launch.expected())
+            launch.isPlannedRestart())
         .variables();
   }
 

@@ -324,8 +324,6 @@ public final class HostAgent {
                   batcher.narrow()));
     } else if (message instanceof HostMessage.ProcReady ready) {
       children.onReady(ready);
-    } else if (message instanceof HostMessage.HandingOver handover) {
-      children.stopper().onHandingOver(handover);
     } else if (message instanceof HostMessage.Announce announce) {
       servedSystem = Optional.of(announce.executionId());
       announce.replyTo().tell(announcement());

@@ -12,8 +12,6 @@ import io.rankmesh.internal.host.RunningChild.ProcessChild;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.proc.agent.ProcAgent;
 import io.rankmesh.internal.process.ChildProcess;
-import io.rankmesh.protocol.Ack;
-import io.rankmesh.protocol.host.HostMessage.HandingOver;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.time.Timers;
@@ -45,7 +43,6 @@ final class ProcStopper {
   private final ProcMonitor monitor;
   private final Function<ProcStart, RunningChild> children;
   private final Map<ProcStart, Stop> stops = new HashMap<>();
-  private final Map<ProcStart, Set<String>> restartable = new HashMap<>();
 
   /** Adds the cause to the exit of a proc that is stopped with its host, or after an exception. */
   private final Map<ProcStart, UnaryOperator<ProcExit>> causes = new HashMap<>();
@@ -207,17 +204,7 @@ final class ProcStopper {
     children.apply(deadline.proc()).kill();
   }
 
-  void onHandingOver(HandingOver handover) {
-    if (table.running(handover.proc()).isPresent()) {
-      restartable.put(handover.proc(), handover.actors());
-    }
-    handover.replyTo().tell(new Ack());
-  }
-
-  /**
-   * Forgets a proc. Returns its exit, which is not clean for a program that was preempted. A proc
-   * that was stopped before it could name its restartable actors passes on those that it expected.
-   */
+  /** Forgets a proc. Returns its exit, which is not clean for a program that was preempted. */
   ProcExit exited(ProcStart proc, ProcExit seen) {
     Stop stop = stops.remove(proc);
     UnaryOperator<ProcExit> cause = causes.remove(proc);
@@ -229,7 +216,6 @@ final class ProcStopper {
             && table.launch(proc).isProgram()
             && exit.isClean()
             && exit.at().isEmpty();
-    Set<String> named = restartable.remove(proc);
     if (stop != null) {
       timers.cancel(new StopDue(proc));
       stop.deadlines.forEach(timers::cancel);
@@ -237,6 +223,6 @@ final class ProcStopper {
     if (isPreempted) {
       return new ProcExit(new Outcome.Preempted(), exit.stderrTail());
     }
-    return stop == null ? exit : exit.with(named == null ? table.launch(proc).expected() : named);
+    return exit;
   }
 }

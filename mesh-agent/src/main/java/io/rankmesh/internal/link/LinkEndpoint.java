@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +45,7 @@ final class LinkEndpoint {
   private final TimerScheduler<Command> timers;
   private final ActorRefResolver resolver;
   private final Links links;
-  private final LongFunction<Receiver.Node> nodeFor; // this node, as another one sees it
+  private final Receiver.Node node;
   private final Map<Long, Peer> peers = new HashMap<>(); // by the unique id of their node
   private final Set<Peer> busy = new HashSet<>();
 
@@ -91,7 +90,7 @@ final class LinkEndpoint {
 
     Peer(long uid) {
       this.uid = uid;
-      this.receiver = new Receiver(nodeFor.apply(uid), this::wake, System.nanoTime());
+      this.receiver = new Receiver(node, this::wake, System.nanoTime());
       exit.ifPresent(request -> receiver.exit(request.why(), System.nanoTime()));
     }
 
@@ -130,10 +129,7 @@ final class LinkEndpoint {
     LinkSettings limits = links.settings();
     Executor readers = context.getSystem().dispatchers().lookup(Links.SERIALIZATION_DISPATCHER);
     ReassemblyMemory memory = new ReassemblyMemory(limits.queueBytes());
-    this.nodeFor =
-        peer ->
-            new Receiver.Node(
-                links.uid(), limits, target -> links.port(target, peer), memory, readers);
+    this.node = new Receiver.Node(links.uid(), limits, links::port, memory, readers);
   }
 
   static Behavior<Command> create(Links links) {

@@ -10,7 +10,6 @@ import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
-import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.actor.UndeliverableReason.TooLarge;
 import io.rankmesh.actor.UndeliverableReason.Unknown;
@@ -46,7 +45,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Serializes the frames and acks of links. Payloads are copied once, between their array and
@@ -89,10 +87,9 @@ public final class LinkSerializer extends SerializerWithStringManifest
   private static final int TOO_LARGE = 3;
   private static final int CHANNEL_CLOSED = 4;
   private static final int PROC_LOST = 5;
-  private static final int RESTARTING = 6;
-  private static final int LEASE_EXPIRED = 7;
-  private static final int NODE_REMOVED = 8;
-  private static final int UNKNOWN = 9;
+  private static final int LEASE_EXPIRED = 6;
+  private static final int NODE_REMOVED = 7;
+  private static final int UNKNOWN = 8;
 
   /** Maximum total length of the errors in an ack, so that the ack fits into a frame. */
   private static final int ERROR_CHARACTERS = 32 * 1024;
@@ -394,10 +391,6 @@ public final class LinkSerializer extends SerializerWithStringManifest
       out.text(lost.proc().toString());
       out.text(cut(lost.cause(), errorMax));
       out.octet(lost.isPlanned() ? 1 : 0);
-      out.list(lost.restarting(), out::text);
-    } else if (reason instanceof Restarting restarting) {
-      out.octet(RESTARTING);
-      out.text(restarting.actor().toString());
     } else if (reason instanceof NodeRemoved removed) {
       out.octet(NODE_REMOVED);
       out.text(removed.node());
@@ -429,11 +422,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
       return new ChannelClosed(ActorId.parse(in.text()), in.text(), in.octet() != 0);
     }
     if (kind == PROC_LOST) {
-      return new ProcLost(
-          ProcId.parse(in.text()), in.text(), in.octet() != 0, Set.copyOf(in.list(in::text)));
-    }
-    if (kind == RESTARTING) {
-      return new Restarting(ActorId.parse(in.text()));
+      return new ProcLost(ProcId.parse(in.text()), in.text(), in.octet() != 0);
     }
     if (kind == NODE_REMOVED) {
       return new NodeRemoved(in.text());

@@ -19,11 +19,6 @@ public interface LinkedProc {
   /** Returns the port, if this proc has it. The ports of actors are {@link LocalReceiver}s. */
   Optional<InboundPort> find(PortId port);
 
-  /** Returns a port like {@link #find}, or the inbox of a successor that is being initialized. */
-  default Optional<InboundPort> findEvenIfClosed(PortId port) {
-    return find(port);
-  }
-
   /** Returns the port at which an actor receives the messages of a channel. */
   default InboundPort channel(ActorId actor, ChannelId sender) {
     return InboundPort.missing(missing(actor.inbox()));

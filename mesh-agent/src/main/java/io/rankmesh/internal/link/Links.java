@@ -33,7 +33,6 @@ import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.settings.Settings;
 import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.protocol.wire.PayloadCodec;
-import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
@@ -41,7 +40,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -79,13 +77,12 @@ public final class Links implements Extension {
   private final long uid;
   private final String self;
   private final Map<ProcId, LinkedProc> procs = new ConcurrentHashMap<>();
-  private final Map<ProcId, HandedOver> handedOver = new ConcurrentHashMap<>();
+  private final Map<ProcId, Long> handedOver = new ConcurrentHashMap<>(); // the last such start
   private final Map<String, Link> links = new ConcurrentHashMap<>();
   private final AtomicLong lost = new AtomicLong();
   private final AtomicLong made = new AtomicLong();
   private final AtomicLong lastForgottenEpoch = new AtomicLong();
   private final UndeliveredLog undelivered = new UndeliveredLog();
-  private final RejectedSenders rejected = new RejectedSenders();
   private final PendingOutcomes outcomes;
   private final ReplyPort replies;
   private final ActorRef<LinkEndpoint.Command> endpoint;
@@ -93,15 +90,6 @@ public final class Links implements Extension {
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
   private volatile Supplier<CompletionStage<Done>> beforeClose =
       () -> CompletableFuture.completedFuture(Done.getInstance());
-
-  /**
-   * The restartable actors of the last start of a proc that has stopped on this node as planned.
-   */
-  private record HandedOver(long start, Set<String> actors) {
-    boolean covers(PortId port, long wanted) {
-      return wanted != Target.ANY_INCARNATION && wanted <= start && port.index() == PortId.INBOX;
-    }
-  }
 
   private Links(ActorSystem<?> system) {
     this.system = system;
@@ -153,16 +141,13 @@ public final class Links implements Extension {
     procs.remove(proc.id(), proc);
   }
 
-  /**
-   * Records that these actors of a proc have successors, for the senders that still address this
-   * incarnation when it is gone.
-   */
-  public void handOver(ProcId proc, long start, Set<String> actors) {
-    HandedOver last = new HandedOver(start, actors);
-    handedOver.put(proc, last);
+  /** Records the planned stop of a proc, for the senders that still address it when it is gone. */
+  public void handOver(ProcId proc, long start) {
+    handedOver.put(proc, start);
     system
         .scheduler()
-        .scheduleOnce(FORGET_AFTER, () -> handedOver.remove(proc, last), system.executionContext());
+        .scheduleOnce(
+            FORGET_AFTER, () -> handedOver.remove(proc, start), system.executionContext());
   }
 
   /**
@@ -176,19 +161,11 @@ public final class Links implements Extension {
     if (isIncarnation(proc, start)) {
       return proc.missing(port);
     }
-    HandedOver last = handedOver.get(id);
-    if (last != null && last.covers(port, start)) {
-      return reasonFor(port.owner(), last.actors());
+    Long stopped = handedOver.get(id);
+    if (stopped != null && start != Target.ANY_INCARNATION && start <= stopped) {
+      return new ProcHealth.Restarting().loss(id);
     }
     return proc == null ? new NoSuchName(id) : new StaleIncarnation(proc.incarnation());
-  }
-
-  /** Returns the reason for a message to an actor whose proc stops for a planned change. */
-  public static UndeliverableReason reasonFor(ActorId actor, Set<String> restartable) {
-    return restartable.contains(actor.name())
-        ? new UndeliverableReason.Restarting(actor)
-        : new ProcHealth.Restarting(Set.of())
-            .loss(actor.owner()); // without names, to keep acks small
   }
 
   private static boolean isIncarnation(LinkedProc proc, long start) {
@@ -444,10 +421,6 @@ public final class Links implements Extension {
     return undelivered;
   }
 
-  public RejectedSenders rejected() {
-    return rejected;
-  }
-
   public PendingOutcomes outcomes() {
     return outcomes;
   }
@@ -461,16 +434,8 @@ public final class Links implements Extension {
     return uid;
   }
 
-  /** Returns the port of a message from the node with this unique id. */
-  InboundPort port(Target target, long origin) {
-    InboundPort port = port(target);
-    return target.isInbox()
-        ? rejected.guard(
-            port, new RejectedSenders.Key(origin, target.port().owner(), target.incarnation()))
-        : port;
-  }
-
-  private InboundPort port(Target target) {
+  /** Returns the port of a message. */
+  InboundPort port(Target target) {
     if (target.incarnation() == Target.FOR_REPLIES) {
       return replies;
     }

@@ -10,7 +10,6 @@ import io.rankmesh.topology.ProcId;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.IntConsumer;
 
 /**
@@ -21,7 +20,7 @@ import java.util.function.IntConsumer;
  * @param member the cluster member that the proc depends on: its own node or, if that is not a
  *     member, the node of its host
  * @param pid operating system process that contains the proc
- * @param expected names of the actors of the previous start that their owners start again
+ * @param isPlannedRestart whether the previous start of the rank was stopped on request
  * @param host agent of the host that started the proc, which is notified when the proc has joined;
  *     empty if no host started the proc
  * @param controlPlane the control plane, wherever it runs
@@ -39,7 +38,7 @@ public record ProcSetup(
     long pid,
     Labels labels,
     ActorTypes actorTypes,
-    Set<String> expected,
+    boolean isPlannedRestart,
     Optional<ActorRef<HostMessage>> host,
     ActorRef<SystemMessage> controlPlane,
     ProcSettings settings,

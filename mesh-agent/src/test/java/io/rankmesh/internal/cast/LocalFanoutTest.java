@@ -9,7 +9,6 @@ import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.link.RejectedSenders;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastId;
 import io.rankmesh.protocol.routing.Payload;
@@ -173,7 +172,7 @@ class LocalFanoutTest {
   @DisplayName(
       "RT-5: a node remembers who has begun a cast for as long as the cast can be repeated")
   void remembersACastWhileItCanBeRepeated() {
-    OpenCasts open = new OpenCasts(casts.asks, casts.holds, new RejectedSenders(), 0);
+    OpenCasts open = new OpenCasts(casts.asks, 0);
     arrivals.take(cast("waits", Optional.empty(), 0, 1));
     CastId id = new CastId(77, made);
     LocalFanout waits = casts.open.find(id);
@@ -388,14 +387,11 @@ class LocalFanoutTest {
             slice,
             List.of(casts.codec.encode(message)),
             false,
-            CastEnvelope.Purpose.DELIVER,
             Optional.empty()));
   }
 
   /** Receives the reports for the sender of a cast. */
   private final class ReportListener implements CastHop.Source {
-    @Override
-    public void hopStarted() {}
 
     @Override
     public void report(ValueOverlay<UndeliverableReason> reasons) {

@@ -195,7 +195,6 @@ class HostStopTest extends HostTest {
             HostMessage.SpawnProc.class,
             HostMessage.FindPort.class,
             HostMessage.ProcReady.class,
-            HostMessage.HandingOver.class,
             HostMessage.ListLinks.class,
             HostMessage.StopProc.class,
             HostMessage.StopProcs.class,

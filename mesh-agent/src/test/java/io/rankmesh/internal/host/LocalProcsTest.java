@@ -9,9 +9,7 @@ import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Refusal;
-import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.host.SpawnProcReply;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcStopResult;
@@ -21,11 +19,9 @@ import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcStart;
-import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
@@ -37,19 +33,6 @@ class LocalProcsTest extends HostTest {
   private static final long PID = ProcessHandle.current().pid();
   private static final Incarnation PROC_INCARNATION =
       new Incarnation(TestHost.START, TestHost.INCARNATION.nodeUid());
-
-  @Test
-  @DisplayName("PA-28: a proc that is moved again passes on the actors that it still expects")
-  void passesOnExpectedActors() {
-    host.expected = Map.of("echo", RankSet.range(0, 1), "elsewhere", RankSet.range(1, 2));
-    host.spawn(LOCAL, TRAIN, 0);
-    ProcStarts first = new ProcStarts(TRAIN, RankSet.range(0, 1), TestHost.START);
-
-    host.agent.tell(
-        new HostMessage.TerminateProcs(TestHost.EPOCH, first, kit.system().ignoreRef()));
-
-    assertThat(host.exits.receiveMessage().exit().restartableActors()).containsExactly("echo");
-  }
 
   @Test
   @DisplayName("HA-1: a host announces itself")

@@ -39,7 +39,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -229,7 +228,7 @@ class ManyLocalProcsTest {
             false,
             TestHost.LONG,
             Optional.empty(),
-            Map.of(),
+            RankSet.none(),
             caller.getRef()));
     caller.expectMessage(new SpawnProcReply.Starting(TestHost.TRAIN));
   }

@@ -48,7 +48,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -93,7 +92,6 @@ final class TestHost implements AutoCloseable {
   Optional<ProcessGroup> group = Optional.empty();
   Duration gracePeriod;
   Optional<String> outputReader = Optional.empty();
-  Map<String, RankSet> expected = Map.of();
   boolean isLeased;
 
   private final ActorTestKit kit;
@@ -242,7 +240,7 @@ final class TestHost implements AutoCloseable {
             isLeased,
             gracePeriod,
             outputReader,
-            expected,
+            RankSet.none(),
             caller.getRef()));
     return caller.receiveMessage();
   }

@@ -9,7 +9,6 @@ import io.rankmesh.actor.UndeliverableReason.ChannelClosed;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
-import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.actor.UndeliverableReason.TooLarge;
 import io.rankmesh.actor.UndeliverableReason.Unknown;
@@ -39,7 +38,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
@@ -128,7 +126,7 @@ class LinkSerializerTest {
             new Reject(9, 5, new StaleIncarnation(new Incarnation(Long.MAX_VALUE, Long.MIN_VALUE))),
             new Reject(Integer.MAX_VALUE, 4, new TooLarge(1L << 31, 1L << 30)),
             new Reject(9, 6, new CannotDeserialize("")),
-            new Reject(9, 8, new Restarting(TARGET.port().owner())),
+            new Reject(9, 8, new ProcLost(TARGET.port().owner().owner(), "is restarting", true)),
             new Reject(9, 8, new ChannelClosed(TARGET.port().owner(), "has failed", true)),
             new Reject(9, 7, new CannotDeserialize("expected a caf\u00e9")));
     List<Progress> progress =
@@ -197,9 +195,7 @@ class LinkSerializerTest {
                 none,
                 List.of(),
                 List.of(),
-                Optional.of(
-                    new ProcLost(
-                        TARGET.port().owner().owner(), "was stopped", true, Set.of("a", "b"))))),
+                Optional.of(new ProcLost(TARGET.port().owner().owner(), "was stopped", true)))),
         new AckMessage(
             new LinkAck(
                 max,

@@ -8,20 +8,13 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
+import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
-import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Caster.Group;
-import io.rankmesh.internal.cast.Caster.Tracking;
 import io.rankmesh.internal.cast.Casts;
-import io.rankmesh.internal.cast.Locator;
 import io.rankmesh.internal.cast.NodeMembers;
 import io.rankmesh.internal.cast.ReplyRefs;
-import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.link.core.Holds.Absent;
-import io.rankmesh.internal.link.core.Holds.Location;
-import io.rankmesh.internal.link.core.Holds.Running;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.Replies;
@@ -42,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The planned stop of a proc whose actor is not restarted, as a sender on another node sees it. */
+/** The planned stop of a proc, as a sender on another node sees it. */
 class HandoverTest {
   private static final Duration LONG = Duration.ofHours(1);
 
@@ -147,42 +140,34 @@ class HandoverTest {
   }
 
   @Test
-  @DisplayName("RT-13: a node that exits first sends what it holds for a successor")
-  void sendsWhatItHolds() {
-    startBusyActor(shared.proc(world.proc(0).toString()));
-    released.countDown();
-    heard.receiveSeveralMessages(2);
-    try (TestNode own = new TestNode(PATIENT)) {
-      Casts casts = Casts.get(own.kit.system());
-      Successor successor = new Successor(own.links);
-      casts.holds().expect(inbox.owner(), successor);
-      casts.caster().cast(successor.member("worker", 0), 3);
+  @DisplayName("the next start names the planned restart until it has spawned the actor")
+  void returnsMessagesBeforeTheSpawn() {
+    proc = new NodeProc(shared, world.proc(0).toString(), ProcMode.JOINING, 1, false, true);
+    proc.join();
+    sender.hears(proc);
 
-      Waiting.get(own.links.close(new NodeRemoved("own")));
-    }
+    send(1);
+    expectReturned(1, 2);
 
-    heard.expectMessage(3);
+    proc.spawn("worker", Object.class, Behaviors.receiveMessage(last -> Behaviors.stopped()));
+    sender.hears(proc);
+    Waiting.get(client.deliver(inbox, 3));
+    Waiting.untilAsserted(
+        () -> assertThat(shared.links.missing(inbox, 1)).isEqualTo(new NoSuchName(inbox.owner())));
   }
 
-  /** A rank that returns only when the sender's node has begun to exit. */
-  private final class Successor implements Locator {
-    private final Links sender;
+  @Test
+  @DisplayName("an actor that nobody spawns after a planned restart is missing after the timeout")
+  void stopsAwaitingTheSpawn() {
+    try (TestNode hasty = new TestNode(TestNode.SHORT_TIMEOUT)) {
+      proc = new NodeProc(hasty, world.proc(0).toString(), ProcMode.JOINING, 2, false, true);
+      proc.settle();
+      assertThat(hasty.links.missing(inbox, 2)).isInstanceOf(ProcLost.class);
 
-    Successor(Links sender) {
-      this.sender = sender;
-    }
+      proc.join();
 
-    @Override
-    public Location locate(int rank) {
-      return sender.isClosing()
-          ? new Running(shared.address(), 1)
-          : new Absent(new Restarting(inbox.owner()));
-    }
-
-    @Override
-    public Group member(String actor, int rank) {
-      Tracking tracking = new Tracking(this, 1, Optional.empty());
-      return new Group(world, actor, Optional.empty(), group().nodes(), Optional.of(tracking));
+      Waiting.untilAsserted(
+          () -> assertThat(hasty.links.missing(inbox, 2)).isEqualTo(new NoSuchName(inbox.owner())));
     }
   }
 
@@ -242,7 +227,7 @@ class HandoverTest {
     List<UndeliverableReason> reasons = returned.stream().map(Undeliverable::reason).toList();
     assertThat(returned.stream().<Object>map(Undeliverable::message))
         .containsExactlyInAnyOrder(messages);
-    assertThat(reasons).hasOnlyElementsOfType(ProcLost.class);
+    assertThat(reasons).allMatch(why -> why instanceof ProcLost lost && lost.isPlanned());
   }
 
   private void awaitExit() {

@@ -27,7 +27,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** A proc on a {@link TestNode}. */
@@ -46,12 +45,17 @@ final class NodeProc {
   volatile InstantSource clock = InstantSource.system();
 
   NodeProc(TestNode node, String id, ProcMode mode, long start) {
-    this(node, id, mode, start, false);
+    this(node, id, mode, start, false, false);
   }
 
   /** Creates a proc that has the node to itself if {@code isSole}. */
   NodeProc(
-      TestNode node, String id, ProcMode mode, long start, boolean isSole, String... expected) {
+      TestNode node,
+      String id,
+      ProcMode mode,
+      long start,
+      boolean isSole,
+      boolean isPlannedRestart) {
     this.node = node;
     this.id = ProcId.parse(id);
     this.incarnation = new Incarnation(start, node.uid());
@@ -67,7 +71,7 @@ final class NodeProc {
             ProcessHandle.current().pid(),
             Labels.none(),
             ActorTypes.of(List.of()),
-            Set.of(expected),
+            isPlannedRestart,
             Optional.empty(),
             system.getRef(),
             ProcSettings.from(node.kit.system().settings().config()),

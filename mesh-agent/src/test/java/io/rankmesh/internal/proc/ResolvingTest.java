@@ -306,6 +306,21 @@ class ResolvingTest {
   }
 
   @Test
+  @DisplayName("RT-3: a proc subscribes to its routes again after a takeover")
+  void resolvesAgainAfterATakeover() {
+    near.hears(far);
+    Epoch next = new Epoch(2);
+
+    near.agent.tell(new ProcMessage.JoinAgain(next));
+    near.system
+        .expectMessageClass(SystemMessage.Join.class)
+        .replyTo()
+        .tell(new JoinReply.Joined(near.id, next));
+
+    near.expectAsks(far);
+  }
+
+  @Test
   @DisplayName("RT-12: after a takeover, the new control plane is asked about a channel's peers")
   void aChannelSubscribesAgain() {
     channel(near).deliver(1, "1");

@@ -100,7 +100,7 @@ final class TestNode implements AutoCloseable {
 
   /** Returns a proc that has this node to itself, like one with its own JVM. */
   NodeProc soleProc(String id) {
-    NodeProc proc = new NodeProc(this, id, ProcMode.JOINING, 1, true);
+    NodeProc proc = new NodeProc(this, id, ProcMode.JOINING, 1, true, false);
     proc.join();
     return proc;
   }

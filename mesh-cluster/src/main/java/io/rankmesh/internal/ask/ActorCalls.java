@@ -7,15 +7,11 @@ import io.rankmesh.StopReport;
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.Status;
 import io.rankmesh.actor.StatusMesh;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
-import io.rankmesh.internal.cast.CastHolds;
-import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.Placement;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.proc.core.ActorLedger;
-import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.proc.GspawnResult;
 import io.rankmesh.protocol.proc.IntrospectMessage;
@@ -65,17 +61,13 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
    *
    * @param members all ranks of the actor mesh
    * @param expiresAfter lease of the actor; empty if it runs until it is stopped
-   * @param isRestartable whether the owner restarts the actor after a planned stop of its proc
-   * @param isSuccessor whether the actor is closed until {@link #open}
    */
   public CompletableFuture<List<GspawnResult.Success>> spawn(
       Recipients agents,
       Slice members,
       String type,
       Payload params,
-      Optional<Duration> expiresAfter,
-      boolean isRestartable,
-      boolean isSuccessor) {
+      Optional<Duration> expiresAfter) {
     AskMessages<ProcMessage, GspawnResult> spawn =
         new AskMessages.OfAll<>(
             GspawnResult.class,
@@ -88,27 +80,13 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
                     Optional.of(members).filter(slice -> !slice.isAll()),
                     expiresAfter,
                     spawnId,
-                    isRestartable,
-                    isSuccessor,
                     replyTo));
     return ask(agents.inLaneOf(name), spawn, world.settings().spawnTimeout())
         .thenCompose(this::allOrNone);
   }
 
-  /** Opens the successor on a rank to all senders. Fails if its proc does not reply. */
-  public CompletableFuture<?> open(int rank) {
-    ActorId actor = world.id().proc(rank).actor(name, 0);
-    AskMessages<ProcMessage, Ack> open =
-        new AskMessages.OfAll<>(
-            Ack.class, replyTo -> new MeshAgentMessage.OpenActor(actor, spawnId, replyTo));
-    return ask(
-            agents(world, IntStream.of(rank)).inLaneOf(name), open, world.settings().spawnTimeout())
-        .thenApply(Gathered::valuesOrThrow);
-  }
-
   /**
-   * Stops the actor on these ranks, and returns the messages that this node holds for it. Returns
-   * one outcome per rank, in rank order.
+   * Stops the actor on these ranks. Returns one outcome per rank, in rank order.
    *
    * <p>The request follows the messages that were sent to the actor before. An actor that hangs can
    * hold those up, so a rank that does not reply in time gets a second request, which overtakes
@@ -117,37 +95,18 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
   public CompletableFuture<Gathered<StopReport.Outcome>> stop(IntStream ranks, Duration timeout) {
     Timeouts.check(timeout);
     Recipients agents = agents(world, ranks);
-    CastHolds holds = Casts.get(world.controlPlaneClient().system()).holds();
-    for (int rank : agents.ranks()) {
-      ActorId actor = world.id().proc(rank).actor(name, 0);
-      holds.abandon(actor, new NoSuchName(actor));
-    }
-    return stopOrAbort(agents, timeout, false);
-  }
-
-  /** Stops the actor on a rank like {@link #stop}, to make way for its successor. */
-  public CompletableFuture<Gathered<StopReport.Outcome>> makeWay(int rank, Duration timeout) {
-    return stopOrAbort(agents(world, IntStream.of(rank)), timeout, true);
-  }
-
-  private CompletableFuture<Gathered<StopReport.Outcome>> stopOrAbort(
-      Recipients agents, Duration timeout, boolean isReplaced) {
-    return stop(agents.inLaneOf(name), timeout, isReplaced)
-        .thenCompose(first -> abortSilent(agents, first, isReplaced));
+    return stop(agents.inLaneOf(name), timeout).thenCompose(first -> abortSilent(agents, first));
   }
 
   private CompletableFuture<Gathered<StopReport.Outcome>> abortSilent(
-      Recipients agents, Gathered<StopReport.Outcome> first, boolean isReplaced) {
+      Recipients agents, Gathered<StopReport.Outcome> first) {
     ValueMesh<Reply<StopReport.Outcome>> replies = first.replies();
     int[] silent =
         IntStream.range(0, agents.size()).filter(i -> isSilent(replies.get(i))).toArray();
     if (silent.length == 0) {
       return CompletableFuture.completedFuture(first);
     }
-    return stop(
-            agents(world, IntStream.of(silent).map(i -> agents.ranks()[i])),
-            Duration.ZERO,
-            isReplaced)
+    return stop(agents(world, IntStream.of(silent).map(i -> agents.ranks()[i])), Duration.ZERO)
         .thenApply(
             second ->
                 ValueMesh.of(
@@ -165,7 +124,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
   }
 
   private CompletableFuture<Gathered<StopReport.Outcome>> stop(
-      Recipients agents, Duration timeout, boolean isReplaced) {
+      Recipients agents, Duration timeout) {
     AskMessages<ProcMessage, StopActorResult> stop =
         new AskMessages.OfEach<>(
             StopActorResult.class,
@@ -175,7 +134,6 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
                     spawnId,
                     timeout,
                     "requested by a client",
-                    isReplaced,
                     replyTo));
     return ask(agents, stop, timeout.plus(world.settings().stopMargin()))
         .thenApply(stopped -> new Gathered<>(stopped.replies().map(ActorCalls::outcome)));

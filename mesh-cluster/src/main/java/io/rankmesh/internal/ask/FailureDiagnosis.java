@@ -82,9 +82,6 @@ record FailureDiagnosis(WorldClient world, Recipients recipients) {
     for (int position : failed) {
       ActorId member = recipients.group().member(recipients.ranks()[position]);
       ProcHealth health = dead.get(member.owner());
-      if (unexplained.get(position).kind() == FailureKind.STOPPED_ON_REQUEST) {
-        continue;
-      }
       if (health != null) {
         String effect = "\n  so " + unexplained.get(position).cause();
         String cause = "proc " + member.owner() + " " + health + effect;

@@ -5,7 +5,6 @@ import akka.actor.typed.ActorSystem;
 import io.rankmesh.Reply;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent.ProcLost;
-import io.rankmesh.internal.cast.AskStatus;
 import io.rankmesh.internal.cast.ReplyRefs;
 import io.rankmesh.internal.cast.SentCast;
 import io.rankmesh.internal.client.Losses;
@@ -50,7 +49,6 @@ public final class Gather<R> implements Losses.Listener {
   private final CompletableFuture<Void> started = new CompletableFuture<>();
   private CompletableFuture<Void> lastTask = started; // guarded by this
   private Deadlines deadlines; // set before the first task
-  private AskStatus status; // likewise, if a request is sent
   private long transferBytes; // likewise
   private boolean isAwaitingCauses;
 
@@ -151,11 +149,10 @@ public final class Gather<R> implements Losses.Listener {
             request.timeout().forSize(transferBytes),
             request.idleTimeout().forSize(transferBytes),
             now);
-    checkDeadlinesAfter(deadlines.remaining(0, now));
+    checkDeadlinesAfter(deadlines.remaining(now));
   }
 
   private void onSent(SentCast requests) {
-    status = requests.status();
     transferBytes = requests.transferBytes();
   }
 
@@ -194,30 +191,16 @@ public final class Gather<R> implements Losses.Listener {
     enqueue(() -> procs.forEach(this::onLost));
   }
 
-  /** The request to a member that restarts may be held for its successor, now or soon. */
+  /**
+   * After a planned stop, the replies of members may still be in transit, and requests that they
+   * have not begun come back as not delivered. Both say more than the loss, which therefore waits.
+   */
   private void onLost(ProcLost lost) {
-    boolean restarts =
-        lost.health() instanceof ProcHealth.Restarting planned
-            && planned.actors().contains(recipients.group().actor());
-    if (restarts || status.isHeld(lost.proc().rank().value())) {
-      checkRestartLater(lost);
-    } else {
-      state.onLost(lost.proc(), lost.health());
-    }
-  }
-
-  /** Fails a request that the predecessor has begun, in case its node could not report that. */
-  private void checkRestartLater(ProcLost lost) {
-    Runnable check =
-        () -> {
-          if (status.isAbandoned(lost.proc().rank().value())) {
-            state.onLost(lost.proc(), lost.health());
-          } else {
-            checkRestartLater(lost);
-          }
-        };
-    if (state.awaits(lost.proc())) {
-      schedule(timing.lateReports(), () -> enqueue(check));
+    Runnable fail = () -> state.onLost(lost.proc(), lost.health());
+    if (!(lost.health() instanceof ProcHealth.Restarting) || recipients.areAgents()) {
+      fail.run();
+    } else if (state.awaits(lost.proc())) {
+      schedule(timing.lateReports(), () -> enqueue(fail));
     }
   }
 
@@ -241,21 +224,14 @@ public final class Gather<R> implements Losses.Listener {
   }
 
   private void checkDeadlines(long now) {
-    int[] outstanding = state.outstanding().toArray();
-    for (int position : outstanding) {
-      status
-          .heldUntil(recipients.ranks()[position], now)
-          .ifPresent(held -> deadlines.onProgress(position, held));
+    Optional<String> expired = deadlines.expired(now);
+    if (expired.isEmpty()) {
+      checkDeadlinesAfter(Math.max(0, deadlines.remaining(timing.clock().getAsLong())));
+      return;
     }
-    for (int position : outstanding) {
-      deadlines.expired(position, now).ifPresent(why -> state.onTimeout(position, why));
+    for (int position : state.outstanding().toArray()) {
+      state.onTimeout(position, expired.get());
     }
-    long later = timing.clock().getAsLong();
-    state
-        .outstanding()
-        .mapToLong(position -> Math.max(0, deadlines.remaining(position, later)))
-        .min()
-        .ifPresent(this::checkDeadlinesAfter);
   }
 
   private void schedule(Duration delay, Runnable action) {

@@ -173,6 +173,8 @@ final class GatherState<R> {
     } else if (recipients.areAgents()) {
       heldBack.put(position, failure);
       termination.ifPresent(this::onWorldTerminated);
+    } else if (failure.kind() == FailureKind.STOPPED_ON_REQUEST) {
+      settle(position, failure);
     } else {
       unexplained.put(position, failure);
       settle(position, failure);

@@ -1,6 +1,5 @@
 package io.rankmesh.internal.client;
 
-import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent.ProcLost;
 import io.rankmesh.topology.ProcId;
 import java.util.HashSet;
@@ -8,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
 
 /**
  * The lost procs of a world and its termination, as its {@link WorldWatch} has reported them.
@@ -16,8 +15,7 @@ import java.util.stream.Collectors;
  */
 public final class Losses {
   private final Set<Listener> listeners = new HashSet<>();
-  private List<ProcLost> lost = List.of();
-  private volatile Map<ProcId, ProcHealth> health = Map.of(); // of the lost procs
+  private final Map<ProcId, ProcLost> lost = new TreeMap<>();
   private Optional<TerminationCause> termination = Optional.empty();
 
   /** Receives losses, on any thread. Must not block. */
@@ -31,14 +29,14 @@ public final class Losses {
   public synchronized void add(Listener listener) {
     listeners.add(listener);
     if (!lost.isEmpty()) {
-      listener.onLost(lost);
+      listener.onLost(List.copyOf(lost.values()));
     }
     termination.ifPresent(listener::onTerminated);
   }
 
-  /** Returns the health of a proc if it is lost now. Takes no lock. */
-  Optional<ProcHealth> of(ProcId proc) {
-    return Optional.ofNullable(health.get(proc));
+  /** Forgets the loss of a proc. Call it before requests can address the new incarnation. */
+  synchronized void replaced(ProcId proc) {
+    lost.remove(proc);
   }
 
   public synchronized void remove(Listener listener) {
@@ -51,8 +49,8 @@ public final class Losses {
    * @param news the losses since the last call, including procs that have been replaced since
    */
   public synchronized void update(List<ProcLost> current, List<ProcLost> news) {
-    lost = current;
-    health = current.stream().collect(Collectors.toMap(ProcLost::proc, ProcLost::health));
+    lost.clear();
+    current.forEach(loss -> lost.put(loss.proc(), loss));
     if (!news.isEmpty()) {
       List.copyOf(listeners).forEach(listener -> listener.onLost(news));
     }

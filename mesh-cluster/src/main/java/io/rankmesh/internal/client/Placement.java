@@ -26,7 +26,6 @@ public final class Placement {
   private final WorldId world;
   private final ProcInfo[] procs; // by rank; null for a rank without a proc
   private final String self;
-  private final long version;
 
   /**
    * Creates the placement from a snapshot of the world.
@@ -39,7 +38,6 @@ public final class Placement {
     int ranks = snapshot.procs().stream().mapToInt(Placement::rank).max().orElse(-1) + 1;
     this.procs = new ProcInfo[ranks];
     snapshot.procs().forEach(proc -> procs[rank(proc)] = proc);
-    this.version = sumOfStarts();
   }
 
   private Placement(Placement before, ProcInfo newer) {
@@ -47,16 +45,6 @@ public final class Placement {
     this.self = before.self;
     this.procs = Arrays.copyOf(before.procs, Math.max(before.procs.length, rank(newer) + 1));
     this.procs[rank(newer)] = newer;
-    this.version = sumOfStarts();
-  }
-
-  private long sumOfStarts() {
-    return procs().stream().mapToLong(proc -> proc.incarnation().start()).sum();
-  }
-
-  /** Returns a number that grows with each newer incarnation, and is equal for equal placements. */
-  long version() {
-    return version;
   }
 
   /**

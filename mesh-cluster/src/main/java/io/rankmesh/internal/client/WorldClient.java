@@ -8,9 +8,6 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.cast.Caster.Group;
-import io.rankmesh.internal.cast.Caster.Tracking;
-import io.rankmesh.internal.cast.Initialization;
-import io.rankmesh.internal.cast.Locator;
 import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
@@ -98,16 +95,10 @@ public final class WorldClient {
     };
   }
 
-  /**
-   * Returns a supplier of the members of an actor mesh, whose messages are held while they restart.
-   *
-   * @param initialization present for the handle with which an owner initializes a successor
-   */
-  public Supplier<Group> members(
-      String actor, Slice slice, Optional<Initialization> initialization) {
-    Locator locator = new RankLocator(this, watch());
-    return group(
-        now -> now.group(actor, slice).with(new Tracking(locator, now.version(), initialization)));
+  /** Returns a supplier of the members of an actor mesh. Starts the watch, which updates them. */
+  public Supplier<Group> members(String actor, Slice slice) {
+    watch();
+    return group(now -> now.group(actor, slice));
   }
 
   /** Returns the watch of this world. The first call starts it. */

@@ -8,7 +8,6 @@ import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldEvent.Change;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.topology.ActorId;
@@ -141,7 +140,6 @@ final class WorldView {
       for (ProcInfo proc : now.procs()) {
         apply(proc, Optional.ofNullable(hosts.get(proc.proc().rank().value())), missed);
       }
-      now.pending().forEach(ranks -> apply(ranks, missed));
       Optional<Change> before = upSince;
       Change up =
           now.status() instanceof WorldStatus.Live
@@ -164,18 +162,6 @@ final class WorldView {
     private static List<String> causes(WorldSnapshot world) {
       List<String> causes = Ranks.ALL.missing(world);
       return causes.subList(0, Math.min(MAX_CAUSES, causes.size()));
-    }
-
-    /** Reports the planned stops whose restartable actors the subscriber has missed. */
-    private void apply(PendingRanks ranks, List<Change> missed) {
-      ProcHealth health = new ProcHealth.Restarting(ranks.restarting());
-      for (int i = 0; i < ranks.count() && !ranks.restarting().isEmpty(); i++) {
-        ProcId proc = id.proc(ranks.first().rank().value() + i);
-        if (procs.containsKey(proc) && !procs.get(proc).health().equals(health)) {
-          missed.add(new WorldEvent.ProcLost(proc, health));
-          procs.put(proc, new Proc(procs.get(proc).incarnation(), health));
-        }
-      }
     }
 
     private void apply(ProcInfo proc, Optional<String> host, List<Change> missed) {

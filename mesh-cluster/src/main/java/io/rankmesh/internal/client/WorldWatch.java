@@ -13,9 +13,6 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.internal.cast.CastHolds;
-import io.rankmesh.internal.cast.Casts;
-import io.rankmesh.internal.cast.Locator;
 import io.rankmesh.internal.client.WorldSubscription.Update;
 import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcId;
@@ -46,7 +43,6 @@ public final class WorldWatch {
   private final Handle handle;
   private final WorldSubscription<Command> subscription;
   private final ProcNodes nodes;
-  private final CastHolds holds;
   private final Map<ProcId, WorldEvent.ProcLost> lost = new TreeMap<>();
   private final Set<ProcId> awaitedExits = new HashSet<>();
   private final Map<ProcId, WorldEvent.ProcJoined> replaced = new TreeMap<>();
@@ -116,7 +112,6 @@ public final class WorldWatch {
     this.world = world;
     this.handle = handle;
     this.nodes = new ProcNodes(context.getSystem());
-    this.holds = Casts.get(context.getSystem()).holds();
     this.subscription =
         new WorldSubscription<>(
             context,
@@ -192,16 +187,8 @@ public final class WorldWatch {
     List<WorldEvent.ProcLost> newLosses = only(WorldEvent.ProcLost.class, news);
 
     handle.losses().update(reportedLosses(), newLosses);
-    newLosses.forEach(this::expectSuccessors);
     changes.forEach(nodes::on);
     listeners.values().forEach(listen -> listen.publish(news));
-  }
-
-  private void expectSuccessors(WorldEvent.ProcLost loss) {
-    if (loss.health() instanceof ProcHealth.Restarting restarting) {
-      Locator locator = new RankLocator(world, handle);
-      restarting.actors().forEach(actor -> holds.expect(loss.proc().actor(actor, 0), locator));
-    }
   }
 
   private static <T> List<T> only(Class<T> type, List<?> changes) {
@@ -256,7 +243,6 @@ public final class WorldWatch {
     handle.termination().complete(termination.get());
     handle.losses().terminate(termination.get());
     nodes.onTerminated(termination.get());
-    holds.forget(world.id());
     handle.state().complete(Done.getInstance());
     return Behaviors.stopped();
   }
@@ -275,6 +261,7 @@ public final class WorldWatch {
     Optional<WorldEvent.ProcLost> known = Optional.ofNullable(lost.remove(proc));
     boolean isReported = !awaitedExits.remove(proc) && known.isPresent();
     Optional<WorldSnapshot.ProcInfo> before = world.placement().proc(proc.rank().value());
+    handle.losses().replaced(proc);
     if (world.update(joined)) {
       if (!isReported) {
         news.add(

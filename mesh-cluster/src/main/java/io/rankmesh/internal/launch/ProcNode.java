@@ -113,7 +113,7 @@ final class ProcNode {
             ProcessHandle.current().pid(),
             HostSettings.from(config).labels(),
             MeshNode.actorTypes(system),
-            environment.expected(),
+            environment.isPlannedRestart(),
             Optional.of(NodeActors.hostAgent(system, environment.host().address())),
             NodeActors.receptionist(system, environment.host().address()),
             settings,

@@ -10,27 +10,28 @@ import io.rankmesh.internal.supervision.MeshSupervisor.Settings;
 import io.rankmesh.internal.supervision.MeshSupervisor.Step;
 import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcId;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The part of a {@link MeshSupervisor} that replaces members: it spawns a successor, has it
- * initialized and opens it. Used by the supervisor's thread only.
+ * The part of a {@link MeshSupervisor} that replaces members. Used by the supervisor's thread only.
  */
 final class MemberRestarts {
   private final ActorContext<Command> context;
   private final Timers<Command> timers;
   private final MeshSupervision mesh;
   private final Settings settings;
-  private final Successors successors;
+  private final List<Consumer<MemberReplacement>> listeners = new ArrayList<>();
   private final Map<ProcId, CompletableFuture<MeshMember>> starts = new HashMap<>();
   private final MemberCalls calls;
-  private boolean mayRestart; // once the owner has had time to add its initializer
+  private boolean mayRestart; // once the owner has had time to add its listener
 
   MemberRestarts(
       ActorContext<Command> context,
@@ -42,12 +43,11 @@ final class MemberRestarts {
     this.mesh = mesh;
     this.settings = settings;
     this.calls = settings.calls();
-    this.successors = new Successors(settings.initialization());
     timers.startSingleTimer(Step.of(() -> mayRestart = true), settings.retry().dividedBy(4));
   }
 
-  void addInitializer(Successors.Initializer initializer) {
-    successors.add(initializer);
+  void addListener(Consumer<MemberReplacement> listener) {
+    listeners.add(listener);
     mayRestart = true;
   }
 
@@ -76,24 +76,8 @@ final class MemberRestarts {
     }
     MemberReplacement replacement = mesh.replacement(successor.proc());
     context.getLog().info("{}", replacement);
-    then(
-        successors.initialize(replacement, calls.initialization(successor)),
-        done -> onInitialized(successor),
-        failure -> onStaysClosed(successor, failure));
+    listeners.forEach(listener -> listener.accept(replacement));
     return mesh.restarted(successor);
-  }
-
-  private List<MemberFailure> onInitialized(MeshMember successor) {
-    if (mesh.isRunning(successor)) {
-      then(
-          calls.open(successor), opened -> List.of(), failure -> onStaysClosed(successor, failure));
-    }
-    return List.of();
-  }
-
-  /** A successor that stays closed is replaced like one that did not start. */
-  private List<MemberFailure> onStaysClosed(MeshMember successor, Throwable failure) {
-    return mesh.isRunning(successor) ? onFailed(successor.proc(), failure) : List.of();
   }
 
   private List<MemberFailure> onFailed(ProcId proc, Throwable failure) {

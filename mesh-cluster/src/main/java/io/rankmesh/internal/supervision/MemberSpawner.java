@@ -2,7 +2,6 @@ package io.rankmesh.internal.supervision;
 
 import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
-import io.rankmesh.FailurePolicy;
 import io.rankmesh.MeshException;
 import io.rankmesh.Ownership;
 import io.rankmesh.internal.ask.ActorCalls;
@@ -10,11 +9,9 @@ import io.rankmesh.internal.ask.Recipients;
 import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Casts;
-import io.rankmesh.internal.cast.Initialization;
 import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.Placement;
 import io.rankmesh.internal.client.WorldClient;
-import io.rankmesh.internal.link.core.Holds.Running;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.proc.GspawnResult;
@@ -52,7 +49,7 @@ public record MemberSpawner(
   public CompletableFuture<SupervisorHandle> spawn() {
     return world
         .currentPlacement()
-        .thenCompose(known -> start(world.placement(), slice.baseRanks(), false))
+        .thenCompose(known -> start(world.placement(), slice.baseRanks()))
         .thenApply(this::supervise)
         .toCompletableFuture();
   }
@@ -68,25 +65,15 @@ public record MemberSpawner(
             ownership.restarts().orElse(settings.restarts()),
             lease(),
             settings.retryInterval(),
-            settings.spawnTimeout(),
             world.watch(),
             this));
   }
 
-  private CompletableFuture<List<MeshMember>> start(
-      Placement placement, IntStream ranks, boolean areSuccessors) {
+  private CompletableFuture<List<MeshMember>> start(Placement placement, IntStream ranks) {
     int[] chosen = ranks.toArray();
     Recipients agents = ActorCalls.agents(placement, IntStream.of(chosen));
     CompletableFuture<List<GspawnResult.Success>> spawned =
-        calls()
-            .spawn(
-                agents,
-                slice,
-                type,
-                params,
-                Optional.of(firstLease()),
-                isRestartable(),
-                areSuccessors);
+        calls().spawn(agents, slice, type, params, Optional.of(firstLease()));
     renewUntil(spawned, chosen);
     return spawned.thenApply(
         started ->
@@ -138,21 +125,9 @@ public record MemberSpawner(
       return CompletableFuture.failedFuture(new MeshException("proc " + proc + " was replaced"));
     }
     return calls()
-        .makeWay(rank, world.settings().stopTimeout())
-        .thenCompose(stopped -> start(placement, IntStream.of(rank), true))
+        .stop(IntStream.of(rank), world.settings().stopTimeout())
+        .thenCompose(stopped -> start(placement, IntStream.of(rank)))
         .thenApply(started -> started.get(0));
-  }
-
-  @Override
-  public Initialization initialization(MeshMember successor) {
-    String node = world.placement().proc(successor.rank()).orElseThrow().node();
-    return new Initialization(
-        successor.actor(), new Running(node, successor.incarnation()), world.shape());
-  }
-
-  @Override
-  public CompletableFuture<?> open(MeshMember successor) {
-    return calls().open(successor.rank());
   }
 
   @Override
@@ -175,9 +150,5 @@ public record MemberSpawner(
   /** The supervisor begins its renewals only after the last actor has started. */
   private Duration firstLease() {
     return lease().plus(world.settings().spawnTimeout());
-  }
-
-  private boolean isRestartable() {
-    return ownership.policy() == FailurePolicy.REPLACE_RANK;
   }
 }

@@ -76,13 +76,6 @@ final class MeshSupervision {
     }
   }
 
-  /** Returns whether a member is the current one of its rank, and has not failed or stopped. */
-  boolean isRunning(MeshMember started) {
-    return isKeptAlive()
-        && !down.containsKey(started.proc())
-        && ranks.get(started.proc()).latest() == started;
-  }
-
   /** Records changes of the world. */
   List<MemberFailure> changed(List<WorldEvent.Change> changes) {
     List<MemberFailure> news = new ArrayList<>();

@@ -63,8 +63,6 @@ public final class MeshSupervisor {
 
   record ListenToReplacements(Consumer<MemberReplacement> listener) implements Command {}
 
-  record AddInitializer(Successors.Initializer initializer) implements Command {}
-
   record GetFailures(CompletableFuture<List<MemberFailure>> result) implements Command {}
 
   /**
@@ -98,7 +96,6 @@ public final class MeshSupervisor {
    * @param restarts how often a member is replaced, if the policy replaces members
    * @param lease how long members keep running after each renewal
    * @param retry delay before another attempt to replace a member, and before a slow stop is logged
-   * @param initialization how long the initialization of a successor may take
    */
   record Settings(
       String mesh,
@@ -107,7 +104,6 @@ public final class MeshSupervisor {
       Restarts restarts,
       Duration lease,
       Duration retry,
-      Duration initialization,
       WorldWatch.Handle world,
       MemberCalls calls) {
     /** Returns a third of the lease, so that two renewals can be lost. */
@@ -177,7 +173,6 @@ public final class MeshSupervisor {
         .onMessage(Step.class, step -> advance(step.action().get()))
         .onMessage(ListenToFailures.class, listen -> onListen(listen.listener()))
         .onMessage(ListenToReplacements.class, listen -> onListenToReplacements(listen.listener()))
-        .onMessage(AddInitializer.class, add -> onAddInitializer(add.initializer()))
         .onMessage(GetFailures.class, this::onGetFailures)
         .onMessage(Stops.class, this::onStops)
         .onMessage(Stopped.class, stopped -> then(mesh.afterStop()))
@@ -243,15 +238,7 @@ public final class MeshSupervisor {
   }
 
   private Behavior<Command> onListenToReplacements(Consumer<MemberReplacement> listener) {
-    return onAddInitializer(
-        (replacement, initialization) -> {
-          call(listener, replacement);
-          return CompletableFuture.completedFuture(Done.getInstance());
-        });
-  }
-
-  private Behavior<Command> onAddInitializer(Successors.Initializer initializer) {
-    restarts.addInitializer(initializer);
+    restarts.addListener(replacement -> call(listener, replacement));
     return advance(List.of());
   }
 
@@ -290,12 +277,10 @@ public final class MeshSupervisor {
   }
 
   private List<MemberFailure> onStopFailed(Throwable failed) {
-    if (!(failed instanceof MeshFailure)) {
-      log.warn(
-          "{}: the stop failed; remaining members stop when their leases expire: {}",
-          settings.mesh(),
-          failed.toString());
-    }
+    log.warn(
+        "{}: the stop failed; remaining members stop when their leases expire: {}",
+        settings.mesh(),
+        failed.toString());
     return onStopEnded();
   }
 

@@ -6,7 +6,6 @@ import io.rankmesh.MemberFailure;
 import io.rankmesh.MemberReplacement;
 import io.rankmesh.MeshFailure;
 import io.rankmesh.internal.client.WorldWatch;
-import io.rankmesh.internal.supervision.MeshSupervisor.AddInitializer;
 import io.rankmesh.internal.supervision.MeshSupervisor.GetFailures;
 import io.rankmesh.internal.supervision.MeshSupervisor.ListenToFailures;
 import io.rankmesh.internal.supervision.MeshSupervisor.ListenToReplacements;
@@ -34,14 +33,9 @@ public record SupervisorHandle(
     ref.tell(new ListenToFailures(listener));
   }
 
-  /** Calls the listener for each successor from now on, as an initializer that can't fail. */
+  /** Calls the listener for each successor from now on. */
   public void onReplaced(Consumer<MemberReplacement> listener) {
     ref.tell(new ListenToReplacements(listener));
-  }
-
-  /** Runs the initializer for each successor from now on. */
-  public void initializeWith(Successors.Initializer initializer) {
-    ref.tell(new AddInitializer(initializer));
   }
 
   /**

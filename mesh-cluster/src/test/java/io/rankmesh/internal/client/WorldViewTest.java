@@ -15,7 +15,6 @@ import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.topology.HostId;
@@ -26,7 +25,6 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -110,19 +108,6 @@ class WorldViewTest {
 
     assertThat(known.apply(state(LIVE, proc(0, 1, ALIVE), planned)))
         .containsExactly(lost(1, new ProcHealth.Restarting()), joined(1));
-  }
-
-  @Test
-  @DisplayName("SA-19, PA-28: a missed planned stop is reported once, with its restartable actors")
-  void aMissedPlannedStopIsReported() {
-    PendingRanks stopped = new PendingRanks(Events.rank(1), 1, "waiting", Set.of("echo"));
-    WorldSnapshot world =
-        Events.world(List.of()).with(List.of(), List.of(proc(0, 1, ALIVE)), List.of(stopped));
-    SystemSnapshot now = new SystemSnapshot(List.of(world), List.of(), "run", 1);
-
-    assertThat(known.apply(now))
-        .containsExactly(lost(1, new ProcHealth.Restarting(Set.of("echo"))));
-    assertThat(known.apply(now)).isEmpty();
   }
 
   @Test

@@ -31,7 +31,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Sample records of worlds. */
@@ -62,12 +61,7 @@ final class Records {
             Optional.of(new ProcAddress("akka://driver@10.0.0.9:25520/system/mesh-create-1#7"))),
         List.of(
             new WorldRecord.Restart(
-                RankSet.range(1, 2),
-                new RankGoal(
-                    9,
-                    RankGoal.Cause.MOVE,
-                    Optional.of(0),
-                    Optional.of(new ProcHealth.Restarting(Set.of("trainer")))))),
+                RankSet.range(1, 2), new RankGoal(9, RankGoal.Cause.MOVE, Optional.of(0), true))),
         List.of(
             new ChangeRecord(
                 "request-8",

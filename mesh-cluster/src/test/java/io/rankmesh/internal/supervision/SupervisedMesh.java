@@ -15,14 +15,11 @@ import io.rankmesh.MeshFailure;
 import io.rankmesh.Ownership;
 import io.rankmesh.Restarts;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.internal.cast.Initialization;
 import io.rankmesh.internal.client.Events;
 import io.rankmesh.internal.client.Losses;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.internal.client.WorldWatch;
-import io.rankmesh.internal.link.core.Holds.Running;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.Shape;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -68,17 +65,6 @@ public final class SupervisedMesh {
     }
 
     @Override
-    public Initialization initialization(MeshMember member) {
-      return new Initialization(
-          member.actor(), new Running("n", member.incarnation()), Shape.of(3));
-    }
-
-    @Override
-    public CompletableFuture<?> open(MeshMember successor) {
-      return CompletableFuture.completedFuture(Done.getInstance());
-    }
-
-    @Override
     public CompletableFuture<?> stop() {
       stops.ref().tell("stop");
       return stopped;
@@ -111,7 +97,6 @@ public final class SupervisedMesh {
             ownership.restarts().orElse(new Restarts(3, Duration.ofMinutes(5))),
             LEASE,
             RETRY,
-            LEASE,
             new WorldWatch.Handle(watch.ref(), endOfWorld, new CompletableFuture<>(), new Losses()),
             new Calls()),
         failure,

@@ -33,17 +33,8 @@ public record CastEnvelope(
     Optional<Slice> slice,
     List<Payload> messages,
     boolean awaited,
-    Purpose purpose,
     Optional<CastAsk> ask)
     implements MeshSerializable {
-  /** What a cast is for. Casts of different purposes do not wait for each other. */
-  public enum Purpose {
-    DELIVER,
-    /** Delivers a message of the owner, also to a successor that is still closed. */
-    INITIALIZE,
-    /** Delivers nothing, but comes back like any cast if the member accepts no messages. */
-    PROBE
-  }
 
   public CastEnvelope {
     messages = List.copyOf(messages);

@@ -22,10 +22,7 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /** All messages that a HostAgent handles. */
 public sealed interface HostMessage extends MeshSerializable {
@@ -95,7 +92,7 @@ public sealed interface HostMessage extends MeshSerializable {
    *     host holds its lease
    * @param gracePeriod how long a proc may take to stop before it is killed
    * @param outputReader the reader for which the host keeps all output of the procs
-   * @param expected by name, the ranks on which an actor of the previous start has a successor
+   * @param plannedRestarts the ranks whose previous start was stopped on request
    */
   record SpawnProc(
       Epoch epoch,
@@ -106,7 +103,7 @@ public sealed interface HostMessage extends MeshSerializable {
       boolean isLeased,
       Duration gracePeriod,
       Optional<String> outputReader,
-      Map<String, RankSet> expected,
+      RankSet plannedRestarts,
       ActorRef<SpawnProcReply> replyTo)
       implements HostMessage, OfEpoch {
     public SpawnProc {
@@ -116,13 +113,6 @@ public sealed interface HostMessage extends MeshSerializable {
         throw new IllegalArgumentException(
             procs.world().proc(end - 1) + " is not a proc of " + procs.world() + " " + shape);
       }
-    }
-
-    /** Returns the names of the actors that one of the procs expects. */
-    public Set<String> expectedBy(ProcStart proc) {
-      return expected.keySet().stream()
-          .filter(name -> expected.get(name).contains(proc.proc().rank().value()))
-          .collect(Collectors.toUnmodifiableSet());
     }
   }
 
@@ -143,14 +133,6 @@ public sealed interface HostMessage extends MeshSerializable {
    * @param epoch epoch of the control plane that the proc has joined
    */
   record ProcReady(ProcStart proc, Epoch epoch, ActorRef<ProcMessage> agent, ActorRef<Ack> replyTo)
-      implements HostMessage {}
-
-  /**
-   * Names the restartable actors of a proc that stops as planned. The host adds them to its report
-   * of the exit. The proc's agent sends this message and repeats it until it receives an {@link
-   * Ack}, before it exits. The host acknowledges unknown procs too, and ignores them.
-   */
-  record HandingOver(ProcStart proc, Set<String> actors, ActorRef<Ack> replyTo)
       implements HostMessage {}
 
   /**

@@ -1,7 +1,6 @@
 package io.rankmesh.protocol.proc;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ActorId;
@@ -60,8 +59,6 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    *     receiver's clock from the start of the actor. Empty when the actor runs until it is
    *     stopped.
    * @param spawnId the same for all members of an actor mesh, and for their successors
-   * @param isRestartable whether the owner restarts the actor after a planned stop of its proc
-   * @param isSuccessor whether the actor receives only the initialization until {@link OpenActor}
    */
   record Gspawn(
       String actorType,
@@ -71,8 +68,6 @@ public sealed interface MeshAgentMessage extends ProcMessage {
       Optional<Slice> members,
       Optional<Duration> expiresAfter,
       Optional<String> spawnId,
-      boolean isRestartable,
-      boolean isSuccessor,
       ActorRef<GspawnResult> replyTo)
       implements MeshAgentMessage {
     public Gspawn {
@@ -88,17 +83,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
         Optional<Duration> expiresAfter,
         Optional<String> spawnId,
         ActorRef<GspawnResult> replyTo) {
-      this(
-          actorType,
-          actorName,
-          params,
-          shape,
-          Optional.empty(),
-          expiresAfter,
-          spawnId,
-          false,
-          false,
-          replyTo);
+      this(actorType, actorName, params, shape, Optional.empty(), expiresAfter, spawnId, replyTo);
     }
   }
 
@@ -118,43 +103,22 @@ public sealed interface MeshAgentMessage extends ProcMessage {
   }
 
   /**
-   * Opens a successor to all senders. Sent by its owner, which has initialized it; the reply is an
-   * {@link Ack}. Has no effect unless the actor runs and belongs to this owner. If the request is
-   * lost, the owner replaces the successor.
-   */
-  record OpenActor(ActorId actor, Optional<String> spawnId, ActorRef<Ack> replyTo)
-      implements MeshAgentMessage {}
-
-  /**
    * Stops one actor. Sent by clients; the reply is {@link StopActorResult}.
    *
    * <p>The agent interrupts the actor when {@code timeout} has expired, and replies when the actor
    * has stopped. If the actor does not stop even then, the agent replies a while later. If the
    * actor does not exist or belongs to another spawn, the agent replies NotFound immediately. The
    * agent handles other messages in the meantime.
-   *
-   * @param isReplaced whether a successor follows, so that senders keep what they hold for it
    */
   record StopActor(
       ActorId actor,
       Optional<String> spawnId,
       Duration timeout,
       String reason,
-      boolean isReplaced,
       ActorRef<StopActorResult> replyTo)
       implements MeshAgentMessage {
     public StopActor {
       Timeouts.check(timeout);
-    }
-
-    /** Creates a request to stop an actor for good. */
-    public StopActor(
-        ActorId actor,
-        Optional<String> spawnId,
-        Duration timeout,
-        String reason,
-        ActorRef<StopActorResult> replyTo) {
-      this(actor, spawnId, timeout, reason, false, replyTo);
     }
   }
 

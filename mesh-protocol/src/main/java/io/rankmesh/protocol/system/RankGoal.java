@@ -1,6 +1,5 @@
 package io.rankmesh.protocol.system;
 
-import io.rankmesh.admin.ProcHealth;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -10,13 +9,10 @@ import java.util.Optional;
  *
  * @param minStart a start with a lower number is outdated
  * @param hostRank the host that is reserved for the next start, if the rank has to move
- * @param handedOver what the previous start has left for the next one, after a planned stop
+ * @param isHandedOver whether the previous start has exited after a planned stop
  */
 public record RankGoal(
-    long minStart,
-    Cause cause,
-    Optional<Integer> hostRank,
-    Optional<ProcHealth.Restarting> handedOver) {
+    long minStart, Cause cause, Optional<Integer> hostRank, boolean isHandedOver) {
   /** Why a rank restarts. If there are several causes, the last one in this order counts. */
   public enum Cause {
     RESTART,
@@ -26,7 +22,7 @@ public record RankGoal(
   }
 
   public RankGoal(long minStart, Cause cause) {
-    this(minStart, cause, Optional.empty(), Optional.empty());
+    this(minStart, cause, Optional.empty(), false);
   }
 
   public boolean isPlanned() {
@@ -37,21 +33,19 @@ public record RankGoal(
   public RankGoal raisedTo(long start, Cause other) {
     Cause both = Collections.max(List.of(cause, other));
     return new RankGoal(
-        Math.max(minStart, start),
-        both,
-        hostRank,
-        handedOver.filter(its -> both != Cause.RECOVERY));
+        Math.max(minStart, start), both, hostRank, isHandedOver && both != Cause.RECOVERY);
   }
 
   public RankGoal withCause(Cause other) {
-    return new RankGoal(minStart, other, hostRank, handedOver);
+    return new RankGoal(minStart, other, hostRank, isHandedOver);
   }
 
   public RankGoal withHostRank(Optional<Integer> other) {
-    return new RankGoal(minStart, cause, other, handedOver);
+    return new RankGoal(minStart, cause, other, isHandedOver);
   }
 
-  public RankGoal withHandedOver(Optional<ProcHealth.Restarting> other) {
-    return new RankGoal(minStart, cause, hostRank, other);
+  /** Returns the goal after the planned stop of the previous start. */
+  public RankGoal handedOver() {
+    return new RankGoal(minStart, cause, hostRank, true);
   }
 }

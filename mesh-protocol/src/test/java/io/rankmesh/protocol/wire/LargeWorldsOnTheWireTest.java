@@ -21,7 +21,6 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -66,7 +65,7 @@ class LargeWorldsOnTheWireTest {
             true,
             Duration.ofSeconds(30),
             Optional.empty(),
-            Map.of(),
+            RankSet.none(),
             someone.unsafeUpcast()));
   }
 

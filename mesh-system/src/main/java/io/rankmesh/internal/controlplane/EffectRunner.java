@@ -171,7 +171,7 @@ final class EffectRunner {
                 spawn.isLeased(),
                 spawn.gracePeriod(),
                 spawn.outputReader(),
-                spawn.expected(),
+                spawn.plannedRestarts(),
                 reply),
         (worlds, reply, now) -> {
           if (reply instanceof SpawnProcReply.Refused refused) {

@@ -84,7 +84,6 @@ class ProcMessagesTest {
         new MeshAgentMessage.Configure(
             new Rank(3), address, Optional.empty(), Map.of(), true, anyone()),
         new MeshAgentMessage.Status(anyone()),
-        new MeshAgentMessage.OpenActor(TestProc.ID.actor("trainer", 0), Optional.empty(), anyone()),
         new ResourceMessage.CreateOrUpdate(name, Optional.of(new Rank(0)), spec, anyone()),
         new ResourceMessage.Stop(name, "a test"),
         new ResourceMessage.GetRankStatus(name, anyone()),

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -35,7 +34,7 @@ public final class SpawnPlanner {
       boolean isLeased,
       Duration gracePeriod,
       Optional<String> outputReader,
-      Set<String> expected) {
+      boolean isPlannedRestart) {
     /** Returns one launch per proc, in the order of ranks. */
     public static List<Launch> of(SpawnProc spawn) {
       return spawn.procs().stream()
@@ -49,7 +48,7 @@ public final class SpawnPlanner {
                       spawn.isLeased(),
                       spawn.gracePeriod(),
                       spawn.outputReader(),
-                      spawn.expectedBy(proc)))
+                      spawn.plannedRestarts().contains(proc.proc().rank().value())))
           .toList();
     }
 

@@ -5,7 +5,6 @@ import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
-import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.internal.link.core.Destinations.Destination;
 import java.util.ArrayList;
@@ -155,7 +154,6 @@ final class SendBuffer {
     if (why instanceof NoSuchName
         || why instanceof LeaseExpired
         || why instanceof StaleIncarnation
-        || why instanceof Restarting
         || why instanceof ProcLost) {
       destination.retire();
     }

@@ -51,13 +51,6 @@ public record Target(PortId port, long incarnation, String lane, Optional<Channe
     return world + "." + actor;
   }
 
-  /**
-   * Returns true if messages by name go to the inbox of an actor, in one incarnation of its proc.
-   */
-  public boolean isInbox() {
-    return incarnation > OF_NODE && port.index() == PortId.INBOX && channel.isEmpty();
-  }
-
   boolean isOfNode() {
     return incarnation == OF_NODE || isForReplies();
   }

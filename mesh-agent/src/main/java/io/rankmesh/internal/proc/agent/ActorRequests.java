@@ -61,14 +61,7 @@ record ActorRequests(
 
   private CompletableFuture<ActorRef<Object>> start(Gspawn spawn) {
     String type = ActorTypes.simpleName(spawn.actorType());
-    Origin origin =
-        new Origin(
-            type,
-            spawn.spawnId(),
-            configuration.rank(),
-            false,
-            spawn.isRestartable(),
-            spawn.isSuccessor());
+    Origin origin = new Origin(type, spawn.spawnId(), configuration.rank(), false);
     Slice members = spawn.members().orElseGet(() -> Slice.all(spawn.shape()));
     return start(spawn.actorName(), origin, spawn.actorType(), spawn.params(), members);
   }

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.proc.agent;
 
+import akka.Done;
 import akka.actor.typed.javadsl.ActorContext;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.admin.ProcHealth;
@@ -34,9 +35,7 @@ final class Handover {
   private final ProcSetup setup;
   private final ActorLifecycle actors;
   private final ProcMessaging messaging;
-  private final RestartableActors restartable;
   private Optional<ProcLost> reason = Optional.empty(); // present if the stop is planned
-  private CompletionStage<?> announced = CompletableFuture.completedFuture(true);
   private boolean isWaiting;
 
   Handover(
@@ -44,21 +43,19 @@ final class Handover {
       Timers<Command> timers,
       ProcSetup setup,
       ActorLifecycle actors,
-      ProcMessaging messaging,
-      RestartableActors restartable) {
+      ProcMessaging messaging) {
     this.context = context;
     this.timers = timers;
     this.setup = setup;
     this.actors = actors;
     this.messaging = messaging;
-    this.restartable = restartable;
   }
 
   /** Closes the inboxes. Call it before the actors are marked as stopping. */
   void begin(HandOver request) {
-    ProcLost why = new ProcHealth.Restarting(restartable.names()).loss(setup.proc());
+    ProcLost why = new ProcHealth.Restarting().loss(setup.proc());
     reason = Optional.of(why);
-    announced = restartable.announce();
+    Links.get(context.getSystem()).handOver(setup.proc(), setup.incarnation().start());
     isWaiting = true;
     messaging.closeInboxes(why);
     Duration gracePeriod = request.gracePeriod();
@@ -94,13 +91,12 @@ final class Handover {
    */
   CompletionStage<?> end() {
     if (reason.isEmpty()) {
-      return announced;
+      return CompletableFuture.completedFuture(Done.getInstance());
     }
     actors.running().forEach(actor -> messaging.closeAll(actor.id(), Optional.empty()));
     if (!context.getSelf().path().name().equals(ProcAddress.SOLE_AGENT)) {
-      return announced;
+      return CompletableFuture.completedFuture(Done.getInstance());
     }
-    return announced.thenCombine(
-        Links.get(context.getSystem()).close(reason.get()), (ack, done) -> done);
+    return Links.get(context.getSystem()).close(reason.get());
   }
 }

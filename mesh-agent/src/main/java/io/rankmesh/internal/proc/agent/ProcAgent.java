@@ -66,6 +66,7 @@ import java.util.function.Consumer;
  */
 public final class ProcAgent {
   private final ActorContext<Command> context;
+  private final Timers<Command> timers;
   private final ActorRef<ProcMessage> self;
   private final ProcSetup setup;
   private final EpochGuard epochs;
@@ -78,7 +79,6 @@ public final class ProcAgent {
   private final SupervisionEvents events = new SupervisionEvents();
   private final Introspection introspection;
   private final Supervisor supervisor;
-  private final RestartableActors restartable;
   private final ProcStop stop;
   private final LocalProc handle;
   private Optional<ActorRef<?>> joining = Optional.empty();
@@ -93,6 +93,7 @@ public final class ProcAgent {
       BooleanSupplier mayRun) {
     context.setLoggerName(ProcAgent.class);
     this.context = context;
+    this.timers = timers;
     this.self = self;
     this.setup = setup;
     epochs = new EpochGuard(known);
@@ -116,8 +117,7 @@ public final class ProcAgent {
         new Introspection(
             setup.proc(), ledger, events, retention, actors::activity, actors::childrenOf);
     supervisor = new Supervisor(context, timers, setup, events);
-    restartable = new RestartableActors(context.getSystem(), timers, setup, ledger, messaging);
-    Handover handover = new Handover(context, timers, setup, actors, messaging, restartable);
+    Handover handover = new Handover(context, timers, setup, actors, messaging);
     stop =
         new ProcStop(
             context,
@@ -204,8 +204,6 @@ public final class ProcAgent {
       requests.onGspawn(request);
     } else if (message instanceof MeshAgentMessage.StopActor request) {
       actors.stop(request);
-    } else if (message instanceof MeshAgentMessage.OpenActor request) {
-      actors.open(request);
     } else if (message instanceof MeshAgentMessage.KeepAlive request) {
       requests.onKeepAlive(request);
     } else if (message instanceof Configure request) {
@@ -295,7 +293,7 @@ public final class ProcAgent {
     newestJoin = reply.epoch();
     if (!supervisor.hasJoined()) {
       messaging.router().configure(setup.controlPlane(), Map.of());
-      restartable.onJoined();
+      awaitSpawns();
     } else {
       messaging.router().resolveAgain();
     }
@@ -303,6 +301,14 @@ public final class ProcAgent {
     supervisor.joined();
     context.getLog().debug("{}: joined", setup.proc());
     return Behaviors.same();
+  }
+
+  /** After a planned restart, the owners learn of this proc now, and need time to spawn actors. */
+  private void awaitSpawns() {
+    if (setup.isPlannedRestart()) {
+      Duration timeout = Duration.ofNanos(Links.get(context.getSystem()).settings().delivery());
+      timers.startSingleTimer(new Command.Resume(messaging::stopAwaitingSpawns), timeout);
+    }
   }
 
   /** Configures the proc, and replies with the rank or a refusal. */
@@ -369,7 +375,6 @@ public final class ProcAgent {
   }
 
   private Behavior<Command> onActorTerminated(Terminated signal) {
-    restartable.onTerminated(signal.getRef().path().name());
     return actors.onActorTerminated(signal, this::supervise)
         ? stop.terminateIfStopped()
         : stop.end(1);

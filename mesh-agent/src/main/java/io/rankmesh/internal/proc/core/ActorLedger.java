@@ -56,21 +56,8 @@ public final class ActorLedger {
    * @param spawnId distinguishes the actor from those of the same name from other spawns
    * @param rank rank that the creator assigned to the proc
    * @param isResource whether the name remains in use after the actor has terminated
-   * @param isRestartable whether the owner restarts the actor after a planned stop of the proc
-   * @param isSuccessor whether the actor is closed until its owner has initialized it
    */
-  public record Origin(
-      String actorType,
-      Optional<String> spawnId,
-      Rank rank,
-      boolean isResource,
-      boolean isRestartable,
-      boolean isSuccessor) {
-    /** Creates the origin of an actor that nobody restarts. */
-    public Origin(String actorType, Optional<String> spawnId, Rank rank, boolean isResource) {
-      this(actorType, spawnId, rank, isResource, false, false);
-    }
-  }
+  public record Origin(String actorType, Optional<String> spawnId, Rank rank, boolean isResource) {}
 
   private static final class Entry {
     final ActorId actor;
@@ -239,14 +226,6 @@ public final class ActorLedger {
   /** Returns the running actors, ordered by name. */
   public List<ActorId> running() {
     return List.copyOf(running.keySet());
-  }
-
-  /** Returns the running actors that their owners restart after a planned stop, ordered by name. */
-  public List<ActorId> restartable() {
-    return running.values().stream()
-        .filter(entry -> entry.origin.isRestartable() && !entry.isStopping())
-        .map(entry -> entry.actor)
-        .toList();
   }
 
   /** Refuses new actors. Actors that terminate from now on count as stopped. */

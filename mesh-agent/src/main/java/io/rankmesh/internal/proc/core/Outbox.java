@@ -158,11 +158,6 @@ public final class Outbox<E> {
     return gone;
   }
 
-  /** Returns true if envelopes wait for this proc. */
-  public boolean isWaitingFor(ProcId proc) {
-    return waiting.containsKey(proc);
-  }
-
   public boolean isEmpty() {
     return size == 0;
   }

@@ -21,10 +21,8 @@ import io.rankmesh.internal.proc.core.ActorLedger.Origin;
 import io.rankmesh.internal.proc.messaging.ActorPorts;
 import io.rankmesh.internal.proc.messaging.MemberChannels;
 import io.rankmesh.internal.proc.messaging.ProcMessaging;
-import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
-import io.rankmesh.protocol.proc.MeshAgentMessage.OpenActor;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
 import io.rankmesh.protocol.proc.StopActorResult;
 import io.rankmesh.protocol.system.SystemMessage.ReportCheckpoint;
@@ -160,9 +158,6 @@ public final class ActorLifecycle {
     ActorErrors.refillReserve();
     ActorId actor = setup.proc().actor(name, 0);
     leases.started(actor);
-    if (origin.isSuccessor()) {
-      messaging.expect(actor);
-    }
     ActorGuard<M> guard = new ActorGuard<>(actor, mayRun);
     GuardedRuntime runtime =
         new GuardedRuntime(actor, mayRun, this::sendCheckpoint, context.getSystem());
@@ -174,7 +169,7 @@ public final class ActorLifecycle {
     Supplier<Behavior<M>> factory = () -> create(() -> behavior.apply(ports, runtime), refusal);
     ActorRef<Object> ref =
         context.spawn(
-            Behaviors.intercept(() -> guard, begin(actor, origin, messages, factory, whenBegun)),
+            Behaviors.intercept(() -> guard, begin(actor, messages, factory, whenBegun)),
             name,
             DispatcherSelector.fromConfig(setup.settings().actorDispatcher()));
     context.watch(ref);
@@ -209,18 +204,11 @@ public final class ActorLifecycle {
   }
 
   private <M> Behavior<M> begin(
-      ActorId actor,
-      Origin origin,
-      Class<M> messages,
-      Supplier<Behavior<M>> behavior,
-      Runnable whenBegun) {
+      ActorId actor, Class<M> messages, Supplier<Behavior<M>> behavior, Runnable whenBegun) {
     ActorRef<Command> agent = context.getSelf();
     return Behaviors.setup(
         child -> {
           messaging.openInbox(actor, messages, child.getSelf()); // before the actor can send
-          if (!origin.isSuccessor()) {
-            messaging.forget(actor);
-          }
           Behavior<M> created = behavior.get();
           Behavior<M> begun = Behavior.validateAsInitial(Behavior.start(created, child));
           if (Behavior.isAlive(begun)) {
@@ -259,19 +247,8 @@ public final class ActorLifecycle {
     if (ledger.isRunning(actor, stop.spawnId())) {
       beginStop(stop);
     } else {
-      if (!stop.isReplaced() && !ledger.isRunning(actor, Optional.empty())) {
-        messaging.forget(actor);
-      }
       stop.replyTo().tell(new StopActorResult.NotFound(actor));
     }
-  }
-
-  /** Opens a successor to all senders, unless it has terminated . */
-  public void open(OpenActor open) {
-    if (ledger.isRunning(open.actor(), open.spawnId())) {
-      messaging.forget(open.actor());
-    }
-    open.replyTo().tell(new Ack());
   }
 
   private void beginStop(StopActor stop) {
@@ -285,9 +262,6 @@ public final class ActorLifecycle {
     ledger.stop(actor, stop.reason(), setup.now());
     leases.release(actor);
     context.stop(child.ref());
-    if (!stop.isReplaced()) {
-      messaging.forget(actor);
-    }
   }
 
   /** Stops an actor for a reason of the agent itself, with the default timeout. */

@@ -6,7 +6,6 @@ import io.rankmesh.actor.UndeliverableReason.ChannelClosed;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
-import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.actor.UndeliverableReason.TimedOut;
 import io.rankmesh.actor.UndeliverableReason.Unknown;
 import io.rankmesh.internal.link.Link;
@@ -94,7 +93,7 @@ final class ChannelPeer {
     @Override
     public void onReturned(Outgoing outgoing, UndeliverableReason why) {
       channels.router().onReturned(returned(why));
-      if (why instanceof ChannelClosed || why instanceof ProcLost || why instanceof Restarting) {
+      if (why instanceof ChannelClosed || why instanceof ProcLost) {
         setGone(why);
       } else if (why instanceof NoSuchName) { // a proc has a port for every channel
         setGone(new ProcLost(proc(), "has exited"));

@@ -69,7 +69,7 @@ public final class LocalDelivery extends Delivery implements DeadLetterSuppressi
 
   private void returnToSender(UndeliverableReason why) {
     if (settle()) {
-      sent.onRejected(why);
+      sent.returnToSender(why);
     }
   }
 

@@ -7,7 +7,7 @@ import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
-import io.rankmesh.actor.UndeliverableReason.Restarting;
+import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.ChannelId;
@@ -56,12 +56,12 @@ public final class ProcMessaging implements LinkedProc {
   private final Map<PortId, LocalPort<?>> ports = new ConcurrentHashMap<>();
   private final Map<ActorId, ActorRef<Undeliverable>> listeners = new ConcurrentHashMap<>();
   private final Set<ActorId> owners = ConcurrentHashMap.newKeySet(); // may open ports
-  private final Set<ActorId> expected = ConcurrentHashMap.newKeySet();
-  private final Set<ActorId> successors = ConcurrentHashMap.newKeySet(); // expected, or were
+  private final Set<ActorId> terminated = ConcurrentHashMap.newKeySet(); // while awaitsSpawns
   private final AtomicInteger events = new AtomicInteger();
   private final Router router;
   private final Channels channels;
   private volatile Optional<ProcLost> plannedStop = Optional.empty();
+  private volatile boolean awaitsSpawns;
 
   public ProcMessaging(
       ActorSystem<?> system,
@@ -81,7 +81,8 @@ public final class ProcMessaging implements LinkedProc {
     owners.add(name);
     // The agent also receives casts, which start an actor on all ranks of a world.
     open(name.inbox(), ProcMessage.class, agent);
-    setup.expected().forEach(actor -> expect(setup.proc().actor(actor, 0)));
+    awaitsSpawns = setup.isPlannedRestart();
+    Casts.get(system); // from now on, this node receives casts
     links.add(this);
   }
 
@@ -111,21 +112,12 @@ public final class ProcMessaging implements LinkedProc {
   }
 
   /**
-   * Returns messages to an actor as {@link Restarting}, even while it runs, until {@link #forget}.
+   * Ends the time after a planned restart in which a message to an actor that has not been spawned
+   * is returned with that restart as the reason.
    */
-  public void expect(ActorId actor) {
-    successors.add(actor);
-    expected.add(actor);
-  }
-
-  /** Stops expecting an actor, which is open now or will not come. */
-  public void forget(ActorId actor) {
-    expected.remove(actor);
-  }
-
-  /** Returns the actors that are expected. */
-  public Set<ActorId> expected() {
-    return Set.copyOf(expected);
+  public void stopAwaitingSpawns() {
+    awaitsSpawns = false;
+    terminated.clear();
   }
 
   /** Opens the port on which an actor receives the messages of its type. */
@@ -166,8 +158,8 @@ public final class ProcMessaging implements LinkedProc {
    * @param failure how the actor has terminated, if that was unexpected
    */
   public void closeAll(ActorId owner, Optional<String> failure) {
-    if (!expected.contains(owner)) {
-      successors.remove(owner);
+    if (awaitsSpawns) {
+      terminated.add(owner);
     }
     owners.remove(owner);
     listeners.remove(owner);
@@ -191,7 +183,7 @@ public final class ProcMessaging implements LinkedProc {
         || actor.name().equals(ActorLedger.AGENT)) {
       return Optional.empty();
     }
-    return Optional.of(Links.reasonFor(actor, stop.get().restarting()));
+    return Optional.of(stop.get());
   }
 
   /** Returns buffered messages and closes all ports when the proc terminates. */
@@ -215,15 +207,6 @@ public final class ProcMessaging implements LinkedProc {
 
   @Override
   public Optional<InboundPort> find(PortId port) {
-    Optional<InboundPort> found =
-        findEvenIfClosed(port); // first, as it is expected before it opens
-    boolean isClosed =
-        !expected.isEmpty() && port.index() == PortId.INBOX && expected.contains(port.owner());
-    return isClosed ? Optional.empty() : found;
-  }
-
-  @Override
-  public Optional<InboundPort> findEvenIfClosed(PortId port) {
     return Optional.ofNullable(ports.get(port));
   }
 
@@ -239,18 +222,14 @@ public final class ProcMessaging implements LinkedProc {
 
   private UndeliverableReason whyMissing(PortId port) {
     ActorId actor = port.owner();
-    // In this order, because the inbox may have opened since the caller looked for it.
-    if (port.index() == PortId.INBOX && (expected.contains(actor) || isOpenSuccessor(port))) {
-      return new Restarting(actor);
+    if (awaitsSpawns && port.index() == PortId.INBOX && !terminated.contains(actor)) {
+      return new ProcLost(
+          id(), "was restarted on request, and has not spawned " + actor.name() + " yet", true);
     }
     Optional<LeaseExpired> expired = leases.expiry(port.owner());
     return expired.isPresent()
         ? expired.get()
         : new NoSuchName(owners.contains(actor) ? port : actor);
-  }
-
-  private boolean isOpenSuccessor(PortId inbox) {
-    return successors.contains(inbox.owner()) && ports.containsKey(inbox);
   }
 
   @Override

@@ -8,12 +8,11 @@ import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.actor.UndeliverableReason.TimedOut;
-import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.link.Link;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.NodeLost;
-import io.rankmesh.internal.link.core.Holds.Location;
+import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
@@ -45,7 +44,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 import scala.concurrent.ExecutionContext;
 
 /**
@@ -60,11 +58,9 @@ import scala.concurrent.ExecutionContext;
 public final class Router {
   private static final PortId CONTROL_PLANE = WorldId.SYSTEM.proc(0).actor("root", 0).inbox();
 
-  final Links links;
-  final Casts casts;
+  private final Links links;
   private final ProcId proc;
   private final ProcMessaging ports;
-  private final Function<ActorId, IntFunction<Location>> polls;
   private final PayloadCodec codec;
   private final Function<Payload, Object> reader;
   private final ActorRef<ProcMessage> agent;
@@ -91,7 +87,9 @@ public final class Router {
 
     /** Posts a serialized message. */
     void post(SentMessage message) {
-      message.post(link, target(message.envelope().destination()));
+      MessageEnvelope envelope = message.envelope();
+      Target target = target(envelope.destination());
+      link.post(new Outgoing(target, message.payload(), envelope.headers(), message));
     }
 
     /** Reuses the last target if the destination is the same. */
@@ -109,12 +107,10 @@ public final class Router {
     this.proc = setup.proc();
     this.ports = ports;
     this.links = Links.get(akka);
-    this.casts = Casts.get(akka);
     this.codec = new PayloadCodec(akka);
     this.reader = payload -> codec.decode(payload, Object.class);
     this.agent = agent;
     Duration interval = setup.settings().retryInterval();
-    this.polls = actor -> new AddressPoll(akka, system, interval, actor);
     Executor executor = akka.dispatchers().lookup(ProcSettings.AGENT_DISPATCHER);
     this.scheduleTick =
         () ->
@@ -134,7 +130,7 @@ public final class Router {
     LinkedProc here = links.local(destination.owner().owner());
     MessageEnvelope envelope =
         new MessageEnvelope(sender, destination, body(message, here), headers);
-    route(new SentMessage(this, envelope, Optional.empty()), here);
+    route(new SentMessage(links, envelope, Optional.empty()), here);
   }
 
   /** Sends a message like {@link #send}, and returns its outcome. */
@@ -142,7 +138,7 @@ public final class Router {
     LinkedProc here = links.local(destination.owner().owner());
     MessageEnvelope envelope = MessageEnvelope.of(sender, destination, body(message, here));
     CompletableFuture<Done> outcome = links.outcomes().add();
-    route(new SentMessage(this, envelope, Optional.of(outcome)), here);
+    route(new SentMessage(links, envelope, Optional.of(outcome)), here);
     return outcome;
   }
 
@@ -169,7 +165,7 @@ public final class Router {
       if (mayBeBuffering) {
         flushHere(message.proc());
       }
-      sendHere(message, Target.ANY_INCARNATION);
+      enqueue(message, here.incarnation().start());
       return;
     }
     Route route = routes.get(message.proc());
@@ -187,15 +183,9 @@ public final class Router {
 
   private void flushHere(ProcId to, long incarnation) {
     for (SentMessage waiting : outbox.take(to)) {
-      sendHere(waiting, incarnation);
+      enqueue(waiting, incarnation);
     }
     mayBeBuffering = !outbox.isEmpty();
-  }
-
-  private void sendHere(SentMessage message, long incarnation) {
-    if (!message.joinHold()) {
-      enqueue(message, incarnation);
-    }
   }
 
   /**
@@ -203,12 +193,12 @@ public final class Router {
    *
    * @param incarnation the one that explains the rejection if the proc is not here
    */
-  void enqueue(SentMessage message, long incarnation) {
+  private void enqueue(SentMessage message, long incarnation) {
     PortId destination = message.envelope().destination();
     LinkedProc here = links.local(message.proc());
     LocalPort<?> port = here == null ? null : local(here, destination);
     if (port == null) {
-      message.onRejected(
+      message.returnToSender(
           here == null ? links.missing(destination, incarnation) : here.missing(destination));
       return;
     }
@@ -243,7 +233,7 @@ public final class Router {
       route.post(message);
     } else if (closed) {
       message.returnToSender(new NoSuchName(proc));
-    } else if (outbox.isWaitingFor(message.proc()) || !message.joinHold()) {
+    } else {
       mayBeBuffering = true;
       tickLater();
       outbox
@@ -301,7 +291,7 @@ public final class Router {
   synchronized void noSuchProc(NoSuchProc reply) {
 
     forget(reply.proc());
-    outbox.take(reply.proc()).forEach(waiting -> waiting.onRejected(reply.reason()));
+    outbox.take(reply.proc()).forEach(waiting -> waiting.returnToSender(reply.reason()));
   }
 
   /** Removes the routes to procs that are gone, and closes the links to nodes that are gone. */
@@ -311,19 +301,6 @@ public final class Router {
     lost.ifPresent(address -> closeLink(address, unbind));
     unbind.ended().forEach(links::ended);
     unbind.removed().forEach(links::removed);
-    // So that the route is back before the hold ends. Otherwise casts would overtake its messages.
-    unbind
-        .loss()
-        .filter(loss -> !loss.restarting().isEmpty())
-        .map(ProcLost::proc)
-        .ifPresent(this::resolve);
-  }
-
-  /** Removes the route to a proc if a hold has found a later incarnation. */
-  void forgetBefore(ProcId to, long incarnation) {
-    if (knownRoute(to).filter(route -> route.incarnation < incarnation).isPresent()) {
-      forget(to);
-    }
   }
 
   /** Closes the link to a lost proc with the cause, if the proc had the node to itself. */
@@ -405,11 +382,6 @@ public final class Router {
     if (isOutOfReach && route.isReported.compareAndSet(false, true)) {
       system.tell(new SystemMessage.ReportUnreachable(to));
     }
-  }
-
-  /** Returns a locator for the successor of an actor. */
-  IntFunction<Location> poll(ActorId actor) {
-    return polls.apply(actor);
   }
 
   private void ask() {

@@ -7,8 +7,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -20,10 +18,15 @@ import java.util.regex.Pattern;
  * @param host the node of the host that starts the child
  * @param shape shape of the proc's world; must be known and contain the proc's rank
  * @param localRank from 0; no other running proc of the world has this local rank on its host
- * @param expected names of the actors of the previous start that their owners start again
+ * @param isPlannedRestart whether the previous start of the rank was stopped on request
  */
 public record ProcEnvironment(
-    ProcId proc, long start, ClusterNode host, Shape shape, int localRank, Set<String> expected) {
+    ProcId proc,
+    long start,
+    ClusterNode host,
+    Shape shape,
+    int localRank,
+    boolean isPlannedRestart) {
   /** Name of the world, such as {@code train}. */
   public static final String WORLD_ID = "MESH_WORLD_ID";
 
@@ -54,16 +57,16 @@ public record ProcEnvironment(
   /** Start number of the rank; increases with every restart, so it is a fencing token. */
   public static final String START = "MESH_START";
 
-  /** The expected actors, separated by commas. Not set if there are none. */
-  private static final String EXPECTED_ACTORS = "MESH_EXPECTED_ACTORS";
+  /** Set to {@code true} after a planned restart, move or drain. */
+  private static final String PLANNED_RESTART = "MESH_PLANNED_RESTART";
 
   private static final String ADDRESS_EXAMPLE = "akka://mesh@127.0.0.1:25520";
   private static final Pattern ADDRESS =
       Pattern.compile("akka://[A-Za-z0-9][\\w-]*@(\\[[0-9A-Fa-f:.]+\\]|[\\w.-]+):([0-9]{1,5})");
 
-  /** Creates the environment of a proc that expects no actors. */
+  /** Creates the environment of a proc that follows no planned stop. */
   public ProcEnvironment(ProcId proc, long start, ClusterNode host, Shape shape, int localRank) {
-    this(proc, start, host, shape, localRank, Set.of());
+    this(proc, start, host, shape, localRank, false);
   }
 
   /**
@@ -91,9 +94,9 @@ public record ProcEnvironment(
             Integer::parseInt,
             rank -> rank >= 0 && rank < shape.size());
     long start = read(variables, START, "an integer >= 0", Long::parseLong, number -> number >= 0);
-    String names = variables.getOrDefault(EXPECTED_ACTORS, "");
-    Set<String> actors = names.isEmpty() ? Set.of() : Set.of(names.split(","));
-    ProcEnvironment environment = new ProcEnvironment(proc, start, host, shape, localRank, actors);
+    boolean isPlanned = Boolean.parseBoolean(variables.get(PLANNED_RESTART));
+    ProcEnvironment environment =
+        new ProcEnvironment(proc, start, host, shape, localRank, isPlanned);
     Map<String, String> expected = environment.variables();
     for (String name : List.of(WORLD_ID, RANK, WORLD_SIZE)) { // these are derived from the others
       read(variables, name, expected.get(name), text -> text, expected.get(name)::equals);
@@ -142,8 +145,8 @@ public record ProcEnvironment(
     variables.put(RANK, proc.rank().toString());
     variables.put(LOCAL_RANK, Integer.toString(localRank));
     variables.put(START, Long.toString(start));
-    if (!expected.isEmpty()) {
-      variables.put(EXPECTED_ACTORS, String.join(",", new TreeSet<>(expected)));
+    if (isPlannedRestart) {
+      variables.put(PLANNED_RESTART, "true");
     }
     return Collections.unmodifiableMap(variables);
   }

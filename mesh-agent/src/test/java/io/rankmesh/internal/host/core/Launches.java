@@ -7,7 +7,6 @@ import io.rankmesh.topology.Shape;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 final class Launches {
   private Launches() {}
@@ -24,6 +23,6 @@ final class Launches {
         false,
         Duration.ZERO,
         Optional.empty(),
-        Set.of());
+        false);
   }
 }

@@ -5,7 +5,6 @@ import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
-import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.actor.UndeliverableReason.TooLarge;
 import io.rankmesh.protocol.routing.Payload;
@@ -131,7 +130,7 @@ final class Ledger {
         !calm || why instanceof Overflow || why instanceof NoSuchName || isAnswer(why),
         () -> id + " comes back for no reason: " + why);
     require(!planned || why.isCertain(), () -> id + " has an unknown outcome");
-    if (planned && (why instanceof Restarting || why instanceof ProcLost)) {
+    if (planned && why instanceof ProcLost) {
       firstRefused.merge(entry.target, id, Math::min);
       requireSuffix(entry);
     }

@@ -2,7 +2,7 @@ package io.rankmesh.internal.link.core;
 
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
-import io.rankmesh.actor.UndeliverableReason.Restarting;
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.protocol.routing.Payload;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -53,7 +53,8 @@ final class SimulatedPort implements InboundPort {
       return Optional.of(new CannotDeserialize("13"));
     }
     if (refuses) {
-      return Optional.of(new Restarting(ledger.entry(id).target.port().owner()));
+      return Optional.of(
+          new ProcLost(ledger.entry(id).target.port().owner().owner(), "is restarting", true));
     }
     if (atOnce && !closed) {
       begin(new Waiting(id, inbox));

@@ -8,7 +8,6 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,11 +37,10 @@ class ProcEnvironmentTest {
   }
 
   @Test
-  @DisplayName("PA-28: a JVM proc learns which actors it expects")
-  void passesTheExpectedActors() {
+  @DisplayName("a JVM proc learns that its restart was planned")
+  void passesAPlannedRestart() {
     ProcEnvironment successor =
-        new ProcEnvironment(
-            ENVIRONMENT.proc(), 2, ENVIRONMENT.host(), SHAPE, 1, Set.of("a", "b-1"));
+        new ProcEnvironment(ENVIRONMENT.proc(), 2, ENVIRONMENT.host(), SHAPE, 1, true);
 
     assertThat(ProcEnvironment.from(successor.variables())).isEqualTo(successor);
   }

@@ -27,7 +27,6 @@ import io.rankmesh.protocol.host.FindPortReply;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.system.ProcSupervisionState;
-import io.rankmesh.protocol.system.RankGoal;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
@@ -201,22 +200,10 @@ public record Supervision(
     return world.respawns() || !(health instanceof ProcHealth.Expired);
   }
 
-  /** Keeps the restartable actors of a planned stop. A start that never joined passes them on. */
+  /** Records a planned stop, which is the reason for returned messages until the rank is back. */
   private static void handOver(WorldState world, ProcSlot slot, ProcHealth health) {
-    Set<String> actors =
-        health instanceof ProcHealth.Exited exited ? exited.exit().restartableActors() : Set.of();
-    Optional<RankGoal> goal = world.goal().of(slot.rank()).filter(RankGoal::isPlanned);
-    if (goal.isEmpty() || !isStopped(world, health)) {
-      return;
-    }
-    boolean passesOn =
-        actors.isEmpty() && slot.joined().isEmpty() && goal.get().handedOver().isPresent();
-    if (!passesOn) {
-      world
-          .goal()
-          .set(
-              slot.rank(),
-              goal.get().withHandedOver(Optional.of(new ProcHealth.Restarting(actors))));
+    if (isStopped(world, health)) {
+      world.goal().edit(slot.rank(), goal -> goal.isPlanned() ? goal.handedOver() : goal);
     }
   }
 
@@ -230,10 +217,9 @@ public record Supervision(
     if (world.isStopping()) {
       return;
     }
-    Optional<ProcHealth.Restarting> planned = world.goal().handedOver(slot.rank());
-    if (planned.isPresent()) {
+    if (world.goal().isHandedOver(slot.rank())) {
       state.ledger().remove(slot.proc());
-      world.publish(new WorldEvent.ProcLost(slot.proc(), planned.get()));
+      world.publish(new WorldEvent.ProcLost(slot.proc(), new ProcHealth.Restarting()));
     } else if (isOwnFailure(slot, health)) {
       world.failures().addLate(slot.failure(health, now));
     }

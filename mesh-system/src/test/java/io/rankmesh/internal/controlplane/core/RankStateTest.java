@@ -22,9 +22,7 @@ import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
@@ -194,20 +192,19 @@ class RankStateTest {
   }
 
   @Test
-  @DisplayName(
-      "SA-26, SA-19: the names of restartable actors reach the next start, across a takeover")
-  void namesAreStored() {
+  @DisplayName("SA-26, SA-19: the next start learns of a planned stop, across a takeover")
+  void aPlannedStopIsStored() {
     Scene scene = running(EVICT);
     scene.restart(TRAIN, 0);
-    scene.exits(FIRST, Given.exit(0).with(Set.of("trainer")));
+    scene.exits(FIRST, Given.exit(0));
     scene.restart(TRAIN, 0); // before the next start has joined
     scene.movesControlPlane();
 
     scene.exits(FIRST, 143);
 
     assertThat(scene.all(Effect.SpawnProcs.class))
-        .extracting(Effect.SpawnProcs::expected)
-        .containsExactly(Map.of("trainer", RankSet.range(0, 1)));
+        .extracting(Effect.SpawnProcs::plannedRestarts)
+        .containsExactly(RankSet.range(0, 1));
   }
 
   @Test

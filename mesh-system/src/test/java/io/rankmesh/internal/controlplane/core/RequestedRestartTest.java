@@ -6,7 +6,6 @@ import static io.rankmesh.internal.controlplane.core.Given.with;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
@@ -20,10 +19,7 @@ import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -90,18 +86,17 @@ class RequestedRestartTest {
   }
 
   @Test
-  @DisplayName("PA-28: the restartable actors of a planned stop reach senders and the next start")
-  void passesOnRestartableActors() {
-    ProcHealth restarting = new ProcHealth.Restarting(Set.of("echo"));
+  @DisplayName("a planned stop is reported to subscribers, to senders and to the next start")
+  void reportsAPlannedStop() {
+    ProcHealth restarting = new ProcHealth.Restarting();
     scene.asks(TRAIN.proc(0), LAST);
     scene.restart(TRAIN, 3);
     scene.forgetEffects();
 
-    scene.exits(LAST, new ProcExit(new ProcExit.Outcome.Exited(0), List.of()).with(Set.of("echo")));
+    scene.exits(LAST, 0);
     scene.asks(TRAIN.proc(1), LAST);
 
     assertThat(scene.events()).contains(new WorldEvent.ProcLost(LAST, restarting));
-    assertThat(scene.snapshot(TRAIN).pending().get(0).restarting()).containsExactly("echo");
     assertThat(scene.effects())
         .filteredOn(Effect.NotifyProcs.class::isInstance)
         .map(effect -> ((Effect.NotifyProcs) effect).message())
@@ -111,8 +106,8 @@ class RequestedRestartTest {
         .containsExactly(Optional.of(restarting.loss(LAST)), Optional.of(restarting.loss(LAST)));
     assertThat(scene.effects())
         .filteredOn(Effect.SpawnProcs.class::isInstance)
-        .map(effect -> ((Effect.SpawnProcs) effect).expected())
-        .containsExactly(Map.of("echo", RankSet.range(3, 4)));
+        .map(effect -> ((Effect.SpawnProcs) effect).plannedRestarts())
+        .containsExactly(RankSet.range(3, 4));
   }
 
   @Test

@@ -20,7 +20,6 @@ import io.rankmesh.topology.RankSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Creates snapshots of the worlds for users and tools. */
@@ -110,14 +109,11 @@ public record Snapshots(MeshState state) {
       return;
     }
     int last = runs.size() - 1;
-    Set<String> restarting = world.goal().expectedActors(first);
-    if (last >= 0
-        && continues(runs.get(last), first, doing)
-        && runs.get(last).restarting().equals(restarting)) {
+    if (last >= 0 && continues(runs.get(last), first, doing)) {
       PendingRanks run = runs.get(last);
-      runs.set(last, new PendingRanks(run.first(), run.count() + count, doing, restarting));
+      runs.set(last, new PendingRanks(run.first(), run.count() + count, doing));
     } else {
-      runs.add(new PendingRanks(world.id().proc(first), count, doing, restarting));
+      runs.add(new PendingRanks(world.id().proc(first), count, doing));
     }
   }
 

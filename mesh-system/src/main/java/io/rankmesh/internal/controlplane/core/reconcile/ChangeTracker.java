@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Decides when the changes of a world are complete or have failed. An outcome is stored and never
@@ -159,7 +158,7 @@ public record ChangeTracker(MeshState state) {
     }
     if (unplaced > 0) {
       ProcId first = world.id().proc(world.ranks().unplaced().findFirst().orElseThrow());
-      lines.add(new PendingRanks(first, unplaced, new Pending().doing(), Set.of()).toString());
+      lines.add(new PendingRanks(first, unplaced, new Pending().doing()).toString());
     }
     int ranks = change.awaited().size();
     if (ranks > max) {

@@ -19,13 +19,9 @@ import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.RankSet;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** Asks hosts to start and stop procs, and repeats these idempotent requests if they get lost. */
 public record Launcher(MeshState state) {
@@ -101,19 +97,7 @@ public record Launcher(MeshState state) {
                 world.respawns(),
                 request.gracePeriod(),
                 OfReader.nameIn(request.labels()),
-                expectedActors(world, starts.ranks())));
-  }
-
-  /** Returns, by name, the ranks on which an actor has a successor. */
-  private static Map<String, RankSet> expectedActors(WorldState world, RankSet ranks) {
-    Map<String, List<Integer>> byName = new HashMap<>();
-    for (int rank : ranks.stream().toArray()) {
-      for (String name : world.goal().expectedActors(rank)) {
-        byName.computeIfAbsent(name, its -> new ArrayList<>()).add(rank);
-      }
-    }
-    return byName.keySet().stream()
-        .collect(Collectors.toMap(name -> name, name -> RankSet.of(byName.get(name))));
+                RankSet.of(starts.ranks().stream().filter(world.goal()::isHandedOver))));
   }
 
   // Stops

@@ -55,7 +55,7 @@ public final class Routing {
     Optional<ProcLost> restarting = restarting(proc);
     Optional<JoinRequest> running =
         find(proc).filter(join -> restarting.isEmpty() && !state.ledger().isGone(proc));
-    if (isSubscriber(asker) && (running.isPresent() || restarting.isPresent())) {
+    if (isSubscriber(asker) && running.isPresent()) {
       subscribers.add(proc, asker);
       destinations.add(asker, proc);
     }
@@ -168,8 +168,8 @@ public final class Routing {
   private Optional<ProcLost> restarting(ProcId proc) {
     return state
         .world(proc.world())
-        .flatMap(world -> world.goal().handedOver(proc.rank().value()))
-        .map(health -> health.loss(proc));
+        .filter(world -> world.goal().isHandedOver(proc.rank().value()))
+        .map(world -> new ProcHealth.Restarting().loss(proc));
   }
 
   private static Set<Long> nodes(

@@ -20,7 +20,6 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -47,7 +46,7 @@ public sealed interface Effect {
       boolean isLeased,
       Duration gracePeriod,
       Optional<String> outputReader,
-      Map<String, RankSet> expected)
+      RankSet plannedRestarts)
       implements HostRequest {}
 
   /** Asks the host for a free port for the programs of this world. */

@@ -1,6 +1,5 @@
 package io.rankmesh.internal.controlplane.core.state;
 
-import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.protocol.system.RankGoal;
 import io.rankmesh.protocol.system.RankGoal.Cause;
 import io.rankmesh.protocol.system.WorldRecord;
@@ -10,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
@@ -71,16 +69,11 @@ public final class WorldGoal {
     return byHostRank.count(hostRank);
   }
 
-  /** Returns the health of a rank between a planned stop and its next join. */
-  public Optional<ProcHealth.Restarting> handedOver(int rank) {
+  /** Returns whether a rank is between a planned stop and its next join. */
+  public boolean isHandedOver(int rank) {
     boolean hasJoined = world.ranks().get(rank).flatMap(ProcSlot::joined).isPresent();
     boolean isUp = hasJoined && !mesh.ledger().isGone(world.id().proc(rank));
-    return isUp ? Optional.empty() : of(rank).flatMap(RankGoal::handedOver);
-  }
-
-  /** Returns the actors of a rank that have a successor after its planned stop. */
-  public Set<String> expectedActors(int rank) {
-    return handedOver(rank).map(ProcHealth.Restarting::actors).orElse(Set.of());
+    return !isUp && of(rank).filter(RankGoal::isHandedOver).isPresent();
   }
 
   // Edits
