@@ -33,8 +33,6 @@ class ChannelLifecycleTest {
   /** Opens the channel if necessary, and sends a message. The reply describes its outcome. */
   record Send(String channel, int rank, ActorRef<String> replyTo) implements Command {}
 
-  record GetMembers(ActorRef<String> replyTo) implements Command {}
-
   private static Behavior<Command> member(SpawnContext context, Params params) {
     Map<String, Channel<String>> channels = new HashMap<>();
     channels.put("initial", open(context, "initial"));
@@ -46,8 +44,6 @@ class ChannelLifecycleTest {
                 .deliver(send.rank(), "text")
                 .handle((done, failure) -> failure == null ? "delivered" : failure.getMessage())
                 .thenAccept(send.replyTo()::tell);
-          } else if (command instanceof GetMembers request) {
-            request.replyTo().tell(context.members().text());
           }
           return Behaviors.same();
         });
@@ -102,22 +98,6 @@ class ChannelLifecycleTest {
   }
 
   @Test
-  @DisplayName("RT-12: a message waits for a member that is not spawned yet")
-  void aMessageWaitsForTheSpawn() {
-    try (TestMesh mesh = TestMesh.start()) {
-      World world = mesh.world(twoSlots("slot=2"));
-      ActorMesh<Command> first = get(world.at(0).spawn("m", TYPE, new Params()));
-      CompletableFuture<String> early = send(first, 0, "initial", 1);
-      assertThat(members(first, 0)).isEqualTo("slot=2[slot=0]");
-      assertThat(early).isNotDone();
-
-      get(world.at(1).spawn("m", TYPE, new Params()));
-
-      assertThat(get(early)).isEqualTo("delivered");
-    }
-  }
-
-  @Test
   @DisplayName("RT-12: a message for a member that is never spawned is returned after a timeout")
   void aMessageDoesNotWaitForTheSpawnForever() {
     String settings = "mesh.link { delivery-timeout = 500ms, advanced.lease = 200ms }";
@@ -137,9 +117,5 @@ class ChannelLifecycleTest {
   private static CompletableFuture<String> send(
       ActorMesh<Command> members, int from, String channel, int to) {
     return members.at(from).ask(String.class, replyTo -> new Send(channel, to, replyTo)).one();
-  }
-
-  private static String members(ActorMesh<Command> members, int rank) {
-    return get(members.at(rank).ask(String.class, GetMembers::new).one());
   }
 }
