@@ -86,6 +86,9 @@ class ChannelLifecycleTest {
       CompletableFuture<String> waiting = send(members, 0, "unopened", 1);
       assertThat(get(send(members, 0, "initial", 1))).isEqualTo("delivered");
 
+      CompletableFuture<MemberReplacement> replaced = new CompletableFuture<>();
+      members.onReplaced(replaced::complete);
+
       get(world.at(1).restart());
 
       assertThat(get(waiting)).contains("w[1]", "restart");

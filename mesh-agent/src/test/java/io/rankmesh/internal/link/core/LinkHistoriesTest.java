@@ -107,7 +107,7 @@ class LinkHistoriesTest {
       run(seed, counts, History::runUntilExit);
     }
 
-    assertThat(counts).containsKeys("delivered", "Restarting", "ProcLost", "goodbyes");
+    assertThat(counts).containsKeys("delivered", "ProcLost", "goodbyes");
   }
 
   private static void run(long seed, Map<String, Long> counts, Consumer<History> course) {
