@@ -95,6 +95,7 @@ class ChannelLifecycleTest {
       assertThat(get(send(members, 0, "initial", 1)))
           .endsWith("proc w[1] was stopped on request and is restarting");
       CompletableFuture<String> later = send(members, 0, "later", 1);
+      get(replaced);
       assertThat(get(send(members, 1, "later", 0))).isEqualTo("delivered");
       assertThat(get(later)).isEqualTo("delivered");
     }
