@@ -16,7 +16,6 @@ import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.CodeUpload;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.EventStream;
-import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldCreator;
 import io.rankmesh.internal.client.WorldLookup;
@@ -27,7 +26,6 @@ import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.recorder.Recorder;
 import io.rankmesh.protocol.system.StopScope;
-import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
@@ -253,30 +251,6 @@ public final class Mesh implements Extension, AutoCloseable {
   /** Returns the current state of the matching worlds, as known to the control plane. */
   public CompletableFuture<SystemSnapshot> snapshot(SnapshotFilter filter) {
     return client.snapshot(filter);
-  }
-
-  /**
-   * Returns a handle to start, stop or inspect an actor by name. The actor need not be running.
-   *
-   * @param name name of the actor on each rank, {@code [A-Za-z_][A-Za-z0-9_-]*}
-   * @param ranks ranks in the world; an empty list selects all ranks
-   * @return the handle; fails with {@link MeshException} if the world or a rank does not exist
-   */
-  public CompletableFuture<NamedActor> actor(WorldId world, String name, List<Integer> ranks) {
-    Ranks chosen = new Ranks(ranks);
-    return new WorldLookup(client)
-        .find(world)
-        .thenApply(found -> new NamedActor(client, found, chosen.requireAllIn(found), name));
-  }
-
-  /**
-   * Returns a handle to an actor on a whole world, one rank or a slice. See {@link #actor(WorldId,
-   * String, List)}.
-   */
-  public CompletableFuture<NamedActor> actor(SliceName where, String name) {
-    return new WorldLookup(client)
-        .find(where.world())
-        .thenApply(found -> new NamedActor(client, found, Ranks.of(where, found), name));
   }
 
   /**

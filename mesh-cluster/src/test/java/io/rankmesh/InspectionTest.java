@@ -27,12 +27,9 @@ import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.ControlPlaneClient;
-import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.internal.diagnosis.HostLookup;
 import io.rankmesh.internal.diagnosis.Inspector;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.proc.IntrospectMessage;
-import io.rankmesh.protocol.proc.IntrospectReply;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.Waiting;
@@ -108,32 +105,6 @@ class InspectionTest {
     assertThat(get(inspection).timeoutText()).isEqualTo("no reply within 300 ms");
     assertThat(Inspection.timeoutText(Duration.ofSeconds(2))).isEqualTo("no reply within 2 s");
     agent.expectNoMessage();
-  }
-
-  @Test
-  @DisplayName("PA-18, SA-22: the status of an actor contains a value or a reason for each rank")
-  void hasAValueOrAReasonForEachRank() {
-    var status =
-        new NamedActor(
-                client,
-                world(
-                    List.of(),
-                    List.of(proc(0, agent, ALIVE), proc(1, silent, ALIVE), lost(2)),
-                    new PendingRanks(rank(3), 5, "waiting for a host")),
-                Ranks.ALL,
-                "echo")
-            .status()
-            .toCompletableFuture();
-    var query = agent.expectMessageClass(IntrospectMessage.Query.class);
-    assertThat(query.name()).hasToString("train[0].echo[0]");
-    query.replyTo().tell(new IntrospectReply.NotFound(query.name(), "echo is not known"));
-
-    assertThat(get(status))
-        .hasToString(
-            "{train[0]=ACTOR_TERMINATED: echo is not known,"
-                + " train[1]=NO_REPLY: train[1]: no reply within 300 ms,"
-                + " train[2]=PROC_LOST: proc train[2] was killed by signal 9,"
-                + " train[3]=PROC_LOST: train[3] to train[7]: waiting for a host}");
   }
 
   @Test

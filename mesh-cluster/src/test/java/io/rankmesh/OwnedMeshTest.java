@@ -7,7 +7,6 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.StopReport.Outcome;
 import io.rankmesh.actor.Status;
-import io.rankmesh.admin.ActorInfo;
 import io.rankmesh.internal.ask.ActorCalls;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.protocol.proc.MeshAgentMessage.KeepAlive;
@@ -135,9 +134,7 @@ class OwnedMeshTest {
   }
 
   private static List<Status> statuses(World world, String name) {
-    return get(get(Mesh.get(node).actor(world.id(), name, List.of())).status()).values().stream()
-        .map(answer -> answer.fold(ActorInfo::status, Status.Failed::new))
-        .toList();
+    return get(world.actors(name, Echo.Command.class).status()).statuses().values();
   }
 
   /** Spawns a mesh whose lease is never renewed. */

@@ -11,7 +11,6 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
-import io.rankmesh.topology.SliceName;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -129,14 +128,11 @@ class ValuesTest {
   @DisplayName("VA-5: a message or parameter above the limit fails at the sender on every path")
   void aValueAboveTheLimitFailsAtTheSender() {
     byte[] large = new byte[LIMIT];
-    NamedActor named = get(local.mesh().actor(SliceName.all(world.id()), "other"));
 
     assertThatThrownBy(() -> holders.cast(new Return(large, null))).hasMessageContaining(TOO_LARGE);
     assertThatThrownBy(() -> get(holders.ask(Object.class, to -> new Return(large, to)).gather()))
         .hasMessageContaining(TOO_LARGE);
     assertThatThrownBy(() -> get(world.spawn("other", TYPE, new double[LIMIT / 8])))
-        .hasMessageContaining(TOO_LARGE);
-    assertThatThrownBy(() -> get(named.spawn(TYPE.qualifiedName(), " ".repeat(LIMIT) + "[]")))
         .hasMessageContaining(TOO_LARGE);
     assertThat(get(holders.at(0).ask(String.class, to -> new Send(LIMIT, to)).one()))
         .contains(TOO_LARGE);

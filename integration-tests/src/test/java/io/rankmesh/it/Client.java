@@ -5,17 +5,20 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.NamedActor;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.actor.ActorType;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.chaos.workload.UnownedActors;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.SliceName;
+import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** A client of a mesh: a node in this JVM. */
@@ -74,9 +77,18 @@ public final class Client implements AutoCloseable {
     return Waiting.get("a world that is live", mesh().createWorld(spec));
   }
 
-  /** Returns the actor of this name on all ranks of a world. */
-  public NamedActor actor(String world, String name) {
-    return Waiting.get("world " + world, mesh().actor(SliceName.parse(world), name));
+  /** Looks up a world. Fails if one of its procs is not running. */
+  public CompletableFuture<World> find(String world) {
+    return mesh().world(new WorldId(world));
+  }
+
+  /** Spawns an actor on all ranks of a world. It keeps running when this client is closed. */
+  public <P> void spawnUnowned(String world, String name, ActorType<?, P> type, P params) {
+    World found = Waiting.get("world " + world, find(world));
+    UnownedActors actors = new UnownedActors(system, Waiting.LIMIT);
+    for (ProcInfo proc : found.procs()) {
+      Waiting.get("the spawn of " + name, actors.spawn(found.shape(), proc, name, type, params));
+    }
   }
 
   /** Stops the world and returns the result. Its actors have this time to stop. */

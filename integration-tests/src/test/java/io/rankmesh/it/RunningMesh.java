@@ -2,9 +2,9 @@ package io.rankmesh.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.actor.ActorType;
 import io.rankmesh.cli.MainInThisJvm;
 import io.rankmesh.cli.MainInThisJvm.Ran;
-import io.rankmesh.it.program.Distribution;
 import io.rankmesh.it.program.Installation;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.testing.Waiting;
@@ -30,17 +30,10 @@ public final class RunningMesh implements AutoCloseable {
     return new RunningMesh(Installation.current().with(settings)::startWithTestTypes);
   }
 
-  /** A mesh whose host has the examples on its class path. */
-  public static RunningMesh withExamples() {
-    return new RunningMesh(Installation.current()::start, "--classpath=" + Distribution.examples());
-  }
-
-  private RunningMesh(Function<String[], Program> nodes, String... hostOptions) {
+  private RunningMesh(Function<String[], Program> nodes) {
     system = nodes.apply(new String[] {"system", "--port=0"});
     seed = addressOf("system", system);
-    List<String> arguments = new ArrayList<>(List.of("host", "--seed", seed, "--label=gpu=h1"));
-    arguments.addAll(List.of(hostOptions));
-    host = nodes.apply(arguments.toArray(String[]::new));
+    host = nodes.apply(new String[] {"host", "--seed", seed, "--label=gpu=h1"});
     addressOf("host", host);
   }
 
@@ -57,9 +50,9 @@ public final class RunningMesh implements AutoCloseable {
   }
 
   /** Spawns an actor of a type that the procs know on all ranks of a world. */
-  public void spawn(String world, String name, String type, String params) {
+  public <P> void spawn(String world, String name, ActorType<?, P> type, P params) {
     try (Client client = Client.attached(seed)) {
-      Waiting.get("the spawn of " + name, client.actor(world, name).spawn(type, params));
+      client.spawnUnowned(world, name, type, params);
     }
   }
 

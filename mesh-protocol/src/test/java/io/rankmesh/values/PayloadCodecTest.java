@@ -12,7 +12,6 @@ import java.io.Serializable;
 import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,41 +98,6 @@ class PayloadCodecTest {
 
   static List<Object> plainAnswers() {
     return List.of(0L, 2.5, "text", 1, true);
-  }
-
-  @Test
-  @DisplayName("PA-3: parameters can be written as JSON")
-  void aPayloadCanBeWrittenByHand() {
-    Payload payload = PayloadCodec.json("{\"text\": \"hello\", \"times\": [1, 2]}");
-
-    assertThat(codec.decode(payload, Greeting.class))
-        .isEqualTo(new Greeting("hello", List.of(1, 2)));
-    assertThatThrownBy(() -> codec.decode(PayloadCodec.json("{\"text\""), Greeting.class))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageStartingWith("cannot read a " + Greeting.class.getName() + ": ");
-    Payload mistyped = PayloadCodec.json("{\"text\": \"hello\", \"txt\": \"\", \"times\": []}");
-    assertThatThrownBy(() -> codec.decode(mistyped, Greeting.class))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("txt")
-        .hasMessageNotContaining("Source");
-    assertThatThrownBy(() -> codec.decode(payload, Unbound.class))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageStartingWith("cannot read a " + Unbound.class.getName() + ": ");
-  }
-
-  /** Parameters with the types whose binary form differs from their JSON. */
-  record Weights(double[][] rows, Map<String, Object> options) implements MeshSerializable {}
-
-  @Test
-  @DisplayName("PA-3: JSON has plain arrays and objects")
-  void jsonHasPlainArraysAndObjects() {
-    Payload payload = PayloadCodec.json("{\"rows\": [[1.5, 2]], \"options\": {\"a\": [\"b\"]}}");
-
-    Weights weights = codec.decode(payload, Weights.class);
-
-    assertThat(weights.rows()).isDeepEqualTo(new double[][] {{1.5, 2}});
-    assertThat(weights.options()).isEqualTo(Map.of("a", List.of("b")));
-    assertThat(codec.decode(PayloadCodec.json("[1, 2]"), int[].class)).containsExactly(1, 2);
   }
 
   @Test

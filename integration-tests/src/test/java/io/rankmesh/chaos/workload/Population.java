@@ -1,5 +1,6 @@
 package io.rankmesh.chaos.workload;
 
+import akka.Done;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
 import io.rankmesh.WorldSpec;
@@ -13,7 +14,9 @@ import io.rankmesh.chaos.fact.Fact;
 import io.rankmesh.chaos.fact.FactLog;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -71,7 +74,7 @@ final class Population {
     for (ProcInfo proc : world.procs()) {
       boolean isNew = !proc.incarnation().equals(recorders.get(proc.proc()));
       if (isNew && isAlive(proc)) {
-        startRecorder(proc);
+        startRecorder(world.shape(), proc);
       }
     }
     Set<Incarnation> lives =
@@ -87,26 +90,23 @@ final class Population {
   }
 
   /** Starts a recorder. Another client may already have started it. */
-  private void startRecorder(ProcInfo proc) throws InterruptedException {
-    List<Integer> rank = List.of(proc.proc().rank().value());
+  private void startRecorder(Shape shape, ProcInfo proc) throws InterruptedException {
     Optional<?> started =
         await(
             "recorder on " + proc.proc(),
-            mesh.actor(proc.proc().world(), Recorder.NAME, rank)
-                .thenCompose(
-                    actor ->
-                        actor
-                            .spawn(Recorder.TYPE.name(), "{}")
-                            .exceptionallyCompose(Population::unlessItRuns)));
+            new UnownedActors(mesh.system(), Duration.ofSeconds(PATIENCE_S))
+                .spawn(shape, proc, Recorder.NAME, Recorder.TYPE, new Recorder.Params())
+                .thenApply(result -> Done.getInstance())
+                .exceptionallyCompose(Population::unlessItRuns));
     if (started.isPresent()) {
       recorders.put(proc.proc(), proc.incarnation());
     }
   }
 
-  private static <T> CompletionStage<List<T>> unlessItRuns(Throwable failure) {
+  private static CompletionStage<Done> unlessItRuns(Throwable failure) {
     boolean runs = failure.getMessage() != null && failure.getMessage().contains("in use");
     return runs
-        ? CompletableFuture.completedStage(List.of())
+        ? CompletableFuture.completedStage(Done.getInstance())
         : CompletableFuture.failedStage(failure);
   }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.rankmesh.cli.MainInThisJvm;
 import io.rankmesh.cli.MainInThisJvm.Ran;
 import io.rankmesh.it.RunningMesh;
+import io.rankmesh.it.misbehaving.Misbehaving;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
 import io.rankmesh.testing.Waiting;
@@ -33,12 +34,11 @@ import org.junit.jupiter.api.io.TempDir;
 class CommandsIT {
   private static final String NOBODY = "akka://mesh@127.0.0.1:1";
 
-  private static final String COUNTER_PARAMS = "{\"root\": \"file:/dev/null\"}";
   @AutoClose private static RunningMesh mesh;
 
   @BeforeAll
   static void start() {
-    mesh = RunningMesh.withExamples();
+    mesh = RunningMesh.withTestTypes();
   }
 
   @AfterEach
@@ -175,13 +175,13 @@ class CommandsIT {
   @DisplayName("PA-16, PA-18: ps lists the actors of every rank")
   void listsActors() {
     createTrain();
-    mesh.spawn("train", "words", "word-counter", COUNTER_PARAMS);
+    mesh.spawn("train", "words", Misbehaving.GOOD, new Misbehaving.None());
 
     assertThat(mesh.run("ps", "train", "--actors").succeeds().stdout())
         .endsWith(
-            "ACTOR              TYPE          STATUS",
-            "train[0].words[0]  word-counter  RUNNING",
-            "train[1].words[0]  word-counter  RUNNING");
+            "ACTOR              TYPE  STATUS",
+            "train[0].words[0]  good  RUNNING",
+            "train[1].words[0]  good  RUNNING");
     mesh.run("world", "stop", "train").succeeds();
   }
 

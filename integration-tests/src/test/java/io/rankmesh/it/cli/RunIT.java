@@ -105,16 +105,14 @@ class RunIT {
         mesh.host().send(Signal.KILL);
         spare.awaitChild(directory.resolve("cache").toString());
 
-        String type = GreetingProgram.class.getName() + "#greeter";
-        String params = "{\"word\": \"Hi\", \"time\": \"PT1S\"}";
         try (Client client = Client.attached(mesh.seed())) {
           Waiting.until(
               "an actor of the sent code",
               () ->
                   Waiting.get(
                       client
-                          .actor("hello", "greeter")
-                          .spawn(type, params)
+                          .find("hello")
+                          .thenCompose(GreetingProgram::spawn)
                           .handle((actors, failure) -> failure == null)));
         }
       }

@@ -3,6 +3,7 @@ package io.rankmesh.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.it.RunningMesh;
+import io.rankmesh.it.misbehaving.Misbehaving;
 import io.rankmesh.it.program.Program;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +17,7 @@ class GracePeriodIT {
   void aJvmProcHandlesSignalsAndFinishesItsHook() {
     try (RunningMesh mesh = RunningMesh.withTestTypes()) {
       mesh.run("world", "create", "w", "--shape=slot=1", "--procs=jvm", "--grace=10m").succeeds();
-      mesh.spawn("w", "a", "handles-signals", "{}");
+      mesh.spawn("w", "a", Misbehaving.HANDLES_SIGNALS, new Misbehaving.None());
       mesh.run("rank", "signal", "w", "USR1").succeeds();
       mesh.run("rank", "signal", "w", "USR2").succeeds();
       mesh.host().stdout().awaitLine("w[0] | warned");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.cli.Main;
 import io.rankmesh.cli.MainInThisJvm;
 import io.rankmesh.it.RunningMesh;
+import io.rankmesh.it.misbehaving.Misbehaving;
 import io.rankmesh.it.program.Installation;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
@@ -90,7 +91,7 @@ class NodeIT {
     try (RunningMesh mesh = RunningMesh.withTestTypes()) {
       mesh.run("world", "create", "w", "--shape=slot=2", "--procs-per-host=2", "--procs=jvm")
           .succeeds();
-      mesh.spawn("w", "a", "saves", "{}");
+      mesh.spawn("w", "a", Misbehaving.SAVES, new Misbehaving.None());
 
       if (signal == Signal.INT) {
         mesh.host().pressCtrlC();

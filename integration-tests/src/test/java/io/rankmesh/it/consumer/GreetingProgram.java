@@ -14,6 +14,7 @@ import io.rankmesh.actor.SpawnContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Greets from a rank on each of two hosts, and prints the greetings. */
 public final class GreetingProgram {
@@ -25,9 +26,9 @@ public final class GreetingProgram {
   /** Parameters whose types need each of the Jackson modules that Akka loads. */
   record Params(Optional<String> word, Duration time) implements MeshSerializable {}
 
-  record Greet(String whom, ActorRef<Greeting> replyTo) implements MeshSerializable {}
+  public record Greet(String whom, ActorRef<Greeting> replyTo) implements MeshSerializable {}
 
-  record Greeting(String text) implements MeshSerializable {}
+  public record Greeting(String text) implements MeshSerializable {}
 
   static Behavior<Greet> greeter(SpawnContext where, Params params) {
     return Behaviors.receiveMessage(
@@ -40,6 +41,11 @@ public final class GreetingProgram {
         });
   }
 
+  /** Spawns a greeter on each rank. */
+  public static CompletableFuture<ActorMesh<Greet>> spawn(World world) {
+    return world.spawn("greeter", TYPE, new Params(Optional.of("Hi"), Duration.ofSeconds(1)));
+  }
+
   /**
    * Succeeds when both ranks have answered.
    *
@@ -50,8 +56,7 @@ public final class GreetingProgram {
     try (Mesh mesh = Mesh.connect()) {
       WorldSpec spec = WorldSpec.named("hello").shape("host=2,slot=1");
       World world = mesh.createWorld(List.of(args).contains("--jvm") ? spec.jvm() : spec).join();
-      ActorMesh<Greet> greeters =
-          world.spawn("greeter", TYPE, new Params(Optional.of("Hi"), Duration.ofSeconds(1))).join();
+      ActorMesh<Greet> greeters = spawn(world).join();
       Gathered<Greeting> greetings =
           greeters.ask(Greeting.class, replyTo -> new Greet("Ann", replyTo)).gather().join();
       greetings.valuesOrThrow().values().forEach(greeting -> System.out.println(greeting.text()));

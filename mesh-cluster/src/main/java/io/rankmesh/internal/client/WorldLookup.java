@@ -41,7 +41,7 @@ public record WorldLookup(ControlPlaneClient client) {
         .thenCompose(this::settled)
         .thenApply(
             found -> {
-              requireRunning(found, Ranks.ALL);
+              requireRunning(found);
               return found;
             });
   }
@@ -93,14 +93,14 @@ public record WorldLookup(ControlPlaneClient client) {
   }
 
   /**
-   * Checks that the procs of these ranks have joined and are alive. A world that is UNHEALTHY only
-   * because an actor has failed passes.
+   * Checks that all procs have joined and are alive. A world that is UNHEALTHY only because an
+   * actor has failed passes.
    *
    * @throws MeshException if a rank is not running; lists the progress of each such rank or why it
    *     was lost
    */
-  public static void requireRunning(WorldSnapshot world, Ranks ranks) {
-    List<String> missing = ranks.missing(world);
+  static void requireRunning(WorldSnapshot world) {
+    List<String> missing = Ranks.ALL.missing(world);
     if (world.status() instanceof WorldStatus.AwaitingCreation || !missing.isEmpty()) {
       throw new MeshException(notLive(world, missing));
     }

@@ -5,10 +5,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.stream.javadsl.Source;
-import io.rankmesh.Reply;
-import io.rankmesh.actor.FailureKind;
 import io.rankmesh.admin.Activity;
-import io.rankmesh.admin.ActorInfo;
 import io.rankmesh.admin.HostProcs;
 import io.rankmesh.admin.Inspection;
 import io.rankmesh.admin.MeshLinks;
@@ -29,7 +26,6 @@ import io.rankmesh.internal.client.WorldLookup;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.IntrospectMessage;
-import io.rankmesh.protocol.proc.IntrospectReply;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.stacks.StackAnalysis;
 import io.rankmesh.topology.ProcId;
@@ -42,8 +38,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
@@ -219,37 +213,6 @@ public final class Inspector {
               replies.addAll(ofProcs.values());
               return MeshLinks.of(asked, replies, timeout);
             });
-  }
-
-  /**
-   * Returns the state of the actor with this name on each of these procs, as known to their agents.
-   * If a state is unknown, the failure contains the reason.
-   */
-  public CompletableFuture<SortedMap<ProcId, Reply<ActorInfo>>> actors(
-      Collection<ProcInfo> procs, String name) {
-    return this.<ProcId, ProcMessage, IntrospectReply>ask(
-            agents(procs.stream()),
-            (proc, replyTo) -> new IntrospectMessage.Query(proc.actor(name, 0), replyTo))
-        .thenApply(
-            known -> {
-              SortedMap<ProcId, Reply<ActorInfo>> actors = new TreeMap<>();
-              procs.forEach(proc -> actors.put(proc.proc(), reply(proc, known.get(proc.proc()))));
-              return actors;
-            });
-  }
-
-  private Reply<ActorInfo> reply(ProcInfo proc, IntrospectReply known) {
-    if (known instanceof IntrospectReply.ActorNode node) {
-      return new Reply.Value<>(node.info());
-    }
-    if (known instanceof IntrospectReply.NotFound none) {
-      return new Reply.Failure<>(FailureKind.ACTOR_TERMINATED, none.message());
-    }
-    return TerminationCause.isLoss(proc.health())
-        ? new Reply.Failure<>(
-            FailureKind.PROC_LOST, TerminationCause.ofProc(proc.proc(), proc.health(), proc.proc()))
-        : new Reply.Failure<>(
-            FailureKind.NO_REPLY, proc.proc() + ": " + Inspection.timeoutText(timeout));
   }
 
   /** Returns the agents of the hosts of these worlds and of idle hosts, by node address. */

@@ -42,8 +42,7 @@ class WorldLookupTest {
   }
 
   @Test
-  @DisplayName(
-      "AM-8, SA-22: a world with a lost proc is refused, but its other ranks can be selected")
+  @DisplayName("AM-8, SA-22: a world with a lost proc is refused")
   void aWorldThatLacksAProcIsRefused() {
     WorldSnapshot train = train(UNHEALTHY, List.of(), ALIVE, KILLED);
 
@@ -52,9 +51,6 @@ class WorldLookupTest {
         .hasMessage(
             "world train: it is UNHEALTHY, not LIVE; wait for it, or stop it and create it again\n"
                 + "  proc train[1] was killed by signal 9");
-    WorldLookup.requireRunning(train, new Ranks(List.of(0)));
-    assertThatThrownBy(() -> WorldLookup.requireRunning(train, new Ranks(List.of(1))))
-        .isInstanceOf(MeshException.class);
   }
 
   @Test
@@ -72,9 +68,8 @@ class WorldLookupTest {
     WorldSnapshot train =
         train(UNHEALTHY, List.of(new PendingRanks(rank(1), 7, "waiting for a host")), ALIVE);
 
-    assertThatThrownBy(() -> WorldLookup.requireRunning(train, new Ranks(List.of(7, 0, 2))))
-        .hasMessageEndingWith(
-            "again\n  train[2]: waiting for a host\n  train[7]: waiting for a host");
+    assertThat(new Ranks(List.of(7, 0, 2)).missing(train))
+        .containsExactly("train[2]: waiting for a host", "train[7]: waiting for a host");
     assertThatThrownBy(() -> new Ranks(List.of(8)).requireAllIn(train))
         .isInstanceOf(MeshException.class)
         .hasMessage("world train: there is no rank 8; its ranks are 0 to 7");
@@ -95,7 +90,7 @@ class WorldLookupTest {
     reply(train(new WorldStatus.Live(), List.of(), ALIVE, ALIVE));
 
     assertThat(get(world).procs()).hasSize(2);
-    assertThatThrownBy(() -> WorldLookup.requireRunning(updating, Ranks.ALL))
+    assertThatThrownBy(() -> WorldLookup.requireRunning(updating))
         .hasMessageStartingWith("world train: it is UPDATING, not LIVE; try again when");
   }
 

@@ -48,7 +48,6 @@ final class Mappers {
   private final JacksonObjectMapperProvider provider;
   private final AllowedTypes types;
   private final List<Module> modules;
-  private ObjectMapper json; // created at the first use
 
   Mappers(ExtendedActorSystem system, AllowedTypes types) {
     this.provider = JacksonObjectMapperProvider.get(system);
@@ -58,12 +57,12 @@ final class Mappers {
 
   /** Returns the mapper for the mesh's own messages. */
   ObjectMapper protocol() {
-    return provider.getOrCreate("mesh-cbor", factory(new CBORFactory()));
+    return provider.getOrCreate("mesh-cbor", cbor());
   }
 
   /** Creates a mapper for user values. */
   ObjectMapper values() {
-    ObjectMapper mapper = forUsers(provider.create("mesh-values", factory(new CBORFactory())));
+    ObjectMapper mapper = forUsers(provider.create("mesh-values", cbor()));
     // Jackson writes Scala's BigInt and BigDecimal as text, and reads them as these classes.
     for (Class<?> number : List.of(BigInteger.class, BigDecimal.class)) {
       mapper
@@ -96,21 +95,13 @@ final class Mappers {
     }
   }
 
-  /** Returns the mapper for JSON that users write. */
-  synchronized ObjectMapper json() {
-    if (json == null) {
-      json = forUsers(provider.create("mesh-json", factory(new JsonFactory())));
-    }
-    return json;
-  }
-
-  private static Optional<JsonFactory> factory(JsonFactory format) {
-    return Optional.of(format.setStreamReadConstraints(ANY_LENGTH));
+  private static Optional<JsonFactory> cbor() {
+    return Optional.of(new CBORFactory().setStreamReadConstraints(ANY_LENGTH));
   }
 
   private ObjectMapper forUsers(ObjectMapper mapper) {
     boolean hasKotlinModule = modules.stream().anyMatch(KotlinSupport::isOfJacksonsModule);
-    // Scala's module would give Java programs Scala collections for JSON without a declared type.
+    // Scala's module would give Java programs Scala collections for values without a declared type.
     Module untyped =
         new SimpleModule().addDeserializer(Object.class, new UntypedObjectDeserializer(null, null));
     return mapper

@@ -35,7 +35,7 @@ public final class MeshSerializer extends SerializerWithStringManifest {
   private final long maxMessageSize;
   private final AkkaSerializers registry;
   private final AllowedTypes types;
-  private final Mappers mappers;
+
   private final ObjectMapper protocol;
   private final ValueFormat values;
   private final Map<String, Reader> readers = new ConcurrentHashMap<>();
@@ -51,7 +51,7 @@ public final class MeshSerializer extends SerializerWithStringManifest {
             .bytes("max-message-size", 1024, LARGEST_LIMIT);
     this.registry = new AkkaSerializers(system);
     this.types = new AllowedTypes(registry, system.dynamicAccess().classLoader());
-    this.mappers = new Mappers(system, types);
+    Mappers mappers = new Mappers(system, types);
     this.protocol = mappers.protocol();
     this.values = new ValueFormat(mappers.values(), types, registry);
   }
@@ -134,13 +134,5 @@ public final class MeshSerializer extends SerializerWithStringManifest {
     ObjectReader reader = protocol.readerFor(type);
     return payload ->
         Attachments.offer(payload, reader, attached -> attached.readValue(payload.bytes()));
-  }
-
-  /** Reads JSON that a user has written. */
-  Object readJson(byte[] text, Class<?> type) throws IOException {
-    if (!types.isAllowed(type) && !Container.isContainer(type)) {
-      throw AllowedTypes.refusal(type.getTypeName());
-    }
-    return registry.withTransportInformation(() -> mappers.json().readValue(text, type));
   }
 }

@@ -1,6 +1,5 @@
 package io.rankmesh.protocol.wire;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import akka.actor.typed.ActorSystem;
@@ -56,32 +55,12 @@ public final class PayloadCodec {
         : out.payload(mesh.write(value, out));
   }
 
-  /**
-   * Creates a payload like {@link #json}.
-   *
-   * @throws IllegalArgumentException if the text exceeds {@code mesh.max-message-size}
-   */
-  public Payload encodeJson(String text) {
-    Payload payload = json(text);
-    requireSize("JSON text", payload.size(), mesh.maxMessageSize());
-    return payload;
-  }
-
   private static void requireSize(String type, long size, long limit) {
     if (size > limit) {
       throw new IllegalArgumentException(
           "cannot send a %s of %s bytes: mesh.max-message-size is %s bytes; send it in parts"
               .formatted(type, size, limit));
     }
-  }
-
-  /**
-   * Creates a payload from JSON that a user has written, such as {@code {"text": "hello"}}. The
-   * payload does not name a class; the reader supplies it. The text is not validated until it is
-   * read.
-   */
-  public static Payload json(String text) {
-    return new Payload(MeshSerializer.ID, "", text.getBytes(UTF_8));
   }
 
   /**
@@ -95,7 +74,7 @@ public final class PayloadCodec {
     Class<?> expected = type.isPrimitive() ? MethodType.methodType(type).wrap().returnType() : type;
     Object value;
     try {
-      value = read(payload, expected);
+      value = read(payload);
     } catch (Exception | LinkageError | OutOfMemoryError | StackOverflowError e) {
       String name = expected == Object.class ? payload.toString() : expected.getTypeName();
       throw new IllegalArgumentException("cannot read a " + name + ": " + rootCause(e), e);
@@ -110,14 +89,12 @@ public final class PayloadCodec {
     return (T) value;
   }
 
-  private Object read(Payload payload, Class<?> expected) throws IOException {
+  private Object read(Payload payload) throws IOException {
     if (payload.serializerId() != MeshSerializer.ID) {
       mesh.types().checkForeign(payload);
       return mesh.registry().read(payload);
     }
-    return payload.manifest().isEmpty()
-        ? mesh.readJson(payload.bytes(), expected)
-        : mesh.read(payload);
+    return mesh.read(payload);
   }
 
   private static String rootCause(Throwable e) {

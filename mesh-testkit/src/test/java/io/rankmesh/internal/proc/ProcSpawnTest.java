@@ -10,7 +10,6 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.protocol.proc.GspawnResult;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Rank;
@@ -174,6 +173,9 @@ class ProcSpawnTest {
     assertThat(proc.report(TestProc.running(slow)).text()).isEqualTo("hello");
   }
 
+  /** Has the serialized form of {@link SlowToRead}, and can be created without waiting. */
+  record Waits(boolean waits) implements MeshSerializable {}
+
   /** Parameters whose deserialization waits for the test. */
   record SlowToRead(boolean waits) implements MeshSerializable {
     static final CountDownLatch READING = new CountDownLatch(1);
@@ -190,7 +192,9 @@ class ProcSpawnTest {
   @Test
   @DisplayName("VA-6: reading parameters delays neither the agent nor other actors")
   void readingParametersDelaysNoOthers() {
-    var slow = proc.spawn("reader", "snail", PayloadCodec.json("{\"waits\": true}"));
+    Payload any = proc.codec.encode(new Waits(true));
+    Payload params = new Payload(any.serializerId(), SlowToRead.class.getName(), any.bytes());
+    var slow = proc.spawn("reader", "snail", params);
     Waiting.await(SlowToRead.READING);
 
     assertThat(proc.report(proc.worker("hare")).text()).isEqualTo("hello");
