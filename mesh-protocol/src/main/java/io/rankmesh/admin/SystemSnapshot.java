@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param executionId identifies this run of the system; does not change while the system runs
  * @param epoch the term of the control plane that replied; increases each time the control plane
  *     starts or fails over
- * @param nodes the control plane nodes and the hosts, with their versions. Only included when the
+ * @param nodes addresses of the control plane nodes and the hosts, in order. Only included when the
  *     filter selects all worlds. Empty in a state that was computed from events.
  */
 public record SystemSnapshot(
@@ -23,7 +23,7 @@ public record SystemSnapshot(
     List<String> drainingHosts,
     String executionId,
     long epoch,
-    Optional<List<NodeVersion>> nodes)
+    Optional<List<String>> nodes)
     implements MeshSerializable {
   public SystemSnapshot {
     worlds = List.copyOf(worlds);
@@ -32,7 +32,7 @@ public record SystemSnapshot(
     nodes = nodes.map(List::copyOf);
   }
 
-  /** Creates a snapshot without drains and the versions of the nodes. */
+  /** Creates a snapshot without drains and without the list of nodes. */
   public SystemSnapshot(
       List<WorldSnapshot> worlds, List<String> idleHosts, String executionId, long epoch) {
     this(worlds, idleHosts, List.of(), executionId, epoch, Optional.empty());

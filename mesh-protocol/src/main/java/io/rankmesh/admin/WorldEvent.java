@@ -119,12 +119,8 @@ public sealed interface WorldEvent extends MeshSerializable {
     }
   }
 
-  /**
-   * An actor has failed. Sent once per failure, regardless of the state of the world.
-   *
-   * @param incarnation the incarnation of the proc in which the actor failed
-   */
-  record ActorFailed(FailedActor failed, Incarnation incarnation) implements Change {
+  /** An actor has failed. Sent once per failure, regardless of the state of the world. */
+  record ActorFailed(FailedActor failed) implements Change {
     @Override
     public WorldId world() {
       return failed.actor().world();

@@ -2,7 +2,6 @@ package io.rankmesh.testkit;
 
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
-import io.rankmesh.admin.NodeVersion;
 import io.rankmesh.internal.controlplane.Membership;
 import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.protocol.host.ClusterNode;
@@ -26,10 +25,8 @@ class ScriptedMembership implements Membership {
   }
 
   @Override
-  public synchronized List<NodeVersion> nodes() {
-    return hosts.values().stream()
-        .map(host -> new NodeVersion(host.node().address(), false, host.version()))
-        .toList();
+  public synchronized List<String> nodes() {
+    return hosts.values().stream().map(host -> host.node().address()).toList();
   }
 
   @Override

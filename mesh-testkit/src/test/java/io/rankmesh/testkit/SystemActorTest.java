@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRefResolver;
-import io.rankmesh.admin.NodeVersion;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
@@ -107,12 +106,7 @@ class SystemActorTest {
     assertThat(plane.snapshot())
         .isEqualTo(
             new SystemSnapshot(
-                List.of(),
-                List.of(),
-                List.of(),
-                "test",
-                EPOCH.value(),
-                Optional.of(List.of(new NodeVersion("h", false, "0.1.0")))));
+                List.of(), List.of(), List.of(), "test", EPOCH.value(), Optional.of(List.of("h"))));
     plane.create(TRAIN, 1);
     plane.create(new WorldId("eval"), 1);
 

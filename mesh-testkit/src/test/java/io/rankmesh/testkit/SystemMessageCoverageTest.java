@@ -56,7 +56,7 @@ class SystemMessageCoverageTest {
         new SystemMessage.GetProgress(new Generation(TRAIN, 1), anyone()),
         new SystemMessage.Subscribe(SnapshotFilter.all(), anyone()),
         new SystemMessage.Unsubscribe(anyone()),
-        new SystemMessage.MarkFailed(TRAIN, "id", "why"),
+        new SystemMessage.MarkFailed("id", "why"),
         new SystemMessage.ReportResult(TRAIN, Optional.empty()),
         new SystemMessage.ReadHistory(new HistoryQuery.AllFinished(), anyone()),
         new SystemMessage.JoinLocal(
@@ -68,7 +68,7 @@ class SystemMessageCoverageTest {
             new ProcAddress("akka://mesh/h"),
             List.of(7),
             anyone()),
-        new HostReport.ProcLoading(PROC, 1, "h", "loads"),
+        new HostReport.ProcLoading(PROC, 1, "loads"),
         new HostReport.ProcResponsiveness(PROC, 1, true),
         new HostReport.ProcWarning(PROC, 1, "warns"),
         new HostReport.ProcStarted(PROC, 1, "h", 4711),

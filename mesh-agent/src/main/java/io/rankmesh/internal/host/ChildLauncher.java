@@ -265,7 +265,7 @@ final class ChildLauncher {
 
   private void reportWaiting(ProcStart proc) {
     String text = "is waiting for other procs on its host to start";
-    controlPlane.tell(new ProcLoading(proc.proc(), proc.start(), setup.node(), text));
+    controlPlane.tell(new ProcLoading(proc.proc(), proc.start(), text));
   }
 
   /** Releases the start permit of a proc that has joined or exited. */
@@ -294,7 +294,7 @@ final class ChildLauncher {
     }
     ProcStart proc = launch.proc();
     Consumer<String> progress =
-        text -> controlPlane.tell(new ProcLoading(proc.proc(), proc.start(), setup.node(), text));
+        text -> controlPlane.tell(new ProcLoading(proc.proc(), proc.start(), text));
     CompletableFuture<List<Path>> jars = new CompletableFuture<>();
     setup.code().tell(new CodeAgent.Load(proc, wanted, progress, jars));
     return jars;

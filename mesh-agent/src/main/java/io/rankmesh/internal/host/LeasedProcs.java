@@ -95,7 +95,7 @@ final class LeasedProcs {
       LOG.info("proc {} {}, which requires contact with the cluster", proc.proc(), text);
     }
     if (waiting.size() < MAX_REPORTED) {
-      controlPlane.tell(new ProcLoading(proc.proc(), proc.start(), setup.node(), text));
+      controlPlane.tell(new ProcLoading(proc.proc(), proc.start(), text));
     }
     waiting.put(proc, admission);
   }

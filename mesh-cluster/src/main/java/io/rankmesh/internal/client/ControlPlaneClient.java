@@ -357,7 +357,7 @@ public final class ControlPlaneClient {
   }
 
   public void markFailed(FinishedWorld world, String cause) {
-    controlPlane.tell(new SystemMessage.MarkFailed(world.world(), world.id(), cut(cause)));
+    controlPlane.tell(new SystemMessage.MarkFailed(world.id(), cut(cause)));
   }
 
   private static String cut(String text) {

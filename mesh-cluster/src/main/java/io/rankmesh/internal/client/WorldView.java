@@ -189,7 +189,7 @@ final class WorldView {
       }
       procs.put(proc.proc(), new Proc(proc.incarnation(), proc.health()));
       proc.failedActors().stream()
-          .map(failed -> new WorldEvent.ActorFailed(failed, proc.incarnation()))
+          .map(failed -> new WorldEvent.ActorFailed(failed))
           .filter(this::isNew)
           .forEach(missed::add);
     }

@@ -10,12 +10,10 @@ import akka.cluster.ClusterEvent;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.admin.NodeVersion;
 import io.rankmesh.internal.controlplane.Membership;
 import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.internal.downing.CreatorProbe;
 import io.rankmesh.protocol.host.ClusterNode;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -42,20 +40,13 @@ public record ClusterMembership(ActorSystem<?> system, Cluster cluster) implemen
     return new ClusterNode(member.address().toString(), member.uniqueAddress().longUid());
   }
 
-  private static String version(Member member) {
-    return member.appVersion().version();
-  }
-
   @Override
-  public List<NodeVersion> nodes() {
+  public List<String> nodes() {
     return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
         .filter(member -> member.hasRole(MeshRoles.SYSTEM) || member.hasRole(MeshRoles.HOST))
         .filter(member -> member.status() != MemberStatus.down())
-        .map(
-            member ->
-                new NodeVersion(
-                    member.address().toString(), member.hasRole(MeshRoles.SYSTEM), version(member)))
-        .sorted(Comparator.comparing(NodeVersion::node))
+        .map(member -> member.address().toString())
+        .sorted()
         .toList();
   }
 

@@ -6,7 +6,6 @@ import io.rankmesh.MeshException;
 import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.MeshCommands;
-import io.rankmesh.admin.NodeVersion;
 import io.rankmesh.admin.RankOutput.Lost;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
@@ -110,7 +109,7 @@ record OutputScope(OutputSelection selection, Optional<FinishedWorld> finished) 
   }
 
   static Set<String> members(SystemSnapshot state) {
-    return state.nodes().orElseThrow().stream().map(NodeVersion::node).collect(toSet());
+    return Set.copyOf(state.nodes().orElseThrow());
   }
 
   /**

@@ -14,7 +14,6 @@ import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.history.WorldHistory;
 import io.rankmesh.protocol.system.LastState;
-import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
@@ -105,7 +104,7 @@ final class Recording {
         its -> {
           FailedActor actor =
               new FailedActor(its.actor().orElseThrow(), its.thrown().orElseThrow().toString(), at);
-          history.record(at, new WorldEvent.ActorFailed(actor, new Incarnation(0, 0)));
+          history.record(at, new WorldEvent.ActorFailed(actor));
         });
   }
 

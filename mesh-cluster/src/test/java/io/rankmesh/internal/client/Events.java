@@ -60,7 +60,7 @@ public final class Events {
   }
 
   public static WorldEvent.Change failed(FailedActor failed) {
-    return new WorldEvent.ActorFailed(failed, new Incarnation(1, 1));
+    return new WorldEvent.ActorFailed(failed);
   }
 
   /** A snapshot with these failed actors on rank 0. */

@@ -3,7 +3,6 @@ package io.rankmesh.internal.output;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.FinishedWorld;
-import io.rankmesh.admin.NodeVersion;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.RankOutput.Lost;
@@ -79,13 +78,7 @@ class OutputScopeTest {
   private static List<String> causes(
       int firstRank, Optional<FinishedWorld> finished, List<WorldSnapshot> worlds) {
     SystemSnapshot state =
-        new SystemSnapshot(
-            worlds,
-            List.of(),
-            List.of(),
-            "run",
-            1,
-            Optional.of(List.of(new NodeVersion("a", false, "1"))));
+        new SystemSnapshot(worlds, List.of(), List.of(), "run", 1, Optional.of(List.of("a")));
     OutputScope scope =
         new OutputScope(new OfRanks(TRAIN, RankSet.range(firstRank, 2), 0, false), finished);
     return scope.lostUnlessReported(state).values().stream().map(Lost::why).toList();

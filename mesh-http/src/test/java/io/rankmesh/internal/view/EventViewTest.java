@@ -86,7 +86,7 @@ class EventViewTest {
   void showsAFailedActor() throws Exception {
     FailedActor failed =
         new FailedActor(Scenes.TRAIN.proc(1).actor("c", 0), "Exception: boom", Instant.EPOCH);
-    Rendered report = report(new WorldEvent.ActorFailed(failed, new Incarnation(1, 1)));
+    Rendered report = report(new WorldEvent.ActorFailed(failed));
 
     assertThat(report.text())
         .isEqualTo(

@@ -22,8 +22,7 @@ public sealed interface HostReport extends SystemMessage {
    *
    * @param progress what the proc is waiting for, or how much has been loaded
    */
-  record ProcLoading(ProcId proc, long start, String hostNode, String progress)
-      implements HostReport {}
+  record ProcLoading(ProcId proc, long start, String progress) implements HostReport {}
 
   /**
    * The process of a proc is running. The proc has usually not joined yet. The host sends this

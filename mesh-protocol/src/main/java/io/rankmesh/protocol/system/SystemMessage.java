@@ -204,7 +204,7 @@ public sealed interface SystemMessage extends MeshSerializable
    * Changes the outcome of a finished world from stopped to failed. A client sends this message
    * once, and there is no reply. The control plane only forwards it to all recorders.
    */
-  record MarkFailed(WorldId world, String id, String cause) implements Request {}
+  record MarkFailed(String id, String cause) implements Request {}
 
   /**
    * Ends the events of a subscription. A client sends this message once, when the subscriber has

@@ -2,7 +2,6 @@ package io.rankmesh.internal.controlplane;
 
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
-import io.rankmesh.admin.NodeVersion;
 import io.rankmesh.protocol.host.ClusterNode;
 import java.util.List;
 import java.util.Set;
@@ -18,8 +17,8 @@ public interface Membership {
    */
   void subscribe(ActorRef<MembershipEvent> subscriber, Set<ClusterNode> storedHosts);
 
-  /** Returns the nodes of the control plane and the hosts, in the order of their addresses. */
-  List<NodeVersion> nodes();
+  /** Returns the addresses of the control plane nodes and the hosts, in order. */
+  List<String> nodes();
 
   /** Returns a probe for the node of a world's creator, which need not be a member. */
   Probe probe(Address node);

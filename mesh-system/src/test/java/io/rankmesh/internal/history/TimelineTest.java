@@ -120,7 +120,7 @@ class TimelineTest {
       job.seconds += 60;
       FailedActor failed =
           new FailedActor(WORLD.proc(1).actor("a", 0), "Error: " + "x".repeat(i), job.now());
-      job.record(new WorldEvent.ActorFailed(failed, new Incarnation(2, 1)));
+      job.record(new WorldEvent.ActorFailed(failed));
     }
     job.record(new WorldEvent.Stopped(WORLD));
 

@@ -325,7 +325,7 @@ public record Supervision(
       } else {
         world.slot(report.proc()).ifPresent(slot -> world.failures().add(slot.failure(event)));
         world.changed();
-        world.publish(new WorldEvent.ActorFailed(Causes.failedActor(event), report.incarnation()));
+        world.publish(new WorldEvent.ActorFailed(Causes.failedActor(event)));
       }
     }
     state.wake(world);

@@ -266,7 +266,7 @@ class ReportTest {
   private WorldEvent.Change failureEvent(String error, long second) {
     FailedActor failed =
         new FailedActor(FIRST.actor("trainer", 0), error, Instant.ofEpochSecond(second));
-    return new WorldEvent.ActorFailed(failed, new Incarnation(scene.startOf(FIRST), 1));
+    return new WorldEvent.ActorFailed(failed);
   }
 
   private static ActorSupervisionEvent failed(String error, long second) {
