@@ -9,11 +9,13 @@ import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.admin.AskProgress;
+import io.rankmesh.internal.cast.SentCast.SentEnvelope;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastId;
 import io.rankmesh.protocol.cast.CastReturned;
@@ -24,6 +26,7 @@ import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ValueOverlay;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
@@ -63,8 +66,8 @@ public final class Casts implements Extension, LinkedProc {
   final OpenCasts open;
   final Members.Cache members;
 
-  /** The casts of this node without a complete outcome, by the id of each of their envelopes. */
-  final Map<CastId, CastHop.Source> sent = new ConcurrentHashMap<>();
+  /** Receives the reports about each envelope of this node, until its outcome is complete. */
+  final Map<CastId, Consumer<ValueOverlay<UndeliverableReason>>> sent = new ConcurrentHashMap<>();
 
   private final AtomicLong castsMade = new AtomicLong();
   private final AtomicInteger castersMade = new AtomicInteger();
@@ -152,11 +155,16 @@ public final class Casts implements Extension, LinkedProc {
    *
    * @param messages its deserialized messages, if that is this node
    */
-  void send(String node, CastEnvelope envelope, List<?> messages, CastHop.Source source) {
+  void send(String node, CastEnvelope envelope, List<?> messages, SentEnvelope source) {
     if (node.equals(self())) {
       new LocalFanout(this, envelope, messages).handOutHere(source);
     } else {
-      CastHop.send(this, node, envelope, source);
+      String lane =
+          envelope
+              .ask()
+              .map(CastAsk::lane)
+              .orElseGet(() -> Target.lane(envelope.world(), envelope.actor()));
+      post(node, target(envelope.world(), envelope.actor(), lane), envelope, source);
     }
   }
 
@@ -171,7 +179,7 @@ public final class Casts implements Extension, LinkedProc {
    */
   void onReturned(CastReturned returned) {
     Optional.ofNullable(sent.get(returned.cast()))
-        .ifPresent(source -> source.report(returned.reasons()));
+        .ifPresent(source -> source.accept(returned.reasons()));
   }
 
   @Override

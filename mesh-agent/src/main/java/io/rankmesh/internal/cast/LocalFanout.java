@@ -4,6 +4,7 @@ import io.rankmesh.actor.CastPoint;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
+import io.rankmesh.internal.cast.SentCast.SentEnvelope;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
 import io.rankmesh.internal.link.core.LinkSettings;
@@ -86,7 +87,7 @@ final class LocalFanout {
   }
 
   /** Delivers a cast of this node to its members on this node. */
-  void handOutHere(CastHop.Source source) {
+  void handOutHere(SentEnvelope source) {
     handOut(new LocalRoute(source));
   }
 
@@ -308,10 +309,10 @@ final class LocalFanout {
 
   /** The route of a cast from this node itself, which always allows handling. */
   private final class LocalRoute implements DeliveryRoute {
-    private final CastHop.Source source;
+    private final SentEnvelope source;
     private final AtomicBoolean isDone = new AtomicBoolean();
 
-    LocalRoute(CastHop.Source source) {
+    LocalRoute(SentEnvelope source) {
       this.source = source;
     }
 
@@ -319,7 +320,7 @@ final class LocalFanout {
     public void advance() {
       if (isDone.compareAndSet(false, true)) {
         casts.open.remove(LocalFanout.this);
-        source.hopDone();
+        source.complete();
       }
     }
   }

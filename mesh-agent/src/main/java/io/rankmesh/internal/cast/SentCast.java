@@ -4,6 +4,7 @@ import akka.Done;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.internal.cast.Caster.Group;
+import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastId;
@@ -84,7 +85,7 @@ public final class SentCast {
 
   /** Sends the envelopes. Called once. */
   SentCast send(List<Part> parts) {
-    parts.forEach(part -> new SentEnvelope().send(part));
+    parts.forEach(part -> new SentEnvelope(part.to().members()).send(part));
     release();
     return this;
   }
@@ -130,34 +131,55 @@ public final class SentCast {
   }
 
   /** One envelope, until each of its members has an outcome. */
-  private final class SentEnvelope implements CastHop.Source {
+  final class SentEnvelope implements Outgoing.Listener {
     private final CastId id = casts.nextId();
     private final BitSet reported = new BitSet(0); // guarded by this
+    private final ValueOverlay<Long> members;
 
-    void send(Part part) {
+    private SentEnvelope(ValueOverlay<Long> members) {
+      this.members = members;
+    }
+
+    private void send(Part part) {
       CastEnvelope envelope =
           new CastEnvelope(
               id,
               casts.self(),
               group.world(),
               group.actor(),
-              part.to().members(),
+              members,
               group.slice(),
               part.payloads(),
               outcome.isPresent(),
               ask);
       open.incrementAndGet();
-      casts.sent.put(id, this);
+      casts.sent.put(id, this::report);
       try {
         casts.send(part.to().node(), envelope, part.messages(), this);
       } catch (RuntimeException | Error e) { // such as an OutOfMemoryError
-        hopDone();
+        complete();
         throw e;
       }
     }
 
     @Override
-    public void report(ValueOverlay<UndeliverableReason> reasons) {
+    public boolean isAwaited() {
+      return outcome.isPresent();
+    }
+
+    @Override
+    public void onBegun() {
+      complete();
+    }
+
+    @Override
+    public void onReturned(Outgoing message, UndeliverableReason why) {
+      report(ValueOverlay.filled(members.ranks(), why));
+      complete();
+    }
+
+    /** Records members that the cast cannot be delivered to. Called before {@link #complete}. */
+    private void report(ValueOverlay<UndeliverableReason> reasons) {
       giveBack(unreported(reasons));
     }
 
@@ -177,9 +199,9 @@ public final class SentCast {
       return news;
     }
 
-    @Override
-    public void hopDone() {
-      if (casts.sent.remove(id, this)) {
+    /** Records that all members have an outcome. */
+    void complete() {
+      if (casts.sent.remove(id) != null) {
         release();
       }
     }

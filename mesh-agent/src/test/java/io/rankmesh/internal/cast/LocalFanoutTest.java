@@ -376,7 +376,7 @@ class LocalFanoutTest {
 
   private Payload cast(String origin, String message, Optional<Slice> slice, int... ranks) {
     CastId id = new CastId(77, ++made);
-    casts.sent.put(id, new ReportListener());
+    casts.sent.put(id, returned::add);
     return casts.codec.encode(
         new CastEnvelope(
             id,
@@ -388,17 +388,5 @@ class LocalFanoutTest {
             List.of(casts.codec.encode(message)),
             false,
             Optional.empty()));
-  }
-
-  /** Receives the reports for the sender of a cast. */
-  private final class ReportListener implements CastHop.Source {
-
-    @Override
-    public void report(ValueOverlay<UndeliverableReason> reasons) {
-      returned.add(reasons);
-    }
-
-    @Override
-    public void hopDone() {}
   }
 }

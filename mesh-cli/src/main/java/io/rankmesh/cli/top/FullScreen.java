@@ -49,21 +49,6 @@ final class FullScreen implements AutoCloseable {
   private boolean isShown; // guarded by this
   private boolean isClosed; // guarded by this
 
-  /** What the terminal shows. Only used by the thread that runs {@link #show}. */
-  interface View {
-    /** Returns at most {@code rows} lines. Lines wider than the terminal are truncated. */
-    List<AttributedString> lines(int rows, int columns);
-
-    /**
-     * Handles a key: the typed character, or {@code up}, {@code down}, {@code left}, {@code right},
-     * {@code page up}, {@code page down}, {@code home}, {@code end}, {@code enter}, {@code
-     * backspace} or {@code escape}.
-     *
-     * @return false to quit
-     */
-    boolean onKey(String key);
-  }
-
   private FullScreen() throws IOException {
     // Otherwise the key reader changes the terminal's settings, even after they are restored.
     System.setProperty(TerminalBuilder.PROP_NON_BLOCKING_READS, "false");
@@ -114,8 +99,11 @@ final class FullScreen implements AutoCloseable {
     tasks.add(task);
   }
 
-  /** Shows a view until the user quits, or until the connection to the terminal is lost. */
-  void show(View view) {
+  /**
+   * Shows a view until the user quits, or until the connection to the terminal is lost. Only the
+   * calling thread uses the view.
+   */
+  void show(TopView view) {
     enter();
     Thread keys = new Thread(() -> readKeys(view), "keys");
     keys.setDaemon(true);
@@ -133,7 +121,7 @@ final class FullScreen implements AutoCloseable {
     }
   }
 
-  private void draw(View view) {
+  private void draw(TopView view) {
     Size size = terminal.getSize();
     int rows = Math.max(1, size.getRows());
     int columns = Math.max(1, size.getColumns());
@@ -149,7 +137,7 @@ final class FullScreen implements AutoCloseable {
   }
 
   /** Reads a key when the view has handled the previous one. */
-  private void readKeys(View view) {
+  private void readKeys(TopView view) {
     KeyMap<String> keys = keys();
     BindingReader reader = new BindingReader(terminal.reader());
     boolean isOpen = true;
@@ -165,7 +153,7 @@ final class FullScreen implements AutoCloseable {
     }
   }
 
-  private boolean onKey(View view, String key) {
+  private boolean onKey(TopView view, String key) {
     if (key.equals(SUSPEND)) {
       suspend(PROCESS_GROUP);
       return true;

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     name = "top",
     description = {
       "Shows a live overview of the mesh, with failures and outliers first.",
-      "Press ? for the keys. Without a terminal, or with --json, it prints the state" + " once."
+      "Press ? for the keys. Without a terminal, or with --json, it prints the state once."
     })
 public final class TopCommand extends MeshCommand {
   @Parameters(paramLabel = "WORLD", arity = "0..1", description = "Show only this world.")

@@ -20,7 +20,7 @@ import org.jline.utils.AttributedStyle;
  * The screen of {@code mesh top}: the overview, or the output of a command that the user has
  * started with a key.
  */
-final class TopView implements FullScreen.View {
+final class TopView {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
 
@@ -117,8 +117,14 @@ final class TopView implements FullScreen.View {
 
   // Keys
 
-  @Override
-  public boolean onKey(String key) {
+  /**
+   * Handles a key: the typed character, or {@code up}, {@code down}, {@code left}, {@code right},
+   * {@code page up}, {@code page down}, {@code home}, {@code end}, {@code enter}, {@code backspace}
+   * or {@code escape}.
+   *
+   * @return false to quit
+   */
+  boolean onKey(String key) {
     hint = "";
     if (confirmation.isPresent()) {
       List<String> command = confirmation.get();
@@ -248,8 +254,8 @@ final class TopView implements FullScreen.View {
 
   // Lines
 
-  @Override
-  public List<AttributedString> lines(int rows, int columns) {
+  /** Returns at most {@code rows} lines. The screen truncates those that are too wide. */
+  List<AttributedString> lines(int rows, int columns) {
     int free = Math.max(0, rows - HEADER_AND_FOOTER);
     List<AttributedString> lines = new ArrayList<>();
     lines.add(header());

@@ -11,12 +11,9 @@ import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.protocol.system.ReplyInTransit;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.protocol.time.Timers;
-import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -41,8 +38,6 @@ public final class WorldSubscription<C> {
   private final SystemMessage.Subscribe subscribe;
   private final SystemMessage isAlive;
   private final WorldView view = new WorldView();
-  private Instant lastMessage = WallClock.now();
-  private long lastMessageNanos = AwakeClock.nanos();
   private boolean isAwaitingReply;
 
   /** A message for the subscription. */
@@ -133,8 +128,6 @@ public final class WorldSubscription<C> {
       awaitReply();
       return Optional.empty();
     }
-    lastMessage = WallClock.now();
-    lastMessageNanos = AwakeClock.nanos();
     if (isAwaitingReply) {
       isAwaitingReply = false;
       renewAfter(settings.subscriptionRenewal());
@@ -148,16 +141,6 @@ public final class WorldSubscription<C> {
     WorldEvent.Change change = (WorldEvent.Change) happened.event();
     List<WorldEvent.Change> changes = view.apply(change) ? List.of(change) : List.of();
     return Optional.of(new Update(Optional.empty(), false, changes));
-  }
-
-  /** Returns when the control plane last sent a message. */
-  Instant lastMessage() {
-    return lastMessage;
-  }
-
-  /** Returns how long this JVM has run since {@link #lastMessage}. */
-  Duration silence() {
-    return AwakeClock.since(lastMessageNanos);
   }
 
   /** Returns the reference that identifies this subscription. */

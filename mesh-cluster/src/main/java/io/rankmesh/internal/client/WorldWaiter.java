@@ -181,8 +181,7 @@ final class WorldWaiter<S, T> {
     context.watchWith(watch, new Changed(List.of(new WorldEvent.Stopped(world.id()))));
     watch.tell(
         new WorldWatch.Listen(
-            context.messageAdapter(WorldWatch.News.class, news -> new Changed(news.changes())),
-            WorldEvent.Change.class));
+            context.messageAdapter(WorldWatch.News.class, news -> new Changed(news.changes()))));
     readDelay = settings::retryInterval;
   }
 

@@ -17,10 +17,9 @@ import io.rankmesh.internal.client.WorldSubscription.Update;
 import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcId;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +45,7 @@ public final class WorldWatch {
   private final Map<ProcId, WorldEvent.ProcLost> lost = new TreeMap<>();
   private final Set<ProcId> awaitedExits = new HashSet<>();
   private final Map<ProcId, WorldEvent.ProcJoined> replaced = new TreeMap<>();
-  private final Map<ActorRef<News>, Listen> listeners = new LinkedHashMap<>();
+  private final Set<ActorRef<News>> listeners = new LinkedHashSet<>();
   private Optional<String> lastSeenIn = Optional.empty();
 
   /**
@@ -66,21 +65,8 @@ public final class WorldWatch {
   /** Messages of the watch. */
   public sealed interface Command {}
 
-  /**
-   * Subscribes an actor to {@link News} until the actor stops, starting with past changes.
-   *
-   * @param changes type of the changes that the actor receives
-   */
-  public record Listen(ActorRef<News> listener, Class<? extends WorldEvent.Change> changes)
-      implements Command {
-    private void publish(Collection<? extends WorldEvent.Change> news) {
-      List<WorldEvent.Change> wanted = new ArrayList<>(news);
-      wanted.removeIf(change -> !changes.isInstance(change));
-      if (!wanted.isEmpty()) {
-        listener.tell(new News(wanted));
-      }
-    }
-  }
+  /** Subscribes an actor to {@link News} until the actor stops, starting with past changes. */
+  public record Listen(ActorRef<News> listener) implements Command {}
 
   /**
    * Completes the future on the watch's thread. By then, each change of the {@link Placement} that
@@ -165,11 +151,11 @@ public final class WorldWatch {
 
   private Behavior<Command> onListen(Listen listen) {
     context.watchWith(listen.listener(), new Forget(listen.listener()));
-    listeners.put(listen.listener(), listen);
+    listeners.add(listen.listener());
     List<WorldEvent.Change> known = new ArrayList<>(subscription.view().failures(world.id()));
     known.addAll(replaced.values());
     known.addAll(reportedLosses());
-    listen.publish(known);
+    tell(listen.listener(), known);
     return Behaviors.same();
   }
 
@@ -188,7 +174,13 @@ public final class WorldWatch {
 
     handle.losses().update(reportedLosses(), newLosses);
     changes.forEach(nodes::on);
-    listeners.values().forEach(listen -> listen.publish(news));
+    listeners.forEach(listener -> tell(listener, news));
+  }
+
+  private static void tell(ActorRef<News> listener, List<? extends WorldEvent.Change> news) {
+    if (!news.isEmpty()) {
+      listener.tell(new News(List.copyOf(news)));
+    }
   }
 
   private static <T> List<T> only(Class<T> type, List<?> changes) {

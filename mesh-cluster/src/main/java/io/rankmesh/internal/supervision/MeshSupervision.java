@@ -165,9 +165,6 @@ final class MeshSupervision {
 
   /** Returns the next step after any input. */
   Next afterFailures() {
-    if (ranks.isEmpty() && stage == Stage.RUNNING) {
-      return Next.STOPPED; // all its ranks were removed
-    }
     boolean continues =
         switch (policy) {
           case FAIL_MESH -> false;

@@ -15,7 +15,6 @@ import io.rankmesh.MeshException;
 import io.rankmesh.MeshFailure;
 import io.rankmesh.Ownership;
 import io.rankmesh.Restarts;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.protocol.Timeouts;
@@ -161,7 +160,7 @@ public final class MeshSupervisor {
       context.getSelf().tell(new WatchTerminated());
     }
     context.watchWith(world.watch(), new WatchTerminated());
-    world.watch().tell(new WorldWatch.Listen(changes, WorldEvent.Change.class));
+    world.watch().tell(new WorldWatch.Listen(changes));
     settings
         .ownership()
         .owner()

@@ -140,7 +140,7 @@ final class SupervisedRank {
   }
 
   /**
-   * Records that a successor did not start . Whether this is a failure is known only after the
+   * Records that a successor did not start. Whether this is a failure is known only after the
    * backoff, because the proc may have been stopped on request.
    *
    * @param error empty if the proc is stopping, so that its loss will be reported

@@ -21,6 +21,8 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
@@ -108,7 +110,7 @@ class WorldWatchTest {
   private void settle() {
     TestProbe<News> owner = KIT.createTestProbe();
     events.tell(failed(failure(0, "settled", "boom", 1)));
-    watch.tell(new Listen(owner.ref(), WorldEvent.ActorFailed.class));
+    listen(owner, WorldEvent.ActorFailed.class);
     owner.receiveMessage();
   }
 
@@ -173,7 +175,8 @@ class WorldWatchTest {
   @DisplayName("AM-4: a gather that has completed receives no further losses")
   void anEndedGatherReceivesNothing() {
     TestProbe<News> other = listener();
-    TestProbe<News> ended = listener();
+    TestProbe<News> ended = KIT.createTestProbe();
+    watch.tell(new Listen(ended.ref()));
     ActorRef<News> gone = ended.ref();
     ended.stop();
     other.expectTerminated(gone);
@@ -190,7 +193,7 @@ class WorldWatchTest {
   void anOwnerReceivesFailedActors() {
     events.tell(failed(failure(1, "a", "boom", 1)));
     TestProbe<News> owner = KIT.createTestProbe(News.class);
-    watch.tell(new Listen(owner.ref(), WorldEvent.ActorFailed.class));
+    listen(owner, WorldEvent.ActorFailed.class);
     owner.expectMessage(news(failed(failure(1, "a", "boom", 1))));
 
     events.tell(current(failure(0, "b", "bang", 2)));
@@ -233,7 +236,7 @@ class WorldWatchTest {
   void aRestartedRankIsPlaced() {
     TestProbe<News> listener = listener();
     TestProbe<News> owner = KIT.createTestProbe();
-    watch.tell(new Listen(owner.ref(), WorldEvent.ProcJoined.class));
+    listen(owner, WorldEvent.ProcJoined.class);
     events.tell(lost(1, KILLED));
     listener.expectMessage(news(lost(1, KILLED)));
     events.tell(joined(1));
@@ -243,7 +246,7 @@ class WorldWatchTest {
     assertThat(world.placement().proc(0).orElseThrow().incarnation().start()).isEqualTo(1);
     listener.expectNoMessage(Duration.ZERO);
     TestProbe<News> later = KIT.createTestProbe();
-    watch.tell(new Listen(later.ref(), WorldEvent.ProcJoined.class));
+    listen(later, WorldEvent.ProcJoined.class);
     later.expectMessage(news(joined(1)));
   }
 
@@ -330,8 +333,23 @@ class WorldWatchTest {
 
   private TestProbe<News> listener() {
     TestProbe<News> listener = KIT.createTestProbe(News.class);
-    watch.tell(new Listen(listener.ref(), WorldEvent.ProcLost.class));
+    listen(listener, WorldEvent.ProcLost.class);
     return listener;
+  }
+
+  /** Subscribes a probe to the changes of one type. */
+  private void listen(TestProbe<News> probe, Class<? extends WorldEvent.Change> type) {
+    Behavior<News> filter =
+        Behaviors.receiveMessage(
+            news -> {
+              List<WorldEvent.Change> wanted =
+                  news.changes().stream().filter(type::isInstance).toList();
+              if (!wanted.isEmpty()) {
+                probe.ref().tell(new News(wanted));
+              }
+              return Behaviors.same();
+            });
+    watch.tell(new Listen(KIT.spawn(filter)));
   }
 
   private static News news(WorldEvent.Change... changes) {
