@@ -99,7 +99,7 @@ class ControlMessagesTest {
       Queue<Object> events = new ConcurrentLinkedQueue<>();
       ActorRef<Object> subscriber =
           client.systemActorOf(recorder(events), "subscriber", Props.empty());
-      var subscribe = new SystemMessage.Subscribe(SnapshotFilter.all(), subscriber.narrow());
+      var subscribe = new SystemMessage.Subscribe(SnapshotFilter.all(), false, subscriber.narrow());
       controlPlane.tell(subscribe);
       controlPlane.tell(new SystemMessage.Snapshot(SnapshotFilter.all(), subscriber.narrow()));
       Waiting.until("the subscription", () -> events.contains(new ReplyInTransit()));

@@ -78,11 +78,6 @@ public sealed interface Activity {
     public Task {
       details = details.stream().limit(MAX_DETAILS).toList();
     }
-
-    /** Describes a task without details. */
-    public Task(String name, boolean isCancelled) {
-      this(name, isCancelled, List.of());
-    }
   }
 
   /** A thread that runs the user's code outside actors, or a secondary thread of a program. */

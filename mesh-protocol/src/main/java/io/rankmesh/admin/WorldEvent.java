@@ -40,11 +40,6 @@ public sealed interface WorldEvent extends MeshSerializable {
       ProcAddress address,
       Optional<String> host)
       implements Change {
-    /** Creates the event for a proc on the node of its host, or without a known host. */
-    public ProcJoined(
-        ProcId proc, Incarnation incarnation, String node, long pid, ProcAddress address) {
-      this(proc, incarnation, node, pid, address, Optional.empty());
-    }
 
     @Override
     public WorldId world() {

@@ -20,6 +20,7 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -56,7 +57,8 @@ class SubscriptionTest {
     subscriber.expectMessage(new WorldEvent.Created(TRAIN, Shape.of(1)));
     ProcInfo proc = plane.snapshot().worlds().get(1).procs().get(0);
     subscriber.expectMessage(
-        new WorldEvent.ProcJoined(TRAIN.proc(0), life(plane.start()), "n", 100, proc.address()));
+        new WorldEvent.ProcJoined(
+            TRAIN.proc(0), life(plane.start()), "n", 100, proc.address(), Optional.empty()));
     subscriber.expectMessage(new WorldEvent.Live(TRAIN));
   }
 
@@ -123,7 +125,7 @@ class SubscriptionTest {
     ActorRef<WorldEvent> gone = subscriber.ref();
     subscriber.stop();
     KIT.createTestProbe().expectTerminated(gone);
-    plane.system.tell(new SystemMessage.Subscribe(SnapshotFilter.all(), gone));
+    plane.system.tell(new SystemMessage.Subscribe(SnapshotFilter.all(), false, gone));
 
     plane.create(TRAIN, 1);
     assertThat(plane.snapshot().worlds()).hasSize(1);
@@ -140,7 +142,8 @@ class SubscriptionTest {
     TestPlane next = new TestPlane(KIT, plane);
     next.present();
     next.timePasses(LEASE.minusMillis(1));
-    next.system.tell(new SystemMessage.Subscribe(SnapshotFilter.world(TRAIN), subscriber.ref()));
+    next.system.tell(
+        new SystemMessage.Subscribe(SnapshotFilter.world(TRAIN), false, subscriber.ref()));
     assertThat(next.snapshot().worlds()).hasSize(1);
     next.timePasses(LEASE.minusMillis(1));
     assertThat(next.snapshot().worlds()).hasSize(1);
@@ -214,7 +217,7 @@ class SubscriptionTest {
   }
 
   private void subscribe(SnapshotFilter filter) {
-    plane.system.tell(new SystemMessage.Subscribe(filter, subscriber.ref()));
+    plane.system.tell(new SystemMessage.Subscribe(filter, false, subscriber.ref()));
   }
 
   private WorldEvent.Current current() {

@@ -260,7 +260,7 @@ class SystemActorTest {
     HostMessage.SpawnProc spawn = host.expectMessageClass(HostMessage.SpawnProc.class);
     Refusal why = new Refusal("host on h", "it is stopping", "use another");
     TestProbe<WorldEvent> subscriber = KIT.createTestProbe(WorldEvent.class);
-    plane.system.tell(new SystemMessage.Subscribe(SnapshotFilter.all(), subscriber.ref()));
+    plane.system.tell(new SystemMessage.Subscribe(SnapshotFilter.all(), false, subscriber.ref()));
     subscriber.expectMessageClass(WorldEvent.Current.class);
     spawn.replyTo().tell(new SpawnProcReply.Refused(TRAIN, why));
 
@@ -284,7 +284,7 @@ class SystemActorTest {
 
     plane.timePasses(Duration.ofSeconds(1));
     TestProbe<ProcMessage> next = plane.proc(other, "n2");
-    asker.expectMessage(new Unbind(EPOCH, other, Set.of(), Set.of()));
+    asker.expectMessage(new Unbind(EPOCH, other, Set.of(), Set.of(), Optional.empty()));
     asker.expectMessage(new UpdateAddress(EPOCH, other, life(plane.start()), addressOf(next)));
     plane.expectNoMessage(answered);
   }

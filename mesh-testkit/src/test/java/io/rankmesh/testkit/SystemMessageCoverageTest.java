@@ -54,7 +54,7 @@ class SystemMessageCoverageTest {
         new SystemMessage.Stop(TestPlane.worlds(TRAIN), Optional.of(Duration.ZERO), true, anyone()),
         new SystemMessage.ApplyChange("id", new Change.Restart(TRAIN, RankSet.none()), anyone()),
         new SystemMessage.GetProgress(new Generation(TRAIN, 1), anyone()),
-        new SystemMessage.Subscribe(SnapshotFilter.all(), anyone()),
+        new SystemMessage.Subscribe(SnapshotFilter.all(), false, anyone()),
         new SystemMessage.Unsubscribe(anyone()),
         new SystemMessage.MarkFailed("id", "why"),
         new SystemMessage.ReportResult(TRAIN, Optional.empty()),

@@ -44,17 +44,6 @@ public final class ProcLauncher implements AutoCloseable {
     this.unleased = new ChildGuard(orphanGrace, () -> GuardProcess.FOREVER);
   }
 
-  /** Starts a process that needs no lease. */
-  public ChildProcess launch(
-      ProcId proc,
-      List<String> command,
-      Map<String, String> variables,
-      Optional<String> directory,
-      ProcessOutput output)
-      throws IOException {
-    return launch(proc, command, variables, directory, output, Optional.empty());
-  }
-
   /**
    * Starts a process as a {@link ShellCommand}. Blocks for a few milliseconds, so call this method
    * on a dispatcher for blocking calls.

@@ -131,10 +131,10 @@ class LinkSerializerTest {
             new Reject(9, 7, new CannotDeserialize("expected a caf\u00e9")));
     List<Progress> progress =
         List.of(
-            new Progress(0, 0, false),
-            new Progress(Integer.MAX_VALUE, Long.MAX_VALUE, true),
+            new Progress(0, 0, false, Optional.empty()),
+            new Progress(Integer.MAX_VALUE, Long.MAX_VALUE, true, Optional.empty()),
             new Progress(6, 1, true, Optional.of(new ProcLost(ProcId.parse("w[1]"), "was killed"))),
-            new Progress(5, 3, true));
+            new Progress(5, 3, true, Optional.empty()));
     long max = Long.MAX_VALUE;
     long min = Long.MIN_VALUE;
     List<Long> none = List.of();

@@ -14,6 +14,7 @@ import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -80,7 +81,7 @@ class AwaitedMessagesTest {
     CompletableFuture<Done> delivered = client.deliver(far.actor("any"), "hello");
     near.expectAsks(far);
 
-    near.agent.tell(new NoSuchProc(NodeProc.EPOCH, far.id, far.id));
+    near.agent.tell(new NoSuchProc(NodeProc.EPOCH, far.id, far.id, Optional.empty()));
 
     long size = new PayloadCodec(HERE.kit.system()).encode("hello").size();
     assertThat(returned(delivered))

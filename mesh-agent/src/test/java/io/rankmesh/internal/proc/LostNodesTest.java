@@ -21,6 +21,7 @@ import io.rankmesh.topology.PortId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
@@ -123,7 +124,9 @@ class LostNodesTest {
     connect();
     sendToStuck(3);
 
-    near.agent.tell(new Unbind(NodeProc.EPOCH, far.id.world(), Set.of(there.uid()), Set.of()));
+    near.agent.tell(
+        new Unbind(
+            NodeProc.EPOCH, far.id.world(), Set.of(there.uid()), Set.of(), Optional.empty()));
 
     assertThat(reasons(2)).containsOnly(new Unknown());
     client.send(port, 5);

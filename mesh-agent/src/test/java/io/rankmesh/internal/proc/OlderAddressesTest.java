@@ -13,6 +13,7 @@ import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcAddress;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
@@ -64,8 +65,8 @@ class OlderAddressesTest {
     texts.expectMessage("1");
     ProcAddress nowhere = new ProcAddress("akka://mesh@127.0.0.1:1/user/agent#1");
 
-    hearsOfOld(new Unbind(OLD, far.id.world(), Set.of(there.uid()), Set.of()));
-    hearsOfOld(new NoSuchProc(OLD, far.id, far.id));
+    hearsOfOld(new Unbind(OLD, far.id.world(), Set.of(there.uid()), Set.of(), Optional.empty()));
+    hearsOfOld(new NoSuchProc(OLD, far.id, far.id, Optional.empty()));
     hearsOfOld(new UpdateAddress(OLD, far.id, new Incarnation(2, there.uid() + 1), nowhere));
 
     client.send(port, "2");
@@ -83,7 +84,7 @@ class OlderAddressesTest {
     client.send(port, "1");
     near.expectAsks(far);
 
-    hearsOfOld(new NoSuchProc(OLD, far.id, far.id));
+    hearsOfOld(new NoSuchProc(OLD, far.id, far.id, Optional.empty()));
     near.returned.expectNoMessage(Duration.ZERO);
     near.hears(far);
 

@@ -99,7 +99,7 @@ class ResolvingTest {
     ProcClient client = near.client();
     client.send(port, "1");
     near.expectAsks(far);
-    near.agent.tell(new NoSuchProc(NodeProc.EPOCH, far.id, far.id));
+    near.agent.tell(new NoSuchProc(NodeProc.EPOCH, far.id, far.id, Optional.empty()));
     assertThat(near.returned.receiveMessage().reason()).isEqualTo(new NoSuchName(far.id));
 
     client.send(port, "2");
@@ -188,7 +188,8 @@ class ResolvingTest {
     near.hears(far);
     client.send(port, "1");
     expect("1");
-    near.agent.tell(new Unbind(NodeProc.EPOCH, far.id.world(), Set.of(), Set.of()));
+    near.agent.tell(
+        new Unbind(NodeProc.EPOCH, far.id.world(), Set.of(), Set.of(), Optional.empty()));
     near.settle();
 
     client.send(port, "2");

@@ -71,7 +71,13 @@ class ChildGuardTest {
       ProcLauncher launcher = Children.patient(Duration.ZERO);
       for (List<String> command : commands()) {
         ChildProcess child =
-            launcher.launch(Children.PROC, command, Map.of(), Optional.empty(), Children.printed());
+            launcher.launch(
+                Children.PROC,
+                command,
+                Map.of(),
+                Optional.empty(),
+                Children.printed(),
+                Optional.empty());
         System.out.println(child.pid());
       }
       new CompletableFuture<Void>().join();

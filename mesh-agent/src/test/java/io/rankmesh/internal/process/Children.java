@@ -131,7 +131,8 @@ public final class Children implements AutoCloseable {
       throws IOException {
     launchers.add(launcher);
     ChildProcess child =
-        launcher.launch(PROC, List.of(command), environment, Optional.empty(), output(lines));
+        launcher.launch(
+            PROC, List.of(command), environment, Optional.empty(), output(lines), Optional.empty());
     started.add(child);
     return child;
   }

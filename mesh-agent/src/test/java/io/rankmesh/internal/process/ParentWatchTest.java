@@ -80,13 +80,15 @@ class ParentWatchTest {
           List.of("sh", "-c", shell),
           Map.of(),
           Optional.empty(),
-          Children.printed());
+          Children.printed(),
+          Optional.empty());
       launcher.launch(
           Children.PROC,
           Children.jvm(Orphan.class),
           Map.of(),
           Optional.empty(),
-          Children.printed());
+          Children.printed(),
+          Optional.empty());
       new CompletableFuture<Void>().join();
     }
   }

@@ -14,6 +14,7 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -110,7 +111,8 @@ class RankFailuresTest {
     failures.onEvent(lost(0, new Outcome.Exited(1)));
     for (int rank = 0; rank < 3; rank++) {
       failures.onEvent(
-          new WorldEvent.ProcJoined(TRAIN.proc(rank), new Incarnation(2, 1), node, 7, agent));
+          new WorldEvent.ProcJoined(
+              TRAIN.proc(rank), new Incarnation(2, 1), node, 7, agent, Optional.empty()));
     }
     failures.onEvent(new WorldEvent.Completed(TRAIN));
 

@@ -47,7 +47,8 @@ public final class Events {
 
   /** The rank has joined in the incarnation with this start number. */
   public static WorldEvent.Change joined(int rank, long start) {
-    return new WorldEvent.ProcJoined(rank(rank), new Incarnation(start, start), "n", 100, AGENT);
+    return new WorldEvent.ProcJoined(
+        rank(rank), new Incarnation(start, start), "n", 100, AGENT, Optional.empty());
   }
 
   public static WorldEvent.Change stopped() {

@@ -56,7 +56,8 @@ class MovedRanksTest {
         new Incarnation(life, life),
         node,
         200,
-        new ProcAddress(node + "/system/mesh-proc"));
+        new ProcAddress(node + "/system/mesh-proc"),
+        Optional.empty());
   }
 
   private static Placement placement(int size, String agent) {

@@ -19,6 +19,7 @@ import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcAddress;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
@@ -71,7 +72,8 @@ class ProcNodesTest {
 
   private void join(String path, long life) {
     ProcAddress agent = new ProcAddress(NODE + path);
-    nodes.on(new ProcJoined(rank(0), new Incarnation(life, life), NODE, 100, agent));
+    nodes.on(
+        new ProcJoined(rank(0), new Incarnation(life, life), NODE, 100, agent, Optional.empty()));
   }
 
   private CompletableFuture<UndeliverableReason> post() {

@@ -226,7 +226,7 @@ class WorldCreationTest {
   void restartedRanksAreAwaited() {
     begin(SPEC.respawn(2, Duration.ofMinutes(1)));
     assertThat(upsert.request().recovery())
-        .isEqualTo(new Recovery.Respawn(2, Duration.ofMinutes(1)));
+        .isEqualTo(new Recovery.Respawn(2, Duration.ofMinutes(1), false));
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
     subscription.subscriber().tell(LOST);
     subscription.subscriber().tell(LOST);

@@ -43,7 +43,12 @@ class ConfiguredProcTest {
       String address = system.address().toString();
       ProcEnvironment environment =
           new ProcEnvironment(
-              ProcId.parse("train[1]"), 1, new ClusterNode(address, 1), Shape.parse("slot=2"), 0);
+              ProcId.parse("train[1]"),
+              1,
+              new ClusterNode(address, 1),
+              Shape.parse("slot=2"),
+              0,
+              false);
       ProcNode.startAgent(system, environment, code -> {});
       ActorRef<ProcMessage> agent =
           ActorRefResolver.get(system).resolveActorRef(address + "/system/mesh-proc");

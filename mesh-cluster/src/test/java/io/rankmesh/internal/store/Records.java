@@ -55,7 +55,7 @@ final class Records {
             new Environment.Jvm(List.of("-Xmx1g", "-XX:+UseSerialGC")),
             Labels.of("team", "vision"),
             Labels.of("gpu", "a100"),
-            new Recovery.Respawn(3, Duration.ofMinutes(10)),
+            new Recovery.Respawn(3, Duration.ofMinutes(10), false),
             ProcLifecycle.MANAGING_SYSTEM,
             Duration.ofSeconds(30),
             Optional.of(new ProcAddress("akka://driver@10.0.0.9:25520/system/mesh-create-1#7"))),

@@ -16,6 +16,7 @@ import io.rankmesh.topology.Shape;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -114,7 +115,8 @@ class EventViewTest {
                     new Incarnation(1, 1),
                     Scenes.NODE,
                     7,
-                    new ProcAddress("a"))))
+                    new ProcAddress("a"),
+                    Optional.empty())))
         .startsWith("{\"event\":\"procJoined\"")
         .endsWith("\"proc\":\"train[0]\",\"rank\":0,\"pid\":7,\"node\":\"" + Scenes.NODE + "\"}");
     assertThat(keys(new WorldEvent.Checkpointed(Scenes.TRAIN.proc(0), "step 7")))

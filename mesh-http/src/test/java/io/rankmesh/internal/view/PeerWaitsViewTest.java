@@ -42,7 +42,9 @@ class PeerWaitsViewTest {
         Optional.empty(),
         false,
         Optional.empty(),
-        isIdle ? Optional.empty() : Optional.of(new Activity.Task("its function", false)));
+        isIdle
+            ? Optional.empty()
+            : Optional.of(new Activity.Task("its function", false, List.of())));
   }
 
   private void add(int rank, Activity activity, PeerProgress... progress) {

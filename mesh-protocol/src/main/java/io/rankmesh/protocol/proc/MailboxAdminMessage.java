@@ -33,10 +33,6 @@ public sealed interface MailboxAdminMessage extends ProcMessage, OfEpoch {
    */
   record NoSuchProc(Epoch epoch, ProcId proc, MeshName missing, Optional<ProcLost> loss)
       implements MailboxAdminMessage {
-    /** Creates the reply for a proc that is unknown. */
-    public NoSuchProc(Epoch epoch, ProcId proc, MeshName missing) {
-      this(epoch, proc, missing, Optional.empty());
-    }
 
     /** Returns why messages to the proc are undeliverable. */
     public UndeliverableReason reason() {
@@ -58,10 +54,5 @@ public sealed interface MailboxAdminMessage extends ProcMessage, OfEpoch {
    */
   record Unbind(
       Epoch epoch, MeshName prefix, Set<Long> ended, Set<Long> removed, Optional<ProcLost> loss)
-      implements MailboxAdminMessage {
-    /** Creates the message for a world, or for a proc whose fate is unknown. */
-    public Unbind(Epoch epoch, MeshName prefix, Set<Long> ended, Set<Long> removed) {
-      this(epoch, prefix, ended, removed, Optional.empty());
-    }
-  }
+      implements MailboxAdminMessage {}
 }

@@ -30,11 +30,6 @@ public sealed interface Recovery {
       }
     }
 
-    /** Restarts each lost rank on its own. */
-    public Respawn(int maxRestarts, Duration window) {
-      this(maxRestarts, window, false);
-    }
-
     @Override
     public String toString() {
       return (isJoint ? "restart-all" : "respawn")

@@ -176,13 +176,7 @@ public sealed interface SystemMessage extends MeshSerializable
    *     {@link ReadHistory}.
    */
   record Subscribe(SnapshotFilter filter, boolean isRecorder, ActorRef<WorldEvent> subscriber)
-      implements Request {
-
-    /** Subscribes to events only. */
-    public Subscribe(SnapshotFilter filter, ActorRef<WorldEvent> subscriber) {
-      this(filter, false, subscriber);
-    }
-  }
+      implements Request {}
 
   /**
    * Reads the history of worlds. A client sends this message and repeats it until it receives a

@@ -100,7 +100,7 @@ final class Samples {
           Map.entry(
               Recovery.Respawn.class,
               List.of(
-                  new Recovery.Respawn(1, Duration.ofNanos(1)),
+                  new Recovery.Respawn(1, Duration.ofNanos(1), false),
                   new Recovery.Respawn(2, Duration.ofDays(1), true))),
           Map.entry(Ready.Listening.class, List.of(new Ready.Listening(1))),
           Map.entry(

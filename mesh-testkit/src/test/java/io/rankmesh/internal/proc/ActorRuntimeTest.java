@@ -232,7 +232,7 @@ class ActorRuntimeTest {
         .contains(", at io.rankmesh.testing.Waiting.");
     assertThat(actors())
         .extracting(Activity.Actor::task)
-        .containsExactly(Optional.of(new Activity.Task("loading", true)));
+        .containsExactly(Optional.of(new Activity.Task("loading", true, List.of())));
   }
 
   private static boolean isTaskWaiting() {

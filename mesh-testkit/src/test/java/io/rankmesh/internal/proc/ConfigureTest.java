@@ -147,7 +147,7 @@ class ConfigureTest {
     configure(9);
 
     forwarder.expectMessage(new Resolve(TestProc.ID, THERE, proc.agent));
-    proc.agent.tell(new NoSuchProc(TestProc.EPOCH, THERE, THERE));
+    proc.agent.tell(new NoSuchProc(TestProc.EPOCH, THERE, THERE, Optional.empty()));
     assertThat(IntStream.range(0, 2).mapToObj(i -> returned.receiveMessage()))
         .extracting(Undeliverable::message)
         .containsExactly("5", "6");

@@ -26,6 +26,7 @@ import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -115,7 +116,7 @@ class ProcClientTest {
     client.send(STRANGER.port(1), "hello");
     assertThat(nextToSystem()).isEqualTo(new Resolve(TestProc.ID, far, proc.agent));
 
-    proc.agent.tell(new NoSuchProc(TestProc.EPOCH, far, far.world()));
+    proc.agent.tell(new NoSuchProc(TestProc.EPOCH, far, far.world(), Optional.empty()));
 
     Undeliverable back = returned.receiveMessage();
     assertThat(back.reason()).isEqualTo(new NoSuchName(far.world()));

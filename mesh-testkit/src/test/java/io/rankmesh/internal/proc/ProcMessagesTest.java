@@ -90,8 +90,9 @@ class ProcMessagesTest {
         new ResourceMessage.GetState(name, anyone()),
         new ResourceMessage.KeepaliveGetState(name, Duration.ofMinutes(1), anyone()),
         new MailboxAdminMessage.UpdateAddress(TestProc.EPOCH, OTHER, TestProc.INCARNATION, address),
-        new MailboxAdminMessage.NoSuchProc(TestProc.EPOCH, OTHER, OTHER.world()),
-        new MailboxAdminMessage.Unbind(TestProc.EPOCH, OTHER.world(), Set.of(42L), Set.of(43L)),
+        new MailboxAdminMessage.NoSuchProc(TestProc.EPOCH, OTHER, OTHER.world(), Optional.empty()),
+        new MailboxAdminMessage.Unbind(
+            TestProc.EPOCH, OTHER.world(), Set.of(42L), Set.of(43L), Optional.empty()),
         new ActorSupervisionEvent(
             TestProc.actor("trainer"),
             new ActorSupervisionEvent.Cause.Stopped("a test"),

@@ -66,12 +66,7 @@ public record LinkAck(
    * @param reason why it is gone, if its port has a reason
    */
   public record Progress(
-      int destination, long begun, boolean ended, Optional<UndeliverableReason> reason) {
-    /** Creates a progress without a reason. */
-    public Progress(int destination, long begun, boolean ended) {
-      this(destination, begun, ended, Optional.empty());
-    }
-  }
+      int destination, long begun, boolean ended, Optional<UndeliverableReason> reason) {}
 
   /** Returns the reply to a frame that was meant for a previous node at this address. */
   public static LinkAck notMe(long self, Frame frame, long now) {

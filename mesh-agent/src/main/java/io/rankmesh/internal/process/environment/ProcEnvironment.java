@@ -64,11 +64,6 @@ public record ProcEnvironment(
   private static final Pattern ADDRESS =
       Pattern.compile("akka://[A-Za-z0-9][\\w-]*@(\\[[0-9A-Fa-f:.]+\\]|[\\w.-]+):([0-9]{1,5})");
 
-  /** Creates the environment of a proc that follows no planned stop. */
-  public ProcEnvironment(ProcId proc, long start, ClusterNode host, Shape shape, int localRank) {
-    this(proc, start, host, shape, localRank, false);
-  }
-
   /**
    * Reads the variables that {@link #variables()} returns, and ignores all others.
    *

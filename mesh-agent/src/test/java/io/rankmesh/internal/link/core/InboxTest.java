@@ -3,6 +3,7 @@ package io.rankmesh.internal.link.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.internal.link.core.Inbox.Inboxes;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.DisplayName;
@@ -32,7 +33,7 @@ class InboxTest {
     assertThat(other.begin(99)).isTrue();
     assertThat(other.begin(100)).isFalse();
     assertThat(other.begin(99)).isFalse();
-    assertThat(other.report(1)).isEqualTo(new LinkAck.Progress(7, 1, false));
+    assertThat(other.report(1)).isEqualTo(new LinkAck.Progress(7, 1, false, Optional.empty()));
   }
 
   @Test
@@ -44,7 +45,7 @@ class InboxTest {
     inbox.seal();
 
     assertThat(inbox.begin(2)).isFalse();
-    assertThat(inbox.report(1)).isEqualTo(new LinkAck.Progress(7, 1, false));
+    assertThat(inbox.report(1)).isEqualTo(new LinkAck.Progress(7, 1, false, Optional.empty()));
   }
 
   @Test
@@ -71,14 +72,14 @@ class InboxTest {
     inbox.begin(1);
     box.closed = true;
 
-    assertThat(inbox.report(10)).isEqualTo(new LinkAck.Progress(7, 1, true));
+    assertThat(inbox.report(10)).isEqualTo(new LinkAck.Progress(7, 1, true, Optional.empty()));
     assertThat(inbox.begin(2)).isFalse();
     assertThat(inbox.deactivate(10)).isTrue();
 
     take(1);
 
     assertThat(inbox.mustReport(10)).isTrue();
-    assertThat(inbox.report(11)).isEqualTo(new LinkAck.Progress(7, 1, true));
+    assertThat(inbox.report(11)).isEqualTo(new LinkAck.Progress(7, 1, true, Optional.empty()));
     assertThat(inbox.mustReport(10)).isTrue();
     assertThat(inbox.mustReport(11)).isFalse();
   }

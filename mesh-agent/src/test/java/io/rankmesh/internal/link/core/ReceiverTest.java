@@ -120,7 +120,8 @@ class ReceiverTest {
     for (int i = 0; i < 3; i++) {
       LinkAck ack = ack();
       assertThat(ack.lease()).isEqualTo(LeaseState.SEALED);
-      assertThat(ack.progress()).containsExactly(new LinkAck.Progress(0, 1, false));
+      assertThat(ack.progress())
+          .containsExactly(new LinkAck.Progress(0, 1, false, Optional.empty()));
       link.receiver.onFrame(frame(link.now, 2, parcel(3)), link.now);
       link.pass(200);
     }

@@ -19,7 +19,7 @@ class ProcEnvironmentTest {
   private static final Shape SHAPE = Shape.parse("host=2,gpu=4");
   private static final ProcEnvironment ENVIRONMENT =
       new ProcEnvironment(
-          ProcId.parse("train[5]"), 1234567890123L, new ClusterNode(ADDRESS, -42), SHAPE, 1);
+          ProcId.parse("train[5]"), 1234567890123L, new ClusterNode(ADDRESS, -42), SHAPE, 1, false);
 
   @Test
   void setsEveryVariable() {

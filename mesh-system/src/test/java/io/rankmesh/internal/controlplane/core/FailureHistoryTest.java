@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the control plane knows about the failures of a world (FA-3). */
 class FailureHistoryTest {
-  private static final Recovery RESPAWN = new Recovery.Respawn(3, Duration.ofMinutes(5));
+  private static final Recovery RESPAWN = new Recovery.Respawn(3, Duration.ofMinutes(5), false);
 
   private final Scene scene = new Scene();
 

@@ -77,7 +77,8 @@ final class Given {
 
   /** Returns a request whose lost ranks are restarted up to twice in a minute. */
   static WorldRequest respawning(WorldId world, int size, int procsPerHost) {
-    return with(spec(world, size, procsPerHost), new Recovery.Respawn(2, Duration.ofMinutes(1)));
+    return with(
+        spec(world, size, procsPerHost), new Recovery.Respawn(2, Duration.ofMinutes(1), false));
   }
 
   static WorldRequest with(WorldRequest spec, Recovery recovery) {

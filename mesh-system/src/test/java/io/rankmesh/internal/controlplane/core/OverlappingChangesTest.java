@@ -68,7 +68,7 @@ class OverlappingChangesTest {
   @DisplayName("SA-26: a program that was lost before its start has not restarted after a takeover")
   void aLostProgramHasNotRestarted() {
     scene.poolHosts(P, Q);
-    twoPrograms(new Recovery.Respawn(1, Duration.ofMinutes(1)));
+    twoPrograms(new Recovery.Respawn(1, Duration.ofMinutes(1), false));
     scene.portIsFound(29_500);
     join(0, 1);
     ChangeReply restart = scene.restart(TRAIN, 1);

@@ -108,7 +108,7 @@ class ProgramWorldsTest {
   @Test
   @DisplayName("HA-22: a rank that restarts alone has its own count, which a takeover keeps")
   void singleRestartsAreCounted() {
-    create(new Recovery.Respawn(2, Duration.ofMinutes(1)));
+    create(new Recovery.Respawn(2, Duration.ofMinutes(1), false));
     join(0, 1, 2, 3);
     scene.exits(LAST, 1);
     join(3);
@@ -266,7 +266,7 @@ class ProgramWorldsTest {
   @Test
   @DisplayName("SA-14, SA-23: a failed program is restarted alone, and a completed one is not")
   void onlyTheFailedProgramIsRestarted() {
-    create(new Recovery.Respawn(2, Duration.ofMinutes(1)));
+    create(new Recovery.Respawn(2, Duration.ofMinutes(1), false));
     join(0, 1, 2, 3);
     scene.forgetEffects();
 

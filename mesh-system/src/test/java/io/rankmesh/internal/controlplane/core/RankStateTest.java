@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class RankStateTest {
   private static final ProcId FIRST = TRAIN.proc(0);
   private static final String HOST = "akka://mesh@10.0.0.1:25520";
-  private static final Recovery RESPAWN = new Recovery.Respawn(1, Duration.ofMinutes(1));
+  private static final Recovery RESPAWN = new Recovery.Respawn(1, Duration.ofMinutes(1), false);
   private static final Recovery JOINT = new Recovery.Respawn(2, Duration.ofMinutes(1), true);
   private static final Recovery EVICT = new Recovery.Evict();
 

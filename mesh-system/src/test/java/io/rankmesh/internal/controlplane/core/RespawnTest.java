@@ -100,7 +100,7 @@ class RespawnTest {
     debugged.create(
         Given.with(
             Given.worldSpec(TRAIN, Shape.of(2), 2, jvm, Labels.none()),
-            new Recovery.Respawn(2, Duration.ofMinutes(1))));
+            new Recovery.Respawn(2, Duration.ofMinutes(1), false)));
     debugged.join(TRAIN, 2);
     debugged.exits(FIRST, 137);
 

@@ -147,7 +147,8 @@ class RoutingTest {
     assertThat(scene.effects())
         .startsWith(
             new Effect.NotifyProcs(
-                List.of(addressOf(ASKER)), new Unbind(Scene.EPOCH, PROC, Set.of(), Set.of())),
+                List.of(addressOf(ASKER)),
+                new Unbind(Scene.EPOCH, PROC, Set.of(), Set.of(), Optional.empty())),
             tell(addressOf(ASKER), PROC, next));
     assertThat(scene.notifications()).hasSize(2);
   }
@@ -193,7 +194,7 @@ class RoutingTest {
 
   private static Effect noSuchProc(ProcId proc, MeshName missing) {
     return new Effect.NotifyProcs(
-        List.of(askerAt(ASKER)), new NoSuchProc(Scene.EPOCH, proc, missing));
+        List.of(askerAt(ASKER)), new NoSuchProc(Scene.EPOCH, proc, missing, Optional.empty()));
   }
 
   private ProcAddress addressOf(ProcId proc) {

@@ -56,7 +56,7 @@ final class TwoWorlds {
   }
 
   Effect unbind(MeshName prefix, Set<Long> ended, ProcId... whom) {
-    return notify(new Unbind(Scene.EPOCH, prefix, ended, Set.of()), whom);
+    return notify(new Unbind(Scene.EPOCH, prefix, ended, Set.of(), Optional.empty()), whom);
   }
 
   /** Returns the notification that a proc is lost. */
