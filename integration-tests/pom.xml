@@ -87,7 +87,7 @@
       <testResource>
         <directory>../mesh-protocol/src/test/resources</directory>
         <includes>
-          <include>long-timeouts.conf</include>
+          <include>*.conf</include>
         </includes>
       </testResource>
     </testResources>
@@ -238,17 +238,6 @@
         <mesh.chaos.plant/>
       </properties>
       <build>
-    <testResources>
-      <testResource>
-        <directory>src/test/resources</directory>
-      </testResource>
-      <testResource>
-        <directory>../mesh-protocol/src/test/resources</directory>
-        <includes>
-          <include>long-timeouts.conf</include>
-        </includes>
-      </testResource>
-    </testResources>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>

@@ -150,7 +150,6 @@ class AttachTest {
   }
 
   @Test
-  @Tag("faults")
   @DisplayName("AM-8, SA-8: a snapshot larger than one message arrives complete")
   void receivesALargeSnapshot() {
     Mesh mesh = attach(outside.client("remote"));

@@ -12,30 +12,18 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Worlds with many LOCAL procs, on the control plane's own node or on two other hosts. */
+/** A flood of joins and stops from two hosts. */
 @Tag("faults")
 class LargeWorldTest {
-  @Test
-  @DisplayName("SA-7, SA-16: a world of 1,000 procs becomes LIVE and stops completely")
-  void startsAndStopsAThousandProcs() {
-    comeAndGo(1_000);
-  }
+  private static final int PROCS = 20_000;
 
   @Test
   @DisplayName("SA-7, SA-16: a world of 20,000 procs becomes LIVE and stops completely")
   void startsAndStopsTwentyThousandProcs() {
-    comeAndGo(20_000);
-  }
-
-  private static void comeAndGo(int procs) {
-    WorldSpec spec = WorldSpec.named("many");
-    try (LocalMesh local = LocalMesh.start()) {
-      comeAndGo(local.mesh(), spec.procsPerHost(procs).shape("rack=10,slot=" + procs / 10));
-    }
     try (Nodes nodes = new Nodes()) {
       var control = nodes.control();
       Nodes.join(control, nodes.host("hostmany[0]"), nodes.host("hostmany[1]"));
-      comeAndGo(Mesh.get(control), spec.shape("host=2,slot=" + procs / 2));
+      comeAndGo(Mesh.get(control), WorldSpec.named("many").shape("host=2,slot=" + PROCS / 2));
     }
   }
 

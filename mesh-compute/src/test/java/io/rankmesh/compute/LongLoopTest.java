@@ -2,6 +2,7 @@ package io.rankmesh.compute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.testing.Waiting;
@@ -13,18 +14,21 @@ import org.junit.jupiter.api.Test;
 
 /** A JVM stops all its threads, including the mesh's, until the last has reached a safepoint. */
 @Tag("faults")
-@MeshTest
 class LongLoopTest {
+  private static final String OPTIONS = "mesh.host.jvm.options";
   private static final int ITERATIONS = 2_000_000_000;
   private static final int ITERATIONS_UNTIL_COMPILED = 50_000_000;
 
   @Test
-  void aGarbageCollectionDoesNotWaitForTheEndOfANumericLoop(TestMesh mesh) {
-    World world = mesh.world(WorldSpec.named("loop").jvm());
+  void aGarbageCollectionDoesNotWaitForTheEndOfANumericLoop() {
+    String defaults = ConfigFactory.defaultReference().getList(OPTIONS).render();
+    try (TestMesh mesh = TestMesh.start(1, OPTIONS + " = " + defaults)) {
+      World world = mesh.world(WorldSpec.named("loop").jvm());
 
-    int done = Waiting.get(Compute.on(world).run(rank -> collectDuringALoop())).get(0);
+      int done = Waiting.get(Compute.on(world).run(rank -> collectDuringALoop())).get(0);
 
-    assertThat(done).isLessThan(ITERATIONS);
+      assertThat(done).isLessThan(ITERATIONS);
+    }
   }
 
   /** Returns the number of iterations at the end of the last collection. */

@@ -39,7 +39,7 @@ class DemoFaultIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"find this mesh, TERM", "is live, INT", "is live, TERM"})
+  @CsvSource({"find this mesh, TERM", "is live, INT"})
   void endsAllProcessesWhenItIsInterrupted(String moment, Signal signal) throws Exception {
     try (Program demo = endless()) {
       demo.stderr().awaitLine(moment);

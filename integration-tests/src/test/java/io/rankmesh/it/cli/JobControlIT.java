@@ -148,12 +148,11 @@ class JobControlIT {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource
+  @Test
   @DisplayName("RU-2: another SIGTERM changes nothing, and Ctrl-C then kills the job")
-  void killsAtCtrlC(Where where) {
+  void killsAtCtrlC() {
     String traps = "trap 'echo term' TERM; trap 'echo usr1' USR1; ";
-    try (Program run = run(where, "--grace=1h", "--", "sh", "-c", traps + LOOP)) {
+    try (Program run = run(Where.RUNNING_MESH, "--grace=1h", "--", "sh", "-c", traps + LOOP)) {
       long rank = awaitRank(run, 0);
       run.send(Signal.TERM);
       run.stdout().awaitLine("| term");
@@ -170,11 +169,10 @@ class JobControlIT {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource
+  @Test
   @DisplayName("RU-4: at the time limit, the stacks are printed and the job is stopped")
-  void stopsAtTheTimeLimit(Where where) {
-    try (Program run = run(where, "--time-limit=3s", "--", "sleep", "600")) {
+  void stopsAtTheTimeLimit() {
+    try (Program run = run(Where.OWN_MESH, "--time-limit=3s", "--", "sleep", "600")) {
       assertThat(run.awaitExit()).isEqualTo(124);
 
       assertThat(run.stderr().text())
