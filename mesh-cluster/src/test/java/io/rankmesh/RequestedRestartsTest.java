@@ -4,9 +4,14 @@ import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Echo.Command;
 import io.rankmesh.Echo.Heard;
+import io.rankmesh.actor.ActorType;
+import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
@@ -25,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -199,6 +205,49 @@ class RequestedRestartsTest {
 
     assertThatThrownBy(() -> get(ignored))
         .hasMessageContainingAll("silent[0]", "stopped on request");
+    get(world.stop());
+  }
+
+  /** Its actor replies to the first question when it is released, which bypasses its inbox. */
+  record Question(byte[] data, ActorRef<String> replyTo) implements MeshSerializable {
+    static final ActorType<Question, String> TYPE =
+        ActorType.of("late", Question.class, String.class, (where, none) -> Question.keep());
+    static final CompletableFuture<Runnable> RELEASE = new CompletableFuture<>();
+
+    private static Behavior<Question> keep() {
+      return Behaviors.receive(
+          (context, first) -> {
+            ActorRef<Question> self = context.getSelf();
+            RELEASE.complete(() -> self.tell(new Question(null, first.replyTo())));
+            return Behaviors.receiveMessage(Question::replyIfReleased);
+          });
+    }
+
+    private Behavior<Question> replyIfReleased() {
+      if (data == null) {
+        replyTo.tell("late");
+      }
+      return Behaviors.same();
+    }
+  }
+
+  @Test
+  @DisplayName("PA-27: a restart waits for the reply to an ask whose default timeout has grown")
+  void waitsForTheReplyToALargeAsk() {
+    World world = get(local.mesh().createWorld(WorldSpec.named("large").shape("slot=1").local()));
+    ActorMesh<Question> mesh =
+        get(world.spawn("late", Question.TYPE, "", Ownership.restartOnFailure()));
+    var reply = mesh.ask(String.class, replyTo -> new Question(new byte[1 << 20], replyTo)).one();
+    Runnable release = get(Question.RELEASE);
+    Question probe = new Question(new byte[0], local.system().ignoreRef());
+
+    var restart = world.restart();
+    Waiting.until(
+        "a closed inbox", () -> get(mesh.deliver(probe).handle((done, back) -> back != null)));
+    release.run();
+
+    assertThat(get(reply)).isEqualTo("late");
+    get(restart);
     get(world.stop());
   }
 

@@ -55,9 +55,6 @@ public final class Casts implements Extension, LinkedProc {
    */
   private static final long LATE = Duration.ofSeconds(30).toNanos();
 
-  /** An ask with a longer timeout, in nanoseconds, waits for a whole job or task. */
-  private static final long LONG_RUNNING = Duration.ofMinutes(5).toNanos();
-
   private static final Id ID = new Id();
 
   final Links links;
@@ -116,13 +113,9 @@ public final class Casts implements Extension, LinkedProc {
     return asks.progress(world);
   }
 
-  /**
-   * Returns true if a member on this node has not replied to an ask. Omits long-running requests,
-   * whose timeout exceeds the delivery timeout, and also the grace period or five minutes.
-   */
-  public boolean awaitsReply(ActorId member, Duration gracePeriod) {
-    long longest = Math.min(gracePeriod.toNanos(), LONG_RUNNING);
-    return asks.awaits(member, Math.max(longest, links.settings().delivery()));
+  /** Returns true if a member on this node has not replied to an ask that is not long-running. */
+  public boolean awaitsReply(ActorId member) {
+    return asks.awaits(member);
   }
 
   /**

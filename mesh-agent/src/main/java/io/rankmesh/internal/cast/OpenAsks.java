@@ -107,8 +107,8 @@ final class OpenAsks {
     collectors.values().forEach(collector -> collector.tick(now));
   }
 
-  boolean awaits(ActorId member, long timeoutNanos) {
-    return collectors.values().stream().anyMatch(open -> open.awaits(member, timeoutNanos));
+  boolean awaits(ActorId member) {
+    return collectors.values().stream().anyMatch(open -> open.awaits(member));
   }
 
   boolean isFlushed() {

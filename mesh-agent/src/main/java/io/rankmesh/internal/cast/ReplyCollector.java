@@ -212,14 +212,14 @@ final class ReplyCollector {
     return (BitSet) awaited.clone();
   }
 
-  /** Returns true if the member has not replied to an ask with at most this timeout. */
-  synchronized boolean awaits(ActorId member, long timeoutNanos) {
+  /** Returns true if the member has not replied to an ask that is not long-running. */
+  synchronized boolean awaits(ActorId member) {
     int index = Arrays.binarySearch(members.ranks(), member.owner().rank().value());
     return index >= 0
         && awaited.get(positions[index])
         && member.name().equals(members.actor())
         && member.world().equals(members.world())
-        && ask.timeout().toNanos() <= timeoutNanos;
+        && !ask.isLongRunning();
   }
 
   /** Returns true if all replies so far, and the failures of terminated members, are passed on. */

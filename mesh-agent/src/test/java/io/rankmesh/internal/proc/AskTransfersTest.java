@@ -101,6 +101,7 @@ class AskTransfersTest {
                 Target.lane(world.id, CastWorld.ACTOR),
                 1,
                 Duration.ofHours(1),
+                false,
                 replies.getRef(),
                 Optional.empty()));
   }

@@ -170,6 +170,7 @@ class CastAsksTest {
         Target.lane(world.id, CastWorld.ACTOR),
         slot,
         Duration.ofHours(1),
+        false,
         replies.getRef(),
         Optional.empty());
   }

@@ -286,6 +286,7 @@ class CastsToManyNodesTest {
                 Target.lane(world, "worker"),
                 0,
                 Waiting.LIMIT,
+                false,
                 replies.getRef(),
                 Optional.empty()));
     return replies;

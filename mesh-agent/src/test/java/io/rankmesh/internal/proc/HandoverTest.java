@@ -205,7 +205,8 @@ class HandoverTest {
         group(),
         new Question(here.probe(String.class).getRef()),
         size ->
-            new CastAsk(id, lane, 0, Duration.ofMinutes(5), replies.getRef(), Optional.empty()));
+            new CastAsk(
+                id, lane, 0, Duration.ofMinutes(5), false, replies.getRef(), Optional.empty()));
     here.awaitOutcomes();
     return replies;
   }

@@ -135,6 +135,7 @@ public sealed interface AskMessages<M, R> {
               request.recipients().lane(),
               slot,
               request.timeout().forSize(transferBytes),
+              request.timeout().isLongRunning(),
               replyTo(),
               request.caller());
     }

@@ -10,6 +10,8 @@ import java.time.Duration;
  * @param perMib time that is added for each full MiB
  */
 public record AskTimeout(Duration base, Duration perMib) {
+  private static final Duration LONG_RUNNING = Duration.ofMinutes(5);
+
   public AskTimeout {
     Timeouts.checkPositive(base);
   }
@@ -17,6 +19,11 @@ public record AskTimeout(Duration base, Duration perMib) {
   /** Returns a timeout that is the same for every request. */
   public static AskTimeout fixed(Duration timeout) {
     return new AskTimeout(timeout, Duration.ZERO);
+  }
+
+  /** Returns whether the reply may take minutes, whatever the size of the request. */
+  boolean isLongRunning() {
+    return base.compareTo(LONG_RUNNING) > 0;
   }
 
   /** Returns the timeout for a request whose messages to all nodes have this size together. */

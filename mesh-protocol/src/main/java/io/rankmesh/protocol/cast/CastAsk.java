@@ -16,6 +16,8 @@ import java.util.Optional;
  *     that reference.
  * @param timeout how long to wait for a reply after the request has arrived; positive and at most
  *     {@link Timeouts#LONGEST}
+ * @param isLongRunning whether the ask waits for a whole job or task, so that a planned stop does
+ *     not wait for its reply
  * @param replyTo receives the replies in several parts
  * @param caller the actor that asked; empty if the caller is not an actor on a proc
  */
@@ -24,6 +26,7 @@ public record CastAsk(
     String lane,
     int slot,
     Duration timeout,
+    boolean isLongRunning,
     ActorRef<Replies> replyTo,
     Optional<ActorId> caller) {
   /** Each message already contains its member's reply reference. */

@@ -58,17 +58,16 @@ final class Handover {
     Links.get(context.getSystem()).handOver(setup.proc(), setup.incarnation().start());
     isWaiting = true;
     messaging.closeInboxes(why);
-    Duration gracePeriod = request.gracePeriod();
     for (GuardedActor actor : actors.running()) {
-      Resume finished = new Resume(() -> stopWhenReplied(actor, gracePeriod));
+      Resume finished = new Resume(() -> stopWhenReplied(actor));
       actor.ref().tell(Delivery.marker(() -> context.getSelf().tell(finished)));
     }
-    timers.startSingleTimer(new Resume(this::stopActors), gracePeriod.dividedBy(2));
+    timers.startSingleTimer(new Resume(this::stopActors), request.gracePeriod().dividedBy(2));
   }
 
-  private void stopWhenReplied(GuardedActor actor, Duration gracePeriod) {
-    if (isWaiting && Casts.get(context.getSystem()).awaitsReply(actor.id(), gracePeriod)) {
-      timers.startSingleTimer(new Resume(() -> stopWhenReplied(actor, gracePeriod)), POLL);
+  private void stopWhenReplied(GuardedActor actor) {
+    if (isWaiting && Casts.get(context.getSystem()).awaitsReply(actor.id())) {
+      timers.startSingleTimer(new Resume(() -> stopWhenReplied(actor)), POLL);
     } else {
       context.stop(actor.ref());
     }
