@@ -248,14 +248,14 @@ final class TaskFarm<R> {
   /** Stops what is left of a worker before it spawns the next one. */
   private Behavior<Command> onBackoffElapsed(BackoffElapsed elapsed) {
     int worker = elapsed.worker();
+    if (awaitedRank.isEmpty() && outages.dependsOn(worker)) {
+      awaitRank(worker);
+    }
     if (elapsed.needsSpawn()) {
       awaitSpawn(
           workers.at(worker).stop().thenCompose(stopped -> spawn(work.ranks().at(worker))),
           List.of(worker));
       return Behaviors.same();
-    }
-    if (awaitedRank.isEmpty() && outages.dependsOn(worker)) {
-      awaitRank(worker);
     }
     scheduler.onStarted(worker);
     return advance();

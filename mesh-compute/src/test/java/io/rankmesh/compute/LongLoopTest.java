@@ -6,7 +6,6 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
