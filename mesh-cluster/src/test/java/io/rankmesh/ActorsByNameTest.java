@@ -33,7 +33,7 @@ class ActorsByNameTest {
   }
 
   @Test
-  @DisplayName("AM-2, PA-3, PA-18, PA-5: an actor can be queried and stopped by its name")
+  @DisplayName("PA-3, PA-18, PA-5: an actor can be queried and stopped by its name")
   void queriesAndStops() {
     World world = create("names");
 
@@ -46,7 +46,7 @@ class ActorsByNameTest {
   }
 
   @Test
-  @DisplayName("SH-5, AM-2, PA-5: an actor can be started, queried and stopped on selected ranks")
+  @DisplayName("PA-5: an actor can be started, queried and stopped on selected ranks")
   void usesTheSelectedRanksOnly() {
     World world = create("some");
 
@@ -65,8 +65,7 @@ class ActorsByNameTest {
 
   @Test
   @DisplayName(
-      "AM-2: when a spawn fails on one rank, the actors that it started on other ranks are "
-          + "stopped")
+      "when a spawn fails on one rank, the actors that it started on other ranks are " + "stopped")
   void stopsItsActorsWhenARankFails() {
     World world = create("none");
     spawn(world.at(0), "echo");
@@ -98,7 +97,7 @@ class ActorsByNameTest {
 
   @Test
   @DisplayName(
-      "AM-8, PA-18: a world with a failed actor stays usable, and the actor's status contains "
+      "PA-18: a world with a failed actor stays usable, and the actor's status contains "
           + "the cause")
   void aWorldWithAFailedActorStaysUsable() {
     World world = create("hurt");
@@ -123,7 +122,7 @@ class ActorsByNameTest {
   }
 
   @Test
-  @DisplayName("AM-8: the error for an unknown world lists the existing worlds")
+  @DisplayName("the error for an unknown world lists the existing worlds")
   void listsTheExistingWorlds() {
     create("here");
 

@@ -68,8 +68,7 @@ class AttachTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"remote", "cluster"})
-  @DisplayName(
-      "AM-8: an application outside the cluster creates a world, spawns, gathers and stops")
+  @DisplayName("an application outside the cluster creates a world, spawns, gathers and stops")
   void anOutsideApplicationUsesTheMesh(String provider) {
     Mesh mesh = attach(outside.client(provider));
 
@@ -88,7 +87,7 @@ class AttachTest {
 
   @Test
   @DisplayName(
-      "AM-8, AM-4: an attached application receives the failure of a terminated"
+      "an attached application receives the failure of a terminated"
           + " member immediately, with its cause")
   void anEndedMemberFailsWithItsCause() {
     World world = get(attach(outside.client("remote")).createWorld(WorldSpec.named("throws")));
@@ -127,8 +126,7 @@ class AttachTest {
   }
 
   @Test
-  @DisplayName(
-      "AM-8, AM-3: an attached application casts to slices in order and receives returned casts")
+  @DisplayName("AM-3: an attached application casts to slices in order and receives returned casts")
   void castsFromOutside() {
     Mesh mesh = attach(outside.client("remote"));
     World world = get(mesh.createWorld(WorldSpec.named("slices").shape("slot=4")));
@@ -150,7 +148,7 @@ class AttachTest {
   }
 
   @Test
-  @DisplayName("AM-8, SA-8: a snapshot larger than one message arrives complete")
+  @DisplayName("SA-8: a snapshot larger than one message arrives complete")
   void receivesALargeSnapshot() {
     Mesh mesh = attach(outside.client("remote"));
     World world = get(mesh.createWorld(WorldSpec.named("large").shape("slot=1500")));
@@ -160,7 +158,7 @@ class AttachTest {
   }
 
   @Test
-  @DisplayName("AM-8: an application finds a LIVE world of another user and spawns actors on it")
+  @DisplayName("an application finds a LIVE world of another user and spawns actors on it")
   void findsAWorldThatIsLive() {
     get(local.mesh().createWorld(WorldSpec.named("theirs").shape("slot=2")));
     Mesh mesh = attach(outside.client("remote"));
@@ -176,8 +174,7 @@ class AttachTest {
   }
 
   @Test
-  @DisplayName(
-      "AM-8, SA-22: a world that is not LIVE is refused, and the error lists its missing ranks")
+  @DisplayName("SA-22: a world that is not LIVE is refused, and the error lists its missing ranks")
   void refusesAWorldThatIsNotLive() {
     Mesh mesh = attach(outside.client("remote"));
     get(mesh.requestWorld(WorldSpec.named("short").shape("host=2,slot=1")));
@@ -193,7 +190,7 @@ class AttachTest {
   }
 
   @Test
-  @DisplayName("AM-8: an application is attached if one of its contacts replies")
+  @DisplayName("an application is attached if one of its contacts replies")
   void attachesIfOneContactAnswers() {
     ActorSystem<Void> client = outside.client("remote");
 
@@ -205,7 +202,7 @@ class AttachTest {
   }
 
   @Test
-  @DisplayName("AM-8: the error lists all contacts and the reason if none of them replies")
+  @DisplayName("the error lists all contacts and the reason if none of them replies")
   void namesTheContactsThatDoNotAnswer() {
     ActorSystem<Void> client = outside.client("remote", "mesh.client.attach-timeout = 300ms");
 
@@ -218,7 +215,7 @@ class AttachTest {
   @ParameterizedTest
   @ValueSource(strings = {"akka://mesh@localhost:", "akka://other@127.0.0.1:"})
   @Tag("faults")
-  @DisplayName("AM-8: the error has the right address if the contact is another name of its node")
+  @DisplayName("the error has the right address if the contact is another name of its node")
   void findsTheAddressOfAContactWithAnotherName(String otherName) {
     String address = local.mesh().address();
     String contact = otherName + address.replaceAll(".*:", "");
@@ -237,7 +234,7 @@ class AttachTest {
 
   @Test
   @Tag("faults")
-  @DisplayName("AM-8: the error describes a contact that is another program, or silent")
+  @DisplayName("the error describes a contact that is another program, or silent")
   void describesContactsThatAreNoNodes() throws IOException {
     ActorSystem<Void> client = outside.client("remote", "mesh.client.attach-timeout = 300ms");
     try (ServerSocket silent = new ServerSocket(0, 9, InetAddress.getLoopbackAddress());
@@ -290,8 +287,7 @@ class AttachTest {
 
   @Test
   @DisplayName(
-      "AM-8: an ActorSystem without remoting is refused, and the error names the setting to "
-          + "change")
+      "an ActorSystem without remoting is refused, and the error names the setting to " + "change")
   void refusesAnActorSystemWithoutRemoting() {
     ActorSystem<Void> client = outside.client("local");
 
@@ -303,7 +299,7 @@ class AttachTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"garbage", "akka://mesh", "127.0.0.1:25520", ""})
-  @DisplayName("AM-8: an invalid contact address is refused, and the error contains the address")
+  @DisplayName("an invalid contact address is refused, and the error contains the address")
   void refusesAnInvalidContactAddress(String contact) {
     assertThatThrownBy(() -> get(Mesh.attach(outside.client("remote"), List.of(contact))))
         .isInstanceOf(IllegalArgumentException.class)

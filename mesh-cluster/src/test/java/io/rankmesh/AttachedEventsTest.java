@@ -34,8 +34,7 @@ class AttachedEventsTest {
   }
 
   @Test
-  @DisplayName(
-      "AM-8, SA-18: a subscriber receives the current state first, then the events in order")
+  @DisplayName("SA-18: a subscriber receives the current state first, then the events in order")
   void receivesEventsInOrder() {
     Mesh mesh = attach(outside.client("remote"));
     ConcurrentLinkedQueue<WorldEvent> events = new ConcurrentLinkedQueue<>();
@@ -83,7 +82,7 @@ class AttachedEventsTest {
 
   @Test
   @DisplayName(
-      "AM-8: an exception thrown by the consumer terminates the subscription with that exception")
+      "an exception thrown by the consumer terminates the subscription with that exception")
   void endsWithTheExceptionOfTheConsumer() {
     CompletableFuture<EventSubscription> subscription =
         attach(outside.client("remote"))
@@ -98,7 +97,7 @@ class AttachedEventsTest {
 
   @Test
   @Tag("faults")
-  @DisplayName("AM-8: a subscription fails when the control plane no longer replies")
+  @DisplayName("a subscription fails when the control plane no longer replies")
   void failsWhenTheMeshNoLongerAnswers() {
     LocalMesh shortLived = LocalMesh.start();
     ActorSystem<Void> client =

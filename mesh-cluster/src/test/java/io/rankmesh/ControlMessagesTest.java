@@ -73,7 +73,7 @@ class ControlMessagesTest {
 
   @Test
   @Tag("faults")
-  @DisplayName("AM-1: a member of the cluster creates and stops a large world again and again")
+  @DisplayName("a member of the cluster creates and stops a large world again and again")
   void createsAWorldRepeatedly() {
     try (Nodes nodes = new Nodes()) {
       Nodes.join(nodes.node(MeshRoles.SYSTEM, MeshRoles.HOST));

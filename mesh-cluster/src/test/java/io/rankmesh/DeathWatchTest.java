@@ -42,7 +42,7 @@ class DeathWatchTest {
 
   @Test
   @DisplayName(
-      "HA-12: actors on members and procs see the termination of an actor whose process was killed")
+      "actors on members and procs see the termination of an actor whose process was killed")
   void deathWatchWorksWithoutMembership() {
     TestProbe<Seen> seen = TestProbe.create(Seen.class, local.system());
     refs.get(0).tell(new Lookout.Watch(refs.get(2), seen.getRef()));
@@ -55,7 +55,7 @@ class DeathWatchTest {
   }
 
   @Test
-  @DisplayName("HA-12: an actor in a JVM proc sees the termination of an actor on a member")
+  @DisplayName("an actor in a JVM proc sees the termination of an actor on a member")
   void aProcWatchesAMember() {
     TestProbe<Seen> seen = TestProbe.create(Seen.class, local.system());
     TestProbe<Message> watched = TestProbe.create(Message.class, local.system());
@@ -68,7 +68,7 @@ class DeathWatchTest {
   }
 
   @Test
-  @DisplayName("HA-12: JVM procs do not join the cluster, but their actors can use the mesh")
+  @DisplayName("JVM procs do not join the cluster, but their actors can use the mesh")
   void anActorUsesTheMesh() {
     Waiting.untilAsserted(
         () -> assertThat(Cluster.get(local.system()).state().getMembers()).hasSize(1));
@@ -79,7 +79,7 @@ class DeathWatchTest {
   }
 
   @Test
-  @DisplayName("HA-12: a proc joins the cluster if its world asks for it")
+  @DisplayName("a proc joins the cluster if its world asks for it")
   void aProcCanBeAMember() {
     World members =
         get(

@@ -93,8 +93,7 @@ class DeliveriesTest {
 
   @ParameterizedTest
   @EnumSource
-  @DisplayName(
-      "AM-10: a delivery completes when the last member has begun, on the default dispatcher")
+  @DisplayName("a delivery completes when the last member has begun, on the default dispatcher")
   void aDeliveryWaitsForTheLastMember(Node sender) {
     ActorMesh<Message> stores = spawn(sender);
     get(stores.at(1).deliver(new Hold()));
@@ -112,7 +111,7 @@ class DeliveriesTest {
 
   @ParameterizedTest
   @EnumSource
-  @DisplayName("AM-10: a delivery fails with the message of a member that stops before it begins")
+  @DisplayName("a delivery fails with the message of a member that stops before it begins")
   void aDeliveryFailsWithTheReturnedMessage(Node sender) {
     ActorMesh<Message> stores = spawn(sender);
     stores.at(1).cast(new Hold());
@@ -154,7 +153,7 @@ class DeliveriesTest {
   }
 
   @Test
-  @DisplayName("AM-10: deliveries fail when the sender's ActorSystem terminates, and afterwards")
+  @DisplayName("deliveries fail when the sender's ActorSystem terminates, and afterwards")
   void deliveriesFailWhenTheActorSystemTerminates() {
     ActorMesh<Message> held = spawn(Node.SAME);
     get(held.deliver(new Hold()));
@@ -219,7 +218,7 @@ class DeliveriesTest {
     "OTHER, 100, 20000, 4",
     "OTHER, 10, 300000, 1"
   })
-  @DisplayName("AM-11: a sink waits for a slow member, and overflows no queue")
+  @DisplayName("a sink waits for a slow member, and overflows no queue")
   void aSinkWaitsForASlowMember(Node sender, int count, int bytes, int inFlight) {
     ActorMesh<Message> stores = spawn(sender);
     get(stores.at(1).deliver(new Hold()));
@@ -235,7 +234,7 @@ class DeliveriesTest {
   }
 
   @Test
-  @DisplayName("AM-11: a sink fails when an element is returned, unless its supervision resumes")
+  @DisplayName("a sink fails when an element is returned, unless its supervision resumes")
   void aSinkFailsWhenAnElementIsReturned() {
     ActorMesh<Message> stores = spawn(Node.OTHER);
     get(stores.at(1).stop());
@@ -256,7 +255,7 @@ class DeliveriesTest {
 
   @ParameterizedTest
   @CsvSource({"100, 100, 3", "6, 300000, 1"})
-  @DisplayName("AM-11: a flow limits its outstanding asks, and emits the replies in order")
+  @DisplayName("a flow limits its outstanding asks, and emits the replies in order")
   void aFlowEmitsTheRepliesInOrder(int count, int bytes, int inFlight) {
     ActorMesh<Message> stores = spawn(Node.OTHER);
     get(stores.at(1).deliver(new Hold()));
@@ -271,7 +270,7 @@ class DeliveriesTest {
   }
 
   @Test
-  @DisplayName("AM-11: a flow fails if a member does not reply")
+  @DisplayName("a flow fails if a member does not reply")
   void aFlowFailsIfAMemberDoesNotReply() {
     ActorMesh<Message> stores = spawn(Node.OTHER);
     get(stores.at(1).stop());

@@ -60,7 +60,7 @@ class EmbeddedMeshTest {
 
   @Test
   @DisplayName(
-      "SY-11: after a partition, the control plane and the ranks move to the side that the"
+      "after a partition, the control plane and the ranks move to the side that the"
           + " application's resolver keeps, even if it is the smaller one")
   void followsTheResolverOfTheApplication() {
     ActorSystem<Void> control = node(MeshRoles.SYSTEM);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class GatheredTest {
   @Test
-  @DisplayName("FA-1, FA-2: the error of a gather starts with the cause, and has equal ones once")
+  @DisplayName("the error of a gather starts with the cause, and has equal ones once")
   void theErrorStartsWithTheCause() {
     List<Reply<String>> answers =
         List.of(

@@ -34,7 +34,7 @@ class GetOrCreateWorldTest {
   }
 
   @Test
-  @DisplayName("AM-40: concurrent callers get the same world")
+  @DisplayName("concurrent callers get the same world")
   void callersShareAWorld() {
     WorldSpec spec = WorldSpec.named("shared").shape("slot=2").procsPerHost(4);
     CompletableFuture<World> first = mesh.getOrCreateWorld(spec);
@@ -49,7 +49,7 @@ class GetOrCreateWorldTest {
   }
 
   @Test
-  @DisplayName("AM-40: a world that differs is an error that lists the differences, and is kept")
+  @DisplayName("a world that differs is an error that lists the differences, and is kept")
   void aDifferentWorldIsAnError() {
     WorldSpec spec = WorldSpec.named("other").shape("slot=2");
     World world = get(mesh.createWorld(spec));
@@ -66,7 +66,7 @@ class GetOrCreateWorldTest {
   }
 
   @Test
-  @DisplayName("AM-40: the wait for the world of another application ends, and does not stop it")
+  @DisplayName("the wait for the world of another application ends, and does not stop it")
   void aWorldThatIsNotLiveIsAwaited() {
     WorldSpec spec = WorldSpec.named("wide").shape("host=9,slot=1");
     CompletableFuture<World> creator = mesh.getOrCreateWorld(spec);
@@ -80,7 +80,7 @@ class GetOrCreateWorldTest {
   }
 
   @Test
-  @DisplayName("AM-40: a world that is being stopped is created again afterwards")
+  @DisplayName("a world that is being stopped is created again afterwards")
   void aStoppingWorldIsReplaced() {
     WorldSpec spec =
         WorldSpec.named("slow").program("sh", "-c", "trap '' TERM; echo up; sleep 600");

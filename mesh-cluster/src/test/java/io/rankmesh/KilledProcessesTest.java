@@ -33,8 +33,7 @@ class KilledProcessesTest {
 
   @Test
   @DisplayName(
-      "AM-4, SA-22: a reduce combines the remaining replies in order when two"
-          + " processes are killed")
+      "SA-22: a reduce combines the remaining replies in order when two" + " processes are killed")
   void aReduceContinuesWithoutKilledProcesses() {
     World world = create(WorldSpec.named("prey").shape("slot=4"));
     ActorMesh<Command> mesh = spawn(world, Ownership.continueOnFailure());
@@ -111,7 +110,7 @@ class KilledProcessesTest {
   }
 
   @Test
-  @DisplayName("RT-5, AM-10: casts to a killed process are returned with the cause of its death")
+  @DisplayName("RT-5: casts to a killed process are returned with the cause of its death")
   void castsToAKilledProcessAreReturnedWithTheCause() {
     World world = create(WorldSpec.named("victim").shape("slot=2"));
     ActorMesh<Command> mesh = spawn(world, Ownership.continueOnFailure());
@@ -139,7 +138,7 @@ class KilledProcessesTest {
   }
 
   @Test
-  @DisplayName("RT-5, RT-11: messages by name to a killed process are returned with the cause")
+  @DisplayName("RT-5: messages by name to a killed process are returned with the cause")
   void messagesByNameAreReturnedWithTheCause() {
     World world = create(WorldSpec.named("named").shape("slot=2"));
     ActorMesh<Command> mesh = spawn(world, Ownership.continueOnFailure());

@@ -36,8 +36,7 @@ class LostRanksTest {
   }
 
   @Test
-  @DisplayName(
-      "AM-4, SA-22: a reduce combines the remaining replies in rank order when two procs exit")
+  @DisplayName("SA-22: a reduce combines the remaining replies in rank order when two procs exit")
   void reducesInRankOrderWhileTwoProcsEnd() {
     World world = get(local.mesh().createWorld(WorldSpec.named("prey").shape("slot=4")));
     ActorMesh<Command> mesh = spawn(world, Ownership.continueOnFailure());
@@ -62,7 +61,7 @@ class LostRanksTest {
 
   @Test
   @DisplayName(
-      "AM-4, PA-18: a reduce combines the remaining replies in rank order when"
+      "PA-18: a reduce combines the remaining replies in rank order when"
           + " two of many actors fail")
   void reducesInRankOrderWhileTwoActorsFail() {
     World world = get(local.mesh().createWorld(WorldSpec.named("many").shape("slot=100")));
@@ -160,7 +159,7 @@ class LostRanksTest {
   }
 
   @Test
-  @DisplayName("AM-30: the wait for ranks ends when they run, or as soon as one can't return")
+  @DisplayName("the wait for ranks ends when they run, or as soon as one can't return")
   void waitsForRanksThatCanReturn() {
     WorldSpec spec = WorldSpec.named("once").shape("slot=2").respawn(1, Duration.ofHours(1));
     World world = get(local.mesh().createWorld(spec.importance(WorldSpec.Importance.OPTIONAL)));
@@ -187,7 +186,7 @@ class LostRanksTest {
   }
 
   @Test
-  @DisplayName("AM-30: nobody waits for a lost rank of a world that does not restart ranks")
+  @DisplayName("nobody waits for a lost rank of a world that does not restart ranks")
   void doesNotWaitForRanksThatAreNotRestarted() {
     World world = get(local.mesh().createWorld(WorldSpec.named("frail").shape("slot=2")));
     spawn(world, Ownership.continueOnFailure());

@@ -43,7 +43,7 @@ class MovedControlPlaneTest {
 
   @Test
   @DisplayName(
-      "SA-19, US-23: after a takeover, calls get replies, and events and history continue without"
+      "SA-19: after a takeover, calls get replies, and events and history continue without"
           + " duplicates or losses")
   void callsAndEventsContinueAfterATakeover() {
     Mesh mesh = Mesh.get(client);

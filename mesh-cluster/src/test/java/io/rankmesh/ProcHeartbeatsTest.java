@@ -38,7 +38,7 @@ class ProcHeartbeatsTest {
   /** The time until the paused proc is killed is the time that the other procs must survive. */
   @Test
   @DisplayName(
-      "HA-12: a paused proc is killed; procs whose actors block all threads or flood their host"
+      "a paused proc is killed; procs whose actors block all threads or flood their host"
           + " stay reachable")
   void onlyThePausedProcIsLost() throws Exception {
     try (LocalMesh local = LocalMesh.start(1, DETECTION)) {

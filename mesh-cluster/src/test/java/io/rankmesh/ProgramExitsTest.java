@@ -47,7 +47,7 @@ class ProgramExitsTest {
   }
 
   @Test
-  @DisplayName("SA-23: the exit codes of a world's programs are returned in the order of ranks")
+  @DisplayName("the exit codes of a world's programs are returned in the order of ranks")
   void returnsTheExitCodes() throws IOException {
     World world = create(programs("codes", awaitFile("go") + "exit $RANK"));
     CompletableFuture<?> early = world.exits();
@@ -63,21 +63,21 @@ class ProgramExitsTest {
   }
 
   @Test
-  @DisplayName("SA-23: a world can be created whose programs exit immediately")
+  @DisplayName("a world can be created whose programs exit immediately")
   void aShortWorldCanBeCreated() {
     assertThat(get(create(programs("short", "true")).exits()).map(ProcExit::code).values())
         .containsOnly(0);
   }
 
   @Test
-  @DisplayName("SA-23: a world can be created whose programs fail at once")
+  @DisplayName("a world can be created whose programs fail at once")
   void aShortWorldCanFail() {
     assertThat(get(create(programs("failing", "exit 3")).exits()).map(ProcExit::code).values())
         .containsOnly(3);
   }
 
   @Test
-  @DisplayName("AM-1: a world can't be created with a program that does not exist")
+  @DisplayName("a world can't be created with a program that does not exist")
   void aProgramMustExist() {
     assertThatThrownBy(() -> create(WorldSpec.named("missing").program("/no/such/program")))
         .isInstanceOf(MeshException.class)
@@ -113,7 +113,7 @@ class ProgramExitsTest {
   }
 
   @Test
-  @DisplayName("SA-23: exits fails when the world is stopped before its programs have exited")
+  @DisplayName("exits fails when the world is stopped before its programs have exited")
   void exitsFailsWhenTheWorldIsStopped() {
     World world = create(programs("stopped", "exec sleep 600"));
     CompletableFuture<?> exits = world.exits();
@@ -127,7 +127,7 @@ class ProgramExitsTest {
   }
 
   @Test
-  @DisplayName("HA-10: rank 0 reads what the application writes, and the other ranks read nothing")
+  @DisplayName("rank 0 reads what the application writes, and the other ranks read nothing")
   void rankZeroReadsTheInput() throws IOException {
     Environment.Exec program =
         new Environment.Exec("sh", List.of("-c", "cat > $0/$RANK", directory.toString()));
@@ -150,7 +150,7 @@ class ProgramExitsTest {
   }
 
   @Test
-  @DisplayName("HA-8: actors run next to a program, and stop with it")
+  @DisplayName("actors run next to a program, and stop with it")
   void actorsRunNextToAProgram() throws IOException {
     World world = create(programs("workers", awaitFile("go")));
     var echoes = get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1)));

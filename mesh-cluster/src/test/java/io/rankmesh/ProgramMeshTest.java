@@ -46,7 +46,7 @@ class ProgramMeshTest {
 
   @Test
   @Tag("faults")
-  @DisplayName("RT-8: closing the mesh waits for a large cast before it stops the program's world")
+  @DisplayName("closing the mesh waits for a large cast before it stops the program's world")
   void closingWaitsForALargeCast() {
     Queue<Undeliverable> returned = new ConcurrentLinkedQueue<>();
     try (LocalMesh running = LocalMesh.start();

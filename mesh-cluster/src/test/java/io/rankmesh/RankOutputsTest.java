@@ -58,8 +58,7 @@ class RankOutputsTest {
   }
 
   @Test
-  @DisplayName(
-      "HA-14: the output of all ranks is followed across restarts until the world terminates")
+  @DisplayName("the output of all ranks is followed across restarts until the world terminates")
   void followsAllRanksToTheEnd() throws IOException {
     World world =
         create(
@@ -89,7 +88,7 @@ class RankOutputsTest {
   }
 
   @Test
-  @DisplayName("HA-14: a subscription to the last lines includes all that are printed after it")
+  @DisplayName("a subscription to the last lines includes all that are printed after it")
   void includesAllLaterLines() throws IOException {
     World world = create("later", "while [ ! -e $0/go ]; do sleep 0.01; done; seq 3");
     EventSubscription last = read("later[0]", 1, true);
@@ -102,8 +101,7 @@ class RankOutputsTest {
   }
 
   @Test
-  @DisplayName(
-      "HA-14: the last lines of a slice are read from a running world and a terminated one")
+  @DisplayName("the last lines of a slice are read from a running world and a terminated one")
   void readsTheLastLinesOfASlice() {
     World world = create("slice", "echo one; echo two; echo three; exec sleep 600");
     Waiting.until(
@@ -133,7 +131,7 @@ class RankOutputsTest {
   }
 
   @Test
-  @DisplayName("HA-14: a LOCAL proc has no output of its own, and an unknown world is an error")
+  @DisplayName("a LOCAL proc has no output of its own, and an unknown world is an error")
   void reportsMissingOutput() {
     World world = get(LOCAL.mesh().createWorld(WorldSpec.named("inside").shape("slot=2")));
     get(read("inside", 0, false).whenTerminated());
@@ -147,7 +145,7 @@ class RankOutputsTest {
   }
 
   @Test
-  @DisplayName("US-25: the output of a finished world excludes an earlier one on other hosts")
+  @DisplayName("the output of a finished world excludes an earlier one on other hosts")
   void omitsAnEarlierWorldOfTheSameName() {
     for (String hosts : List.of("host=2", "host=1")) {
       WorldSpec spec = WorldSpec.named("again").shape(hosts + ",slot=1").program("echo", hosts);
@@ -162,7 +160,7 @@ class RankOutputsTest {
   }
 
   @Test
-  @DisplayName("US-25: a lookup in the history does not need Akka's dispatcher for blocking work")
+  @DisplayName("a lookup in the history does not need Akka's dispatcher for blocking work")
   void readsTheHistoryWhileTheApplicationBlocks() {
     var blocking = LOCAL.mesh().system().dispatchers().lookup(DispatcherSelector.blocking());
     CompletableFuture<Void> released = new CompletableFuture<>();

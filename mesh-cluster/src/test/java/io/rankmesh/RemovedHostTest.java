@@ -50,7 +50,7 @@ class RemovedHostTest {
   private ActorSystem<Void> host;
 
   @Test
-  @DisplayName("HA-6: a removed host exits when it reaches the control plane that quarantined it")
+  @DisplayName("a removed host exits when it reaches the control plane that quarantined it")
   void aQuarantinedHostExits() {
     removeHostBehindPartition("");
     Waiting.until(
@@ -67,7 +67,7 @@ class RemovedHostTest {
   }
 
   @Test
-  @DisplayName("HA-6: a removed host exits even if it returns after its quarantine has ended")
+  @DisplayName("a removed host exits even if it returns after its quarantine has ended")
   void aForgottenHostExits() {
     removeHostBehindPartition(
         "akka.remote.artery.advanced.remove-quarantined-association-after = 3s");

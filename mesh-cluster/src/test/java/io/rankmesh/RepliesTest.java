@@ -184,7 +184,7 @@ class RepliesTest {
 
   @ParameterizedTest
   @MethodSource("callers")
-  @DisplayName("AM-21: replies that exceed a frame are gathered and reduced")
+  @DisplayName("replies that exceed a frame are gathered and reduced")
   void largeRepliesArrive(Caller caller) {
     double[] data = new Random(1).ints(LARGE).asDoubleStream().toArray();
     Ask<double[]> ask = caller.ask(double[].class, Answer.DATA, data);
@@ -199,7 +199,7 @@ class RepliesTest {
 
   @ParameterizedTest
   @MethodSource("callers")
-  @DisplayName("AM-21: a reply that cannot be serialized or deserialized fails with the reason")
+  @DisplayName("a reply that cannot be serialized or deserialized fails with the reason")
   void anInvalidReplyFailsImmediately(Caller caller) {
     verifyFails(caller.ask(Object.class, Answer.UNSERIALIZABLE), "Unserializable");
     verifyFails(caller.ask(Object.class, Answer.UNREADABLE), "not to be read");
@@ -246,7 +246,7 @@ class RepliesTest {
   }
 
   @Test
-  @DisplayName("AM-21: a member may modify its reply after sending it, also in a reduction")
+  @DisplayName("a member may modify its reply after sending it, also in a reduction")
   void aReplyIsCopiedWhenItIsSent() {
     Ask<double[]> ask =
         new Caller(Node.OTHER, Form.RECORD).ask(double[].class, Answer.REUSED_BUFFER, 1);
@@ -256,7 +256,7 @@ class RepliesTest {
   }
 
   @Test
-  @DisplayName("AM-21: members with equal replies share no array")
+  @DisplayName("members with equal replies share no array")
   void equalRepliesAreSeparateObjects() {
     List<double[]> each =
         get(new Caller(Node.OTHER, Form.RECORD).ask(double[].class, Answer.DATA, 1, 2).gather())
@@ -267,7 +267,7 @@ class RepliesTest {
   }
 
   @Test
-  @DisplayName("AM-22: an ask that gets no reply times out while casts flow to the same members")
+  @DisplayName("an ask that gets no reply times out while casts flow to the same members")
   void otherTrafficDoesNotExtendATimeout() {
     ActorMesh<Message> oracles = Node.OTHER.spawn();
     CompletableFuture<Gathered<Object>> silent =
@@ -300,7 +300,7 @@ class RepliesTest {
   }
 
   @Test
-  @DisplayName("AM-22: a stop does not overtake large casts to the same actors")
+  @DisplayName("a stop does not overtake large casts to the same actors")
   void aStopFollowsLargeCasts() {
     ActorMesh<Message> oracles = Node.OTHER.spawn();
     Note note = new Note(new double[LARGE]);

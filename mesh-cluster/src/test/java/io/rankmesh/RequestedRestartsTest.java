@@ -69,8 +69,7 @@ class RequestedRestartsTest {
   }
 
   @Test
-  @DisplayName(
-      "SA-26, SA-29: a restart completes when the rank is running again, even without recovery")
+  @DisplayName("SA-26: a restart completes when the rank is running again, even without recovery")
   void restartsARank() {
     World world = get(local.mesh().createWorld(WorldSpec.named("again").shape("slot=3")));
     ProcInfo before = world.procs().get(1);
@@ -290,7 +289,7 @@ class RequestedRestartsTest {
 
   @Test
   @Order(Integer.MAX_VALUE)
-  @DisplayName("SA-27: a drain completes when the ranks run elsewhere and the host has shut down")
+  @DisplayName("SA-26: a drain completes when the ranks run elsewhere and the host has shut down")
   void drainsAHost() {
     WorldSpec spec = WorldSpec.named("drained").shape("host=2,slot=2").local().respawn();
     World world = get(local.mesh().createWorld(spec));

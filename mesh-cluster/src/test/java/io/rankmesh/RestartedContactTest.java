@@ -35,7 +35,7 @@ class RestartedContactTest {
   }
 
   @Test
-  @DisplayName("AM-8: an application uses its contact again when that node was restarted")
+  @DisplayName("an application uses its contact again when that node was restarted")
   void usesARestartedContact() {
     Mesh mesh;
     try (LocalMesh before = start(port)) {
@@ -53,7 +53,7 @@ class RestartedContactTest {
   }
 
   @Test
-  @DisplayName("AM-8: an application uses another contact when the first one has terminated")
+  @DisplayName("an application uses another contact when the first one has terminated")
   void usesAnotherContact() {
     Mesh mesh;
     try (LocalMesh first = start(firstPort)) {

@@ -47,7 +47,7 @@ class SeveralNodesTest {
 
   @Test
   @DisplayName(
-      "HA-6, SA-6, SH-4: hosts that start before the control plane receive the ranks of their "
+      "SA-6, SH-4: hosts that start before the control plane receive the ranks of their "
           + "own host rank")
   void dedicatedHostsReceiveTheirRanks() {
     assertThat(world.procs())
@@ -78,7 +78,7 @@ class SeveralNodesTest {
   }
 
   @Test
-  @DisplayName("AM-4: texts combined in rank order across nodes can be larger than a message")
+  @DisplayName("texts combined in rank order across nodes can be larger than a message")
   void combinesMoreThanAMessageHolds() {
     ActorMesh<Command> echo = get(world.spawn("large", Echo.TYPE, new Echo.Params(-1)));
     String padding = "x".repeat(60_000);

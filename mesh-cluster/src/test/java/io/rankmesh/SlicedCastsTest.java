@@ -40,8 +40,7 @@ class SlicedCastsTest {
   }
 
   @Test
-  @DisplayName(
-      "SH-5, AM-3: a cast to a slice of a slice reaches its members in order, and no others")
+  @DisplayName("AM-3: a cast to a slice of a slice reaches its members in order, and no others")
   void slicesOfSlices() {
     ActorMesh<Command> slice =
         mesh.slice("gpu", Selection.range(0, 3, 2))
@@ -65,7 +64,7 @@ class SlicedCastsTest {
   }
 
   @Test
-  @DisplayName("SH-5: at() selects a member by its rank in the slice")
+  @DisplayName("at() selects a member by its rank in the slice")
   void selectsAMemberByItsRankInTheSlice() {
     ActorMesh<Command> odd = mesh.slice("gpu", 1).slice("host", 1);
 
@@ -83,7 +82,7 @@ class SlicedCastsTest {
   }
 
   @Test
-  @DisplayName("SH-5, AM-3: a scatter over a slice uses the ranks in the slice")
+  @DisplayName("AM-3: a scatter over a slice uses the ranks in the slice")
   void scattersByRankInTheSlice() {
     ActorMesh<Command> slice = mesh.slice("gpu", 2).slice("rack", Selection.list(1, 0));
 
@@ -95,7 +94,7 @@ class SlicedCastsTest {
   }
 
   @Test
-  @DisplayName("SH-5, AM-2: actors can be started on a slice of a world only")
+  @DisplayName("actors can be started on a slice of a world only")
   void spawnsOnASlice() {
     ActorMesh<Command> few =
         get(

@@ -58,7 +58,7 @@ class StopReportTest {
   }
 
   @Test
-  @DisplayName("AM-5, AM-6: a million equal outcomes are one run, and the text stays short")
+  @DisplayName("AM-6: a million equal outcomes are one run, and the text stays short")
   void equalOutcomesAreOneRun() {
     StopReport report =
         StopReport.of(

@@ -17,7 +17,7 @@ class UnknownSettingsTest {
   private final UnknownSettings unknown = new UnknownSettings(getClass().getClassLoader());
 
   @ParameterizedTest
-  @DisplayName("SY-4: an unknown setting is reported with its origin")
+  @DisplayName("an unknown setting is reported with its origin")
   @ValueSource(
       strings = {
         "mesh.detecton",
@@ -60,7 +60,7 @@ class UnknownSettingsTest {
   }
 
   @Test
-  @DisplayName("SY-4: a node warns about an unknown setting")
+  @DisplayName("a node warns about an unknown setting")
   void aNodeWarns() {
     Config typo = ConfigFactory.parseString("mesh.host.kill-afer = 1s");
     ActorTestKit kit =

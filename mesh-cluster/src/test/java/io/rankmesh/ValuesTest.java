@@ -105,7 +105,7 @@ class ValuesTest {
   }
 
   @Test
-  @DisplayName("VA-1: arrays and collections are messages and replies")
+  @DisplayName("VA-2: arrays and collections are messages and replies")
   void arraysAndCollectionsAreMessagesAndReplies() {
     List<Object> values =
         List.of(
@@ -125,7 +125,7 @@ class ValuesTest {
   }
 
   @Test
-  @DisplayName("VA-5: a message or parameter above the limit fails at the sender on every path")
+  @DisplayName("a message or parameter above the limit fails at the sender on every path")
   void aValueAboveTheLimitFailsAtTheSender() {
     byte[] large = new byte[LIMIT];
 
@@ -139,7 +139,7 @@ class ValuesTest {
   }
 
   @Test
-  @DisplayName("VA-5: a reply of the largest size arrives, and a larger one fails its ask")
+  @DisplayName("a reply of the largest size arrives, and a larger one fails its ask")
   void aReplyAboveTheLimitFailsItsAsk() {
     Gathered<byte[]> largest =
         get(holders.ask(byte[].class, replyTo -> new Allocate(LIMIT - 1, replyTo)).gather());
@@ -151,7 +151,7 @@ class ValuesTest {
   }
 
   @Test
-  @DisplayName("VA-6: parameters of the largest size reach first and restarted members")
+  @DisplayName("parameters of the largest size reach first and restarted members")
   void largeParametersReachAllMembers() {
     double[] params = new Random(1).doubles(LIMIT / 8 - 1).toArray();
     int hash = Arrays.hashCode(params);

@@ -61,7 +61,7 @@ class WorldTest {
   }
 
   @Test
-  @DisplayName("AM-1: createWorld returns a LIVE world with its ranks in order")
+  @DisplayName("createWorld returns a LIVE world with its ranks in order")
   void aWorldHasItsRanksInOrder() {
     World world = create("ranks", "slot=4");
     assertThat(world.procs())
@@ -70,7 +70,7 @@ class WorldTest {
   }
 
   @Test
-  @DisplayName("SH-5, RT-5, SA-16: actors that members spawn on other ranks stop with the world")
+  @DisplayName("RT-5, SA-16: actors that members spawn on other ranks stop with the world")
   void membersSpawnActorsOnOtherRanks() {
     World world = create("chain", "slot=3");
     ActorMesh<Chain.Grow> first = get(world.at(0).spawn("first", Chain.TYPE, new Chain.Params()));
@@ -84,7 +84,7 @@ class WorldTest {
   }
 
   @Test
-  @DisplayName("AM-1, SA-20: the error for a name in use contains what to do next")
+  @DisplayName("SA-20: the error for a name in use contains what to do next")
   void aNameInUseIsRefused() {
     create("twice", "slot=1");
     assertThatThrownBy(() -> create("twice", "slot=1"))
@@ -94,7 +94,7 @@ class WorldTest {
 
   @Test
   @DisplayName(
-      "AM-1, HA-4: the error for a proc that exits during its start contains the"
+      "HA-4: the error for a proc that exits during its start contains the"
           + " exit code and stderr")
   void reportsAProcThatEndsDuringItsStart() {
     WorldSpec spec = WorldSpec.named("dies").jvm("-XX:+NoSuchOption");
@@ -111,7 +111,7 @@ class WorldTest {
 
   @Test
   @DisplayName(
-      "AM-2: when a rank cannot start its actor, the error names the rank and the others are "
+      "when a rank cannot start its actor, the error names the rank and the others are "
           + "stopped")
   void aFailedSpawnNamesTheRankAndStopsTheOthers() {
     World world = create("half", "slot=3");
@@ -124,7 +124,7 @@ class WorldTest {
   }
 
   @Test
-  @DisplayName("AM-2, PA-4: the error for an unknown actor type lists the known types")
+  @DisplayName("the error for an unknown actor type lists the known types")
   void anUnknownTypeIsAnError() {
     World world = create("unknown", "slot=2");
     ActorType<Greeter.Greet, Greeter.Params> inNoField =
@@ -150,7 +150,7 @@ class WorldTest {
   }
 
   @Test
-  @DisplayName("AM-4: a member that does not reply in time fails, and the failure names the member")
+  @DisplayName("a member that does not reply in time fails, and the failure names the member")
   void aMemberThatDoesNotAnswerFails() {
     ActorMesh<Command> mesh = spawn(create("silent", "slot=3"));
     Gathered<Heard> gathered =
@@ -167,7 +167,7 @@ class WorldTest {
 
   @Test
   @DisplayName(
-      "AM-4, PA-18, PA-23: a member that has thrown fails immediately, and the failure "
+      "PA-18, PA-23: a member that has thrown fails immediately, and the failure "
           + "contains the cause")
   void anEndedMemberFailsImmediately() {
     ActorMesh<Command> mesh =
@@ -195,7 +195,7 @@ class WorldTest {
   }
 
   @Test
-  @DisplayName("AM-4: an exception in the caller's callback fails the ask")
+  @DisplayName("an exception in the caller's callback fails the ask")
   void aQuestionFailsWithTheCallersCode() {
     ActorMesh<Command> mesh = spawn(create("mine", "slot=2"));
     CompletionStage<?> streamed =
@@ -227,8 +227,7 @@ class WorldTest {
   }
 
   @Test
-  @DisplayName(
-      "AM-5: the status of a mesh combines equal ranks and contains the causes of failures")
+  @DisplayName("the status of a mesh combines equal ranks and contains the causes of failures")
   void theStatusOfAMeshIsReadable() {
     ActorMesh<Command> mesh =
         get(
@@ -266,7 +265,7 @@ class WorldTest {
 
   @Test
   @DisplayName(
-      "AM-4, SA-16: in a stopped world, a gather sends no requests, and each"
+      "SA-16: in a stopped world, a gather sends no requests, and each"
           + " failure contains the reason")
   void aGatherInAStoppedWorldFails() {
     World world = create("over", "slot=2");
@@ -285,7 +284,7 @@ class WorldTest {
   }
 
   @Test
-  @DisplayName("AM-4, SA-16: a running gather completes when its world is stopped")
+  @DisplayName("SA-16: a running gather completes when its world is stopped")
   void aRunningGatherEndsWithItsWorld() {
     World world = create("cut", "slot=2");
     CompletionStage<Gathered<Heard>> gathered =

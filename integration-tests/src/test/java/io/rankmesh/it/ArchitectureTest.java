@@ -371,7 +371,7 @@ class ArchitectureTest {
 
   /** The exceptions use single timers as short delays, for each few messages. */
   @Test
-  @DisplayName("TM-2: the timeouts of actors leave out the pauses of their JVM")
+  @DisplayName("TM-1: the timeouts of actors leave out the pauses of their JVM")
   void startsTimeoutsWithTimers() {
     noClasses()
         .that()

@@ -81,7 +81,7 @@ class StackAnalysisTest {
   }
 
   @Test
-  @DisplayName("ST-1: ranks on several hosts that do the same are one entry")
+  @DisplayName("ranks on several hosts that do the same are one entry")
   void mergesEqualActivities() {
     Actor idle = actor(State.IDLE, "", false);
 
@@ -95,7 +95,7 @@ class StackAnalysisTest {
   }
 
   @Test
-  @DisplayName("ST-1: who blocks others comes first, then who is busy, and last what most ranks do")
+  @DisplayName("who blocks others comes first, then who is busy, and last what most ranks do")
   void putsTheMostSuspiciousFirst() {
     Actor crowd = actor(State.BUSY, "crowd", false);
     Actor blocked = actor(State.BLOCKED, "blocked", false);
@@ -118,7 +118,7 @@ class StackAnalysisTest {
   }
 
   @Test
-  @DisplayName("ST-4: the rank that is last to answer most questions is named, with its time")
+  @DisplayName("the rank that is last to answer most questions is named, with its time")
   void findsTheSlowestRank() {
     List<AskProgress> questions =
         IntStream.range(0, 10).mapToObj(i -> answered(i, i < 8 ? 3 : i - 8, 900, 100)).toList();
@@ -129,7 +129,7 @@ class StackAnalysisTest {
   }
 
   @Test
-  @DisplayName("ST-4: no rank is called slow if another one is last each time")
+  @DisplayName("no rank is called slow if another one is last each time")
   void findsNoSlowestRankAmongEquals() {
     List<AskProgress> questions =
         IntStream.range(0, 12).mapToObj(i -> answered(i, i % 4, 900, 100)).toList();
@@ -138,7 +138,7 @@ class StackAnalysisTest {
   }
 
   @Test
-  @DisplayName("ST-2: the answers that several nodes have collected are one question")
+  @DisplayName("the answers that several nodes have collected are one question")
   void mergesQuestions() {
     AskProgress here = answered(1, 3, 900, 100);
     AskProgress there =
@@ -179,7 +179,7 @@ class StackAnalysisTest {
   }
 
   @Test
-  @DisplayName("ST-7: ranks that wait for an answer come after the one that owes it")
+  @DisplayName("ranks that wait for an answer come after the one that owes it")
   void putsTheEndOfAChainFirst() {
     RankActivity first = on(3, 4, actor(State.WAITING, "step", false), 9);
     RankActivity second = on(7, 8, actor(State.WAITING, "ask", false), 9);
@@ -204,7 +204,7 @@ class StackAnalysisTest {
   }
 
   @Test
-  @DisplayName("ST-7: a rank that waits for another one is not merged with it")
+  @DisplayName("a rank that waits for another one is not merged with it")
   void separatesRanksThatWait() {
     Actor owesAReply =
         new Actor(
@@ -229,7 +229,7 @@ class StackAnalysisTest {
   }
 
   @Test
-  @DisplayName("ST-7: ranks that wait for each other are a deadlock, and come first")
+  @DisplayName("ranks that wait for each other are a deadlock, and come first")
   void findsADeadlock() {
     RankActivity one = on(3, 4, actor(State.WAITING, "a", false), 9);
     RankActivity other = on(7, 8, actor(State.WAITING, "b", false), 9);
@@ -249,7 +249,7 @@ class StackAnalysisTest {
   }
 
   @Test
-  @DisplayName("ST-7: a deadlock can consist of a lock and a question")
+  @DisplayName("a deadlock can consist of a lock and a question")
   void findsADeadlockWithALock() {
     RankActivity asks = on(3, 4, actor(State.WAITING, "a", Optional.empty(), true), 9);
     RankActivity isBlocked = on(7, 8, actor(State.BLOCKED, "b", Optional.of(trainer(3)), false), 9);
@@ -264,7 +264,7 @@ class StackAnalysisTest {
   }
 
   @Test
-  @DisplayName("ST-7: a rank that computes waits for no answer, though its own question is open")
+  @DisplayName("a rank that computes waits for no answer, though its own question is open")
   void aBusyRankIsNoDeadlock() {
     RankActivity busy = on(3, 4, actor(State.BUSY, "loop", false), 9);
     RankActivity other = on(7, 8, actor(State.IDLE, "", false), 9);

@@ -55,7 +55,7 @@ class ProgramArgumentsTest {
   }
 
   @ParameterizedTest
-  @DisplayName("HA-20: the arguments after the program are not interpreted")
+  @DisplayName("the arguments after the program are not interpreted")
   @ValueSource(strings = {"run -- echo", "run -n 2 -- help", "run app.jar"})
   void runKeepsTheArguments(String command) {
     List<String> words = new ArrayList<>(List.of(command.split(" ")));
@@ -66,7 +66,7 @@ class ProgramArgumentsTest {
   }
 
   @Test
-  @DisplayName("HA-20: the value of --arg is not interpreted")
+  @DisplayName("the value of --arg is not interpreted")
   void worldCreateKeepsTheArguments() {
     List<String> words = new ArrayList<>(List.of("world create w --shape 1 --exec x".split(" ")));
     arguments.forEach(argument -> words.addAll(List.of("--arg", argument, "--arg=" + argument)));
@@ -76,7 +76,7 @@ class ProgramArgumentsTest {
   }
 
   @Test
-  @DisplayName("HA-21: --env NAME takes the value from the caller, who must have set it")
+  @DisplayName("--env NAME takes the value from the caller, who must have set it")
   void envInheritsAValue() {
     CommandSpec run =
         parse(List.of("run", "--env", "PATH", "--env", "A=b=c,d", "--env", "E=", "x"));

@@ -42,7 +42,7 @@ class SuggestedCommandsTest {
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  @DisplayName("ST-22: a shell and the command line accept each command, which reaches its mesh")
+  @DisplayName("a shell and the command line accept each command, which reaches its mesh")
   void commandsCanBePasted() throws IOException {
     String seed = "akka://mesh@[::1]:7";
     String keys = "/my keys/it's $HOME";
@@ -81,7 +81,7 @@ class SuggestedCommandsTest {
   }
 
   @Test
-  @DisplayName("ST-22: a command has only the options that its mesh needs")
+  @DisplayName("a command has only the options that its mesh needs")
   void omitsTheDefaults() {
     assertThat(
             commands(Arguments.DEFAULT_SEED, "127.0.0.1", "tls-tcp", "auto")
@@ -92,7 +92,7 @@ class SuggestedCommandsTest {
   }
 
   @Test
-  @DisplayName("ST-22: no command is suggested that the state of the world rules out")
+  @DisplayName("no command is suggested that the state of the world rules out")
   void suggestsOnlyWhatCanWork() {
     WorldSnapshot failed = world(new WorldStatus.Failed(), true);
     WorldSnapshot pinned = world(new WorldStatus.Live(), false);

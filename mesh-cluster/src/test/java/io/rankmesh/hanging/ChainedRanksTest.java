@@ -65,7 +65,7 @@ class ChainedRanksTest {
 
   @ParameterizedTest
   @EnumSource
-  @DisplayName("ST-7: the last one of several ranks that wait for each other comes first")
+  @DisplayName("the last one of several ranks that wait for each other comes first")
   void namesTheEndOfAChain(Way way) {
     WorldId world = new WorldId(chain(way));
 
@@ -81,7 +81,7 @@ class ChainedRanksTest {
   }
 
   @Test
-  @DisplayName("ST-7: ranks that wait for each other's replies are named as a deadlock")
+  @DisplayName("ranks that wait for each other's replies are named as a deadlock")
   void namesADeadlock() {
     WorldId world = new WorldId("cycle");
 

@@ -113,7 +113,7 @@ class HangingRanksTest {
   }
 
   @Test
-  @DisplayName("ST-1: the holder of a lock comes before the ranks that wait for it")
+  @DisplayName("the holder of a lock comes before the ranks that wait for it")
   void namesTheHolderOfALock() {
     RankActivity first = first(Way.LOCK, Activity.Actor::blocksOthers);
 
@@ -133,7 +133,7 @@ class HangingRanksTest {
   }
 
   @Test
-  @DisplayName("ST-1: a lock that an actor has not released names this actor, which is idle")
+  @DisplayName("a lock that an actor has not released names this actor, which is idle")
   void namesTheActorThatForgotALock() {
     ask(spec(Way.FORGOTTEN_LOCK), Way.FORGOTTEN_LOCK, "");
 
@@ -149,7 +149,7 @@ class HangingRanksTest {
   }
 
   @Test
-  @DisplayName("ST-1: an idle rank that keeps the permit of a semaphore comes first")
+  @DisplayName("an idle rank that keeps the permit of a semaphore comes first")
   void namesTheRankThatKeepsAPermit() {
     Waiting.untilAsserted(
         () ->
@@ -165,7 +165,7 @@ class HangingRanksTest {
   }
 
   @Test
-  @DisplayName("ST-1: a busy child of an actor is reported for its own world only")
+  @DisplayName("a busy child of an actor is reported for its own world only")
   void namesTheWorldOfAChild() {
     Waiting.until(
         "the busy child", () -> !threads(spec(Way.CHILD), "worker/loader"::equals).isEmpty());
@@ -176,7 +176,7 @@ class HangingRanksTest {
   }
 
   @Test
-  @DisplayName("ST-1: a thread that an actor has started is reported for the world of this actor")
+  @DisplayName("a thread that an actor has started is reported for the world of this actor")
   void namesTheWorldOfAThread() {
     WorldSpec other = WorldSpec.named("other").shape("host=2,slot=4");
     Chained.Params params = new Chained.Params(Chained.Way.BLOCKING, List.of(0));
@@ -188,7 +188,7 @@ class HangingRanksTest {
   }
 
   @Test
-  @DisplayName("ST-1: a rank without actors reports how its last actor terminated")
+  @DisplayName("a rank without actors reports how its last actor terminated")
   void tellsHowTheLastActorHasEnded() {
     WorldSpec spec = WorldSpec.named("ended").shape("slot=2");
     ActorMesh<Command> actors = ask(spec, Way.NOT_AT_ALL, "");
@@ -211,7 +211,7 @@ class HangingRanksTest {
   }
 
   @Test
-  @DisplayName("ST-1: a rank that reads a slow file is named with the line that reads it")
+  @DisplayName("a rank that reads a slow file is named with the line that reads it")
   void namesTheReaderOfASlowFile(@TempDir Path directory) throws Exception {
     Path pipe = directory.resolve("pipe");
     assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
@@ -231,7 +231,7 @@ class HangingRanksTest {
   }
 
   @Test
-  @DisplayName("ST-2: a rank that never replies is named with the type of the request")
+  @DisplayName("a rank that never replies is named with the type of the request")
   void namesTheRankThatDoesNotAnswer() {
     Waiting.until(
         "the replies of the other ranks on both hosts",
@@ -248,7 +248,7 @@ class HangingRanksTest {
   }
 
   @Test
-  @DisplayName("ST-2: the requests of the mesh to its agents do not displace recent asks")
+  @DisplayName("the requests of the mesh to its agents do not displace recent asks")
   void keepsAnAskAfterManyRequestsToAgents() {
     WorldSpec spec = WorldSpec.named("recent").shape("slot=1");
     World world = Waiting.get(local.mesh().createWorld(spec));
@@ -267,7 +267,7 @@ class HangingRanksTest {
 
   @Test
   @Tag("faults")
-  @DisplayName("ST-1: a rank in an endless loop is named, also in a JVM of its own")
+  @DisplayName("a rank in an endless loop is named, also in a JVM of its own")
   void namesTheRankInALoop() {
     WorldSpec two = WorldSpec.named("loop").shape("slot=2").jvm();
     World world = Waiting.get(local.mesh().createWorld(two));
@@ -282,7 +282,7 @@ class HangingRanksTest {
   }
 
   @Test
-  @DisplayName("ST-1: a rank with a long queue is named with the length of its mailbox")
+  @DisplayName("a rank with a long queue is named with the length of its mailbox")
   void namesTheRankWithAFullMailbox() {
     ActorMesh<Command> actors = ask(spec(Way.MAILBOX), Way.MAILBOX, "");
     for (int i = 0; i < 150; i++) {
@@ -298,14 +298,14 @@ class HangingRanksTest {
   }
 
   @Test
-  @DisplayName("ST-1: an actor that falls behind with short handlers has frames in each report")
+  @DisplayName("an actor that falls behind with short handlers has frames in each report")
   void showsTheFramesOfAFloodedActor() {
     flood(WorldSpec.named("flood").shape("slot=2"));
   }
 
   @Test
   @Tag("faults")
-  @DisplayName("ST-1: a flooded actor has frames, also in a JVM of its own")
+  @DisplayName("a flooded actor has frames, also in a JVM of its own")
   void showsTheFramesOfAFloodedJvm() {
     flood(WorldSpec.named("floodedjvm").shape("slot=1").jvm());
   }
@@ -328,7 +328,7 @@ class HangingRanksTest {
   }
 
   @Test
-  @DisplayName("ST-3: a program that hangs is described as the operating system sees it")
+  @DisplayName("a program that hangs is described as the operating system sees it")
   void describesPrograms() {
     String script =
         "echo step $RANK; if [ $RANK = 1 ]; then exec sleep 1000; else exec cat /dev/zero >/dev/null; fi";
@@ -353,7 +353,7 @@ class HangingRanksTest {
   }
 
   @Test
-  @DisplayName("ST-3: a program that was suspended needs attention")
+  @DisplayName("a program that was suspended needs attention")
   void findsSuspendedPrograms() {
     String script = "if [ $RANK = 1 ]; then kill -STOP $$; fi; exec sleep 1000";
     WorldSpec spec = WorldSpec.named("suspended").shape("slot=3").program("sh", "-c", script);

@@ -120,7 +120,7 @@ class AsyncCommunicatorTest {
   }
 
   @Test
-  @DisplayName("CO-8: the actors of a slice get all operations as futures")
+  @DisplayName("the actors of a slice get all operations as futures")
   void offersAllOperations() {
     ActorMesh<Command> actors = spawn(world.slice("slot", Selection.range(1, 3)), "all");
 
@@ -134,8 +134,7 @@ class AsyncCommunicatorTest {
   }
 
   @Test
-  @DisplayName(
-      "CO-6, CO-8: an actor that fails instead of entering fails the others, with its cause")
+  @DisplayName("CO-6: an actor that fails instead of entering fails the others, with its cause")
   void failsWithTheCauseOfAFailedActor() {
     ActorMesh<Command> actors = spawn(world, "crashing");
     var replies =
@@ -148,7 +147,7 @@ class AsyncCommunicatorTest {
   }
 
   @Test
-  @DisplayName("US-30: an actor waits while a collective is pending, but not for a receive")
+  @DisplayName("an actor waits while a collective is pending, but not for a receive")
   void countsOnlyCollectivesAsWaiting(TestMesh mesh) {
     ActorMesh<Command> actors = spawn(world.slice("slot", Selection.range(0, 2)), "waiting");
     actors.at(0).cast(new Listen());

@@ -86,7 +86,7 @@ class CheckpointDirectoryTest {
   }
 
   @Test
-  @DisplayName("CO-13: after a claim, an earlier job can neither write nor commit")
+  @DisplayName("CO-10: after a claim, an earlier job can neither write nor commit")
   void fencesEarlierWriters() {
     List<Part> parts = writeAll(staging, 3);
 
@@ -101,7 +101,7 @@ class CheckpointDirectoryTest {
   }
 
   @Test
-  @DisplayName("CO-13: a claim that races with a writer finds the last checkpoint that it commits")
+  @DisplayName("CO-10: a claim that races with a writer finds the last checkpoint that it commits")
   void fencesARunningWriter() {
     Claim claim = directory.claim(2);
     for (int round = 0; round < 10; round++) {
@@ -127,7 +127,7 @@ class CheckpointDirectoryTest {
   }
 
   @Test
-  @DisplayName("CO-14: each missing, truncated, extended or altered file is reported as damage")
+  @DisplayName("CO-11: each missing, truncated, extended or altered file is reported as damage")
   void reportsDamagedFiles() throws IOException {
     for (String name : List.of("manifest", "rank-1")) {
       Path file = root.resolve("checkpoint-2").resolve(name);
@@ -150,7 +150,7 @@ class CheckpointDirectoryTest {
   }
 
   @Test
-  @DisplayName("CO-14: files of another rank or checkpoint are reported as damage")
+  @DisplayName("CO-11: files of another rank or checkpoint are reported as damage")
   void reportsMisplacedFiles() throws IOException {
     Path last = root.resolve("checkpoint-2");
     Files.copy(last.resolve("rank-0"), last.resolve("rank-1"), REPLACE_EXISTING);
@@ -163,7 +163,7 @@ class CheckpointDirectoryTest {
   }
 
   @Test
-  @DisplayName("CO-14: an empty checkpoint is damaged, and deleting it restores the one before it")
+  @DisplayName("CO-11: an empty checkpoint is damaged, and deleting it restores the one before it")
   void reportsAnEmptyCheckpoint() throws IOException {
     for (String name : List.of("manifest", "rank-0", "rank-1")) {
       Files.delete(root.resolve("checkpoint-2").resolve(name));
@@ -176,7 +176,7 @@ class CheckpointDirectoryTest {
   }
 
   @Test
-  @DisplayName("CO-14: another number of ranks, and what can't be read or created, are errors")
+  @DisplayName("CO-11: another number of ranks, and what can't be read or created, are errors")
   void reportsUnusableCheckpoints() throws IOException {
     assertThatThrownBy(() -> directory.claim(3))
         .hasMessageContaining("was written by 2 ranks, but this job has 3");

@@ -64,7 +64,7 @@ class CollectivesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 7})
-  @DisplayName("CO-4: reductions of small and large arrays give the sum of all ranks")
+  @DisplayName("reductions of small and large arrays give the sum of all ranks")
   void reducesArrays(int size) {
     on(
         size,
@@ -92,7 +92,7 @@ class CollectivesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 4, 7})
-  @DisplayName("CO-4: broadcast, scatter and the gathers move arrays of any and of uneven lengths")
+  @DisplayName("broadcast, scatter and the gathers move arrays of any and of uneven lengths")
   void movesArrays(int size) {
     on(
         size,
@@ -117,7 +117,7 @@ class CollectivesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 7})
-  @DisplayName("CO-4: allToAll transposes, also if only some ranks have large blocks")
+  @DisplayName("allToAll transposes, also if only some ranks have large blocks")
   void transposes(int size) {
     on(
         size,
@@ -136,7 +136,7 @@ class CollectivesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 6, 7})
-  @DisplayName("CO-4: values of any type are combined in the order of the ranks")
+  @DisplayName("values of any type are combined in the order of the ranks")
   void combinesValuesInOrder(int size) {
     on(
         size,
@@ -170,7 +170,7 @@ class CollectivesTest {
   }
 
   @Test
-  @DisplayName("CO-4: each operation applies to the types for which MPI defines it")
+  @DisplayName("each operation applies to the types for which MPI defines it")
   void appliesEachOperation() {
     on(
         3,
@@ -199,7 +199,7 @@ class CollectivesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {100, 40_000})
-  @DisplayName("CO-5: sums have the same bits on all ranks, wherever these run")
+  @DisplayName("AM-20: sums have the same bits on all ranks, wherever these run")
   void givesTheSameBits(int length) {
     RankFunction<Integer> hashOfSum =
         rank -> {
@@ -217,8 +217,7 @@ class CollectivesTest {
   }
 
   @Test
-  @DisplayName(
-      "CO-9: each of 64 ranks sends about twice a large array, and nothing within its node")
+  @DisplayName("each of 64 ranks sends about twice a large array, and nothing within its node")
   void sendsTwiceTheArray(TestMesh mesh) {
     World wide = mesh.world(WorldSpec.named("wide").shape("host=2,slot=32"));
     int length = 1 << 20;
@@ -243,7 +242,7 @@ class CollectivesTest {
   }
 
   @Test
-  @DisplayName("CO-4: subgroups along a dimension communicate independently")
+  @DisplayName("subgroups along a dimension communicate independently")
   void communicatesInSubgroups(TestMesh mesh) {
     get(
         Compute.on(mesh.world("row=2,column=3"))
@@ -266,7 +265,7 @@ class CollectivesTest {
   }
 
   @Test
-  @DisplayName("CO-4: messages are copies, and arrive in order for each tag")
+  @DisplayName("messages are copies, and arrive in order for each tag")
   void sendsAndReceives() {
     on(
         5,
@@ -290,7 +289,7 @@ class CollectivesTest {
   }
 
   @Test
-  @DisplayName("CO-4: receiveAny names the sender by its index")
+  @DisplayName("receiveAny names the sender by its index")
   void receivesFromAnyRank() {
     on(
         3,
@@ -305,7 +304,7 @@ class CollectivesTest {
   }
 
   @Test
-  @DisplayName("CO-4: a sender continues beyond its buffer as the receiver catches up")
+  @DisplayName("a sender continues beyond its buffer as the receiver catches up")
   void sendsMoreThanTheBuffer() {
     on(
         2,

@@ -61,7 +61,7 @@ class ComputeTest {
   }
 
   @Test
-  @DisplayName("CO-1: a lambda, a record and a method reference run on a world or a slice")
+  @DisplayName("a lambda, a record and a method reference run on a world or a slice")
   void runsOnEveryRank() {
     int factor = 10;
     CompletableFuture<ValueMesh<Integer>> job =
@@ -104,7 +104,7 @@ class ComputeTest {
   }
 
   @Test
-  @DisplayName("CO-1: each rank has its own copy of captured values, including null and lambdas")
+  @DisplayName("each rank has its own copy of captured values, including null and lambdas")
   void copiesCapturedValues() {
     List<Integer> list = new ArrayList<>(List.of(7));
     String nothing = null;
@@ -124,7 +124,7 @@ class ComputeTest {
   }
 
   @Test
-  @DisplayName("CO-1: a captured value that can't be sent is refused at the call, with its type")
+  @DisplayName("a captured value that can't be sent is refused at the call, with its type")
   void refusesWhatCannotBeSent() {
     Compute compute = Compute.on(world);
     Thread thread = Thread.currentThread();
@@ -159,7 +159,7 @@ class ComputeTest {
   }
 
   @Test
-  @DisplayName("CO-2, CO-6: an exception reaches the caller and the other ranks, even if caught")
+  @DisplayName("CO-6: an exception reaches the caller and the other ranks, even if caught")
   void reportsAnException() {
     RankException failure =
         failureOf(
@@ -205,7 +205,7 @@ class ComputeTest {
   }
 
   @Test
-  @DisplayName("CO-2: a result that is null or can't be sent, and an Error, fail the job")
+  @DisplayName("a result that is null or can't be sent, and an Error, fail the job")
   void reportsInvalidResults() {
     Compute one = Compute.on(world.at(3));
 
@@ -217,7 +217,7 @@ class ComputeTest {
   }
 
   @Test
-  @DisplayName("CO-3: cancelling stops the ranks that sleep and those that communicate")
+  @DisplayName("cancelling stops the ranks that sleep and those that communicate")
   void stopsWhenCancelled() {
     CompletableFuture<?> job =
         Compute.on(world)
@@ -260,7 +260,7 @@ class ComputeTest {
   }
 
   @Test
-  @DisplayName("US-30: ranks wait in collectives and receives; a slow or finished rank does not")
+  @DisplayName("ranks wait in collectives and receives; a slow or finished rank does not")
   void reportsHowLongRanksHaveWaited(TestMesh mesh) {
     CompletableFuture<?> job =
         Compute.on(world)
@@ -296,7 +296,7 @@ class ComputeTest {
   }
 
   @Test
-  @DisplayName("US-22: a world that is stopped after a failed job has failed, unless one succeeds")
+  @DisplayName("a world that is stopped after a failed job has failed, unless one succeeds")
   void recordsTheResultOfTheLastJob(TestMesh mesh) {
     for (boolean retries : List.of(false, true)) {
       World own = mesh.world(WorldSpec.named("last").shape("slot=2"));

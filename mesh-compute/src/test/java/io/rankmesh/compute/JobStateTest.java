@@ -105,7 +105,7 @@ class JobStateTest {
   }
 
   @Test
-  @DisplayName("CO-12: a rank that was only restarted with the others is not the cause")
+  @DisplayName("a rank that was only restarted with the others is not the cause")
   void doesNotBlameASupersededMember() {
     job = new JobState(2, false);
     job.onMemberSuperseded(0, Fault.lost(ProcId.parse("w[0]"), "replaced"));
@@ -150,7 +150,7 @@ class JobStateTest {
   }
 
   @Test
-  @DisplayName("CO-15: an attempt that a planned change ends is not counted, even as the tenth")
+  @DisplayName("an attempt that a planned change ends is not counted, even as the tenth")
   void countsNoPlannedStop() {
     Fault stopped = Fault.stoppedOnRequest(SECOND);
     for (int i = 0; i < 9; i++) {
@@ -171,7 +171,7 @@ class JobStateTest {
   }
 
   @Test
-  @DisplayName("CO-15: a planned change that is reported late is not taken for a loss")
+  @DisplayName("a planned change that is reported late is not taken for a loss")
   void waitsForTheCauseOfARecovery() {
     failByALink();
     assertThat(phase()).isEqualTo(RECOVERING);
@@ -188,7 +188,7 @@ class JobStateTest {
   }
 
   @Test
-  @DisplayName("CO-12: a job fails after ten attempts in a row without a new checkpoint")
+  @DisplayName("a job fails after ten attempts in a row without a new checkpoint")
   void givesUpWithoutProgress() {
     for (int i = 0; i < 9; i++) {
       failByALink();

@@ -98,7 +98,7 @@ class KilledRanksTest {
     get(world.stop());
   }
 
-  /** CO-12. The job has no directory, and so does not recover. */
+  /** The job has no directory, and so does not recover. */
   private void assertAllLearnTheExitCode(World world) {
     String report = directory.resolve("report").toString();
     CompletableFuture<?> job =

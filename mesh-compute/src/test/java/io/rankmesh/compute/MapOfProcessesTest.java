@@ -23,7 +23,7 @@ class MapOfProcessesTest {
   private static final int POISON = 1234;
 
   @Test
-  @DisplayName("CO-23, CO-24: an item that ends its JVM fails alone, and restarted JVMs are used")
+  @DisplayName("an item that ends its JVM fails alone, and restarted JVMs are used")
   void failsAnItemThatEndsItsProcess(TestMesh mesh) {
     World world = mesh.world(WorldSpec.named("poison").shape("slot=2").jvm().respawn());
 

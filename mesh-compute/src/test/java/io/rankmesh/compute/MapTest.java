@@ -88,7 +88,7 @@ class MapTest {
   }
 
   @Test
-  @DisplayName("CO-21: a task that throws, and an item or result that can't be sent, fails alone")
+  @DisplayName("a task that throws, and an item or result that can't be sent, fails alone")
   void failsItemsAlone() {
     World world = mesh.world("slot=3");
     List<Object> items =
@@ -115,7 +115,7 @@ class MapTest {
   }
 
   @Test
-  @DisplayName("CO-21: an item or result that does not fit into a message fails alone, and says so")
+  @DisplayName("an item or result that does not fit into a message fails alone, and says so")
   void failsOversizedItemsAlone() {
     World world = mesh.world("slot=1");
     List<Integer> sizes = List.of(1, MAX_MESSAGE_BYTES - 16, 2);
@@ -163,7 +163,7 @@ class MapTest {
   }
 
   @Test
-  @DisplayName("CO-21: a function that can't be sent is refused; an unreadable one fails all items")
+  @DisplayName("a function that can't be sent is refused; an unreadable one fails all items")
   void refusesFunctions() {
     World world = mesh.world("slot=2");
     Thread captured = Thread.currentThread();
@@ -178,7 +178,7 @@ class MapTest {
   }
 
   @Test
-  @DisplayName("CO-22: long tasks among short ones get a rank each, and hold back no other task")
+  @DisplayName("long tasks among short ones get a rank each, and hold back no other task")
   void balancesUnevenTasks() {
     World world = mesh.world("slot=4");
     AtomicInteger completed = new AtomicInteger();
@@ -198,7 +198,7 @@ class MapTest {
   }
 
   @Test
-  @DisplayName("CO-23: the tasks of a lost rank run on the others, also in the next map")
+  @DisplayName("the tasks of a lost rank run on the others, also in the next map")
   void retriesTheTasksOfALostRank() {
     World world = mesh.world("slot=4");
     CompletableFuture<List<TaskResult<Integer>>> results =
@@ -214,7 +214,7 @@ class MapTest {
   }
 
   @Test
-  @DisplayName("CO-23: a map waits for its only rank to be restarted, and replaces a failed actor")
+  @DisplayName("a map waits for its only rank to be restarted, and replaces a failed actor")
   void usesARestartedRank() {
     World world = mesh.world(WorldSpec.named("sturdy").shape("slot=1").respawn());
     CompletableFuture<List<TaskResult<Integer>>> results =
@@ -232,7 +232,7 @@ class MapTest {
   }
 
   @Test
-  @DisplayName("CO-24: requested restarts cost an item no attempt, and do not wait for its task")
+  @DisplayName("requested restarts cost an item no attempt, and do not wait for its task")
   void countsNoRequestedRestart() {
     World world =
         mesh.world(WorldSpec.named("moved").shape("slot=1").gracePeriod(Duration.ofHours(1)));
@@ -251,7 +251,7 @@ class MapTest {
   }
 
   @Test
-  @DisplayName("CO-25: finished results are kept if no rank is left")
+  @DisplayName("finished results are kept if no rank is left")
   void keepsResultsIfNoRankIsLeft() {
     World world = mesh.world("slot=2");
     CompletableFuture<List<TaskResult<Integer>>> results = finishAllButItemTwo(world);
@@ -264,7 +264,7 @@ class MapTest {
   }
 
   @Test
-  @DisplayName("CO-25: finished results are kept if the world is stopped")
+  @DisplayName("finished results are kept if the world is stopped")
   void keepsResultsIfTheWorldIsStopped() {
     World world = mesh.world(WorldSpec.named("stopped").shape("slot=2").respawn());
     CompletableFuture<List<TaskResult<Integer>>> results = finishAllButItemTwo(world);
@@ -275,7 +275,7 @@ class MapTest {
   }
 
   @Test
-  @DisplayName("CO-25: a map ends at the restart limit, even if its world is never evicted")
+  @DisplayName("a map ends at the restart limit, even if its world is never evicted")
   void endsAtTheRestartLimit() {
     WorldSpec spec = WorldSpec.named("spent").shape("slot=1").respawn(1, Duration.ofHours(1));
     World world = mesh.world(spec.importance(WorldSpec.Importance.OPTIONAL));
@@ -313,7 +313,7 @@ class MapTest {
   }
 
   @Test
-  @DisplayName("CO-25: cancelling interrupts the running tasks, and starts no others")
+  @DisplayName("cancelling interrupts the running tasks, and starts no others")
   void cancellingStopsTheTasks() {
     World world = mesh.world("slot=2");
     CompletableFuture<?> results = Compute.on(world).map(items(100), MapTest::block);
@@ -327,7 +327,7 @@ class MapTest {
   }
 
   @Test
-  @DisplayName("CO-22: a request that is repeated after a timeout gets the reply to the first")
+  @DisplayName("a request that is repeated after a timeout gets the reply to the first")
   void answersARepeatedRequest() {
     World world = mesh.world("slot=1");
     ValueCodec codec = ValueCodec.of(mesh.system());
@@ -346,7 +346,7 @@ class MapTest {
   }
 
   @Test
-  @DisplayName("ST-11: the stacks name the item of a stuck worker, and no message of the map")
+  @DisplayName("the stacks name the item of a stuck worker, and no message of the map")
   void namesTheItemOfAStuckWorker() {
     WorldSpec spec = WorldSpec.named("stuck").shape("slot=3");
     var results =

@@ -54,7 +54,7 @@ class MatchingTest {
   }
 
   @Test
-  @DisplayName("CO-7: a cycle of waits is no deadlock while a message is in flight or unread")
+  @DisplayName("CO-6: a cycle of waits is no deadlock while a message is in flight or unread")
   void waitsForAMessageInFlight() {
     ranks.get(2).onSent(1, new Stream(2, "", 0), 0);
     Wait first = receive(0, 1);
@@ -69,7 +69,7 @@ class MatchingTest {
   }
 
   @Test
-  @DisplayName("CO-7: a deadlock is reported by a rank in it, and reaches those that wait for it")
+  @DisplayName("CO-6: a deadlock is reported by a rank in it, and reaches those that wait for it")
   void spreadsADeadlock() {
     Wait outside = receive(0, 1);
     Wait inside = receive(1, 2);
@@ -142,7 +142,7 @@ class MatchingTest {
   }
 
   @Test
-  @DisplayName("CO-4: a message never takes the place of an earlier one that was returned")
+  @DisplayName("a message never takes the place of an earlier one that was returned")
   void dropsPacketsAfterAGap() {
     Stream stream = new Stream(1, "", 0);
 

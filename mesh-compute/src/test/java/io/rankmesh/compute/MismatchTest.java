@@ -31,7 +31,7 @@ class MismatchTest {
   }
 
   @Test
-  @DisplayName("CO-7: different operations, types and lengths give an error with both calls")
+  @DisplayName("CO-6: different operations, types and lengths give an error with both calls")
   void showsBothCalls() {
     RankProcedure usual = rank -> rank.allReduce(new float[3], Op.SUM);
 
@@ -49,7 +49,7 @@ class MismatchTest {
   }
 
   @Test
-  @DisplayName("CO-7: no rank completes a broadcast if the roots differ")
+  @DisplayName("CO-6: no rank completes a broadcast if the roots differ")
   void refusesDifferentRoots() {
     RankProcedure fromZero =
         rank -> {
@@ -63,7 +63,7 @@ class MismatchTest {
   }
 
   @Test
-  @DisplayName("CO-7: a broadcast into another array and a receive of another type are refused")
+  @DisplayName("CO-6: a broadcast into another array and a receive of another type are refused")
   void refusesAnotherBuffer() {
     assertThat(
             failureOf(start(3, r -> r.broadcast(new int[4], 0), r -> r.broadcast(new int[5], 0))))
@@ -106,7 +106,7 @@ class MismatchTest {
   }
 
   @Test
-  @DisplayName("CO-7: ranks that wait for each other in different calls are in a deadlock")
+  @DisplayName("CO-6: ranks that wait for each other in different calls are in a deadlock")
   void findsDeadlocks() {
     var ring = Compute.on(world).execute(r -> r.receive(int.class, (r.index() + 1) % r.size()));
     var groups = start(0, rank -> rank.along("row").barrier(), rank -> rank.barrier());

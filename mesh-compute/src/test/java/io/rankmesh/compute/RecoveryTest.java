@@ -116,7 +116,7 @@ class RecoveryTest {
   }
 
   @Test
-  @DisplayName("US-31: the checkpoints of a job are events, up to the last one before it fails")
+  @DisplayName("the checkpoints of a job are events, up to the last one before it fails")
   void publishesCheckpoints() {
     world = mesh.world(WORLD);
     List<WorldEvent> events = new CopyOnWriteArrayList<>();
@@ -254,7 +254,7 @@ class RecoveryTest {
   }
 
   @Test
-  @DisplayName("CO-12: a job fails with the lost rank if it has no directory, or is not restarted")
+  @DisplayName("a job fails with the lost rank if it has no directory, or is not restarted")
   void failsWithoutRecovery() {
     world = mesh.world(WORLD);
     CompletableFuture<?> job = start(SMALL, 1, 3);
@@ -279,7 +279,7 @@ class RecoveryTest {
   }
 
   @Test
-  @DisplayName("CO-12: a job fails at the restart limit, even if its world is never evicted")
+  @DisplayName("a job fails at the restart limit, even if its world is never evicted")
   void failsAtTheRestartLimit() {
     WorldSpec optional = WORLD.respawn(1, HOUR).importance(WorldSpec.Importance.OPTIONAL);
     for (WorldSpec spec : List.of(optional, WORLD.restartAll(1, HOUR))) {
@@ -299,8 +299,7 @@ class RecoveryTest {
 
   @Test
   @Tag("faults")
-  @DisplayName(
-      "CO-12: a job fails ten attempts after its last checkpoint, even if no rank survives")
+  @DisplayName("a job fails ten attempts after its last checkpoint, even if no rank survives")
   void failsWithoutProgress() {
     world = mesh.world(WorldSpec.named("w").shape("slot=1").respawn(100, HOUR));
     CompletableFuture<?> job =
@@ -324,7 +323,7 @@ class RecoveryTest {
   }
 
   @Test
-  @DisplayName("CO-15: requested restarts use up no attempts, and do not wait for the function")
+  @DisplayName("requested restarts use up no attempts, and do not wait for the function")
   void countsNoRequestedRestart() {
     world = mesh.world(WorldSpec.named("w").shape("slot=2").gracePeriod(HOUR));
     int restarts = JobState.MAX_ATTEMPTS_WITHOUT_CHECKPOINT + 1;
@@ -351,7 +350,7 @@ class RecoveryTest {
   }
 
   @Test
-  @DisplayName("CO-13: a job takes the directory over from one that is still running")
+  @DisplayName("CO-10: a job takes the directory over from one that is still running")
   void takesOverFromARunningJob() {
     world = mesh.world(WORLD.respawn());
     CompletableFuture<?> earlier =
@@ -379,7 +378,7 @@ class RecoveryTest {
   }
 
   @Test
-  @DisplayName("CO-14: damage and another type fail the job, which does not start afresh")
+  @DisplayName("CO-11: damage and another type fail the job, which does not start afresh")
   void failsWithADamagedCheckpoint() throws IOException {
     world = mesh.world(WORLD.respawn());
     get(start(SMALL, 0));

@@ -24,7 +24,7 @@ class TaskSchedulerTest {
   private static final Report IDLE = new Report(List.of(), false, INSTANT);
 
   @Test
-  @DisplayName("CO-20, CO-23, CO-24: only items that have lost their rank three times fail")
+  @DisplayName("CO-20: only items that have lost their rank three times fail")
   void survivesRandomSchedules() {
     for (int seed = 0; seed < 300; seed++) {
       new Simulation(seed).run();
@@ -32,7 +32,7 @@ class TaskSchedulerTest {
   }
 
   @Test
-  @DisplayName("CO-22: batches grow for short tasks, up to a number of items and of bytes")
+  @DisplayName("batches grow for short tasks, up to a number of items and of bytes")
   void limitsBatches() {
     assertThat(secondBatch(4, INSTANT)).hasSize(TaskScheduler.MAX_BATCH);
     assertThat(secondBatch(4, Duration.ofMillis(100))).hasSize(50);
@@ -48,7 +48,7 @@ class TaskSchedulerTest {
   }
 
   @Test
-  @DisplayName("CO-23: an item spends no attempt on idle ranks that were lost with its own")
+  @DisplayName("an item spends no attempt on idle ranks that were lost with its own")
   void survivesRanksThatAreLostTogether() {
     TaskScheduler<Integer> scheduler = started(1, 5, TaskSchedulerTest::bytes);
     scheduler.onLost(scheduler.dispatch().get(0).worker(), "killed");

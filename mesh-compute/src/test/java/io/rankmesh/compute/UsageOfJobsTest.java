@@ -23,7 +23,7 @@ class UsageOfJobsTest {
   private static final Duration STEP = Duration.ofMillis(200);
 
   @Test
-  @DisplayName("US-5, US-7: JVM procs that run many short jobs have waits and traffic")
+  @DisplayName("JVM procs that run many short jobs have waits and traffic")
   void measuresShortJobs() {
     try (TestMesh mesh = TestMesh.start(1, "mesh.history.sample-interval = 2s")) {
       World world = mesh.world(WorldSpec.named("steps").shape("slot=2").jvm());

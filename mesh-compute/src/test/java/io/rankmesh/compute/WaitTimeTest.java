@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class WaitTimeTest {
   @Test
-  @DisplayName("US-30: overlapping waits count once, the current one counts, and gaps do not")
+  @DisplayName("overlapping waits count once, the current one counts, and gaps do not")
   void addsUpTheTimeWithAtLeastOneWait() {
     WaitTime time = new WaitTime();
     time.begin(-10);

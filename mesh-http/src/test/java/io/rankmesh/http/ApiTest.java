@@ -30,7 +30,7 @@ class ApiTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-1: responds with the documents of the commands")
+  @DisplayName("responds with the documents of the commands")
   void respondsWithTheDocumentsOfTheCommands(Mesh api) {
     World world = mesh.world("slot=2");
     String name = world.id().name();
@@ -44,7 +44,7 @@ class ApiTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-2: every described path responds according to its schema")
+  @DisplayName("every described path responds according to its schema")
   void everyDescribedPathRespondsAccordingToItsSchema() {
     World world =
         mesh.world(WorldSpec.named("described").program("sh", "-c", "echo hello; exec sleep 600"));
@@ -83,7 +83,7 @@ class ApiTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("US-21, US-25: serves a finished world by its id, also if its name is in use again")
+  @DisplayName("serves a finished world by its id, also if its name is in use again")
   void servesAFinishedWorld() {
     String script = "[ $RANK = 0 ] && exec sleep 600; echo out; echo no data >&2; exit 3";
     World world = mesh.world(WorldSpec.named("over").shape("slot=2").program("sh", "-c", script));
@@ -107,7 +107,7 @@ class ApiTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("US-35: serves the usage and the timeline of a world, also after it has finished")
+  @DisplayName("serves the usage and the timeline of a world, also after it has finished")
   void servesUsageAndTimeline() {
     World world =
         mesh.world(WorldSpec.named("used").shape("slot=2").procsPerHost(2).program("sleep", "600"));
@@ -157,7 +157,7 @@ class ApiTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-1: lists the ranks that are asked for, in pages")
+  @DisplayName("lists the ranks that are asked for, in pages")
   void listsRanksInPages() {
     World world = mesh.world("host=2,slot=4");
     mesh.kill(world, 5);
@@ -178,7 +178,7 @@ class ApiTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-3: a problem starts with what is wrong and ends with what to do")
+  @DisplayName("a problem starts with what is wrong and ends with what to do")
   void explainsProblems() {
     World world = mesh.world("slot=1");
 
@@ -221,7 +221,7 @@ class ApiTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-8: the page loads nothing from elsewhere and is not cached")
+  @DisplayName("the page loads nothing from elsewhere and is not cached")
   void servesThePage() {
     HttpResponse<String> page = get("/");
 

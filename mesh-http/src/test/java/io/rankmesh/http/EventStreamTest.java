@@ -77,7 +77,7 @@ class EventStreamTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-4: a stream starts with the state, and continues after the last received event")
+  @DisplayName("a stream starts with the state, and continues after the last received event")
   void continuesAfterTheLastReceivedEvent() throws IOException {
     World first = mesh.world("slot=1");
     String seen;
@@ -104,7 +104,7 @@ class EventStreamTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-4: a stream can be limited to a world")
+  @DisplayName("a stream can be limited to a world")
   void canBeLimitedToAWorld() throws IOException {
     World wanted = mesh.world("slot=1");
     try (Reader reader = new Reader("/api/v1/events?world=" + wanted.id())) {
@@ -120,7 +120,7 @@ class EventStreamTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-1: an open stream does not keep the server from closing")
+  @DisplayName("an open stream does not keep the server from closing")
   void completesWhenTheServerCloses() throws IOException {
     try (Reader reader = new Reader("/api/v1/events?world=none")) {
       reader.next();
@@ -134,7 +134,7 @@ class EventStreamTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-4: a reader that misses events is notified")
+  @DisplayName("a reader that misses events is notified")
   void forgetsTheOldestEvents() {
     EventBuffer buffer = new EventBuffer(10);
     buffer.add("a", "1234");
@@ -159,7 +159,7 @@ class EventStreamTest extends HttpTest {
     }
 
     @Test
-    @DisplayName("HT-4: a stream that has lost events reports that and completes")
+    @DisplayName("a stream that has lost events reports that and completes")
     void reportsLostEvents() throws IOException {
       InputStream events =
           Waiting.get(
@@ -189,7 +189,7 @@ class EventStreamTest extends HttpTest {
 
     @Test
     @Tag("faults")
-    @DisplayName("HT-5: streams leave room for other requests, and closed ones for new streams")
+    @DisplayName("streams leave room for other requests, and closed ones for new streams")
     void streamsLeaveRoomForOtherRequests() throws IOException {
       for (int round = 0; round < 5; round++) {
         List<Socket> streams = new ArrayList<>();

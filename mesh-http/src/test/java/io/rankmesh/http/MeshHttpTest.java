@@ -37,7 +37,7 @@ class MeshHttpTest extends HttpTest {
 
   @Test
   @Tag("faults")
-  @DisplayName("HT-3: a request that the mesh does not reply to times out")
+  @DisplayName("a request that the mesh does not reply to times out")
   void timesOut() {
     try (IsolatedNode node =
         new IsolatedNode("mesh.http { address = 0, response-timeout = 1s, heartbeat = 1h }")) {
@@ -51,7 +51,7 @@ class MeshHttpTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-1: open connections and requests do not delay the termination of a node")
+  @DisplayName("open connections and requests do not delay the termination of a node")
   void terminatesWithOpenRequests() throws IOException {
     String patient =
         """

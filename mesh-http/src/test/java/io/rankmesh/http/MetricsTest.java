@@ -40,7 +40,7 @@ class MetricsTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-10: metrics count ranks by state, and their exits and restarts")
+  @DisplayName("metrics count ranks by state, and their exits and restarts")
   void countsRanks() {
     get("/metrics"); // the server replies once it has subscribed to the events that it counts
     World world = mesh.world(WorldSpec.named("counted").shape("slot=2").procsPerHost(2).respawn());
@@ -61,7 +61,7 @@ class MetricsTest extends HttpTest {
 
   @Test
   @Tag("ecosystem")
-  @DisplayName("HT-10: metrics are valid for Prometheus")
+  @DisplayName("metrics are valid for Prometheus")
   void metricsAreValidForPrometheus() throws IOException {
     mesh.world("slot=2");
     Waiting.until("usage", () -> get("/metrics").body().contains("mesh_world_traffic"));
@@ -70,7 +70,7 @@ class MetricsTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-13: the alerts and the dashboard use only metrics that exist")
+  @DisplayName("the alerts and the dashboard use only metrics that exist")
   void monitorsMetricsThatExist() throws IOException {
     mesh.world("slot=2");
 
@@ -103,7 +103,7 @@ class MetricsTest extends HttpTest {
 
   @Test
   @Tag("ecosystem")
-  @DisplayName("HT-13: each alert fires for its problem, once for all nodes")
+  @DisplayName("each alert fires for its problem, once for all nodes")
   void alertsFire() throws IOException {
     promtool("", "check", "rules", MONITORING.resolve("alerts.yml").toString());
     promtool("", "test", "rules", "src/test/resources/alerts-test.yml");
@@ -123,14 +123,14 @@ class MetricsTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-11: a node is ready while the control plane replies")
+  @DisplayName("a node is ready while the control plane replies")
   void isReadyWhileTheControlPlaneReplies() {
     assertThat(get("/ready").body()).isEqualTo("{\"status\":\"ready\"}\n");
     assertThat(get("/alive").body()).isEqualTo("{\"status\":\"alive\"}\n");
   }
 
   @Test
-  @DisplayName("HT-10, HT-11: the server reports a control plane that does not reply")
+  @DisplayName("the server reports a control plane that does not reply")
   void reportsAnUnresponsiveControlPlane() {
     String settings =
         "mesh.http { address = 0, ready-timeout = 50ms }, mesh.metrics.timeout = 50ms";

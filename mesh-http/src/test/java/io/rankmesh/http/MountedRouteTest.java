@@ -52,7 +52,7 @@ class MountedRouteTest {
   }
 
   @Test
-  @DisplayName("HT-15: the page and its links work under a prefix")
+  @DisplayName("the page and its links work under a prefix")
   void servesThePageUnderAPrefix() {
     URI page = app.url("/mesh/");
     assertThat(send(anonymous(app.url("/mesh"))).headers().firstValue("Location"))
@@ -69,7 +69,7 @@ class MountedRouteTest {
   }
 
   @Test
-  @DisplayName("HT-15: the API works under a prefix, at the URL that its description gives")
+  @DisplayName("the API works under a prefix, at the URL that its description gives")
   void servesTheApiUnderAPrefix() {
     World world = mesh.world("slot=1");
     URI description = app.url("/mesh/api/v1/openapi.json");
@@ -84,7 +84,7 @@ class MountedRouteTest {
   }
 
   @Test
-  @DisplayName("HT-15: a mounted route checks the token")
+  @DisplayName("a mounted route checks the token")
   void isSecureByDefault() {
     HttpResponse<String> refused = send(anonymous(app.url("/mesh/api/v1/worlds")));
 
@@ -94,7 +94,7 @@ class MountedRouteTest {
   }
 
   @Test
-  @DisplayName("HT-15: the route checks the host of its own paths, and leaves others alone")
+  @DisplayName("the route checks the host of its own paths, and leaves others alone")
   void leavesOtherPathsToTheApplication() {
     try (MeshRoute route = MeshRoute.create(Mesh.get(mesh.system()))) {
       Route routes = Directives.concat(route.route(), Directives.complete("application"));

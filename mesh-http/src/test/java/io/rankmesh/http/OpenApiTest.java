@@ -44,7 +44,7 @@ class OpenApiTest extends HttpTest {
    * with each word in the routes' sources. A path exists if an unsupported method gets 405.
    */
   @Test
-  @DisplayName("HT-2: the file describes exactly the paths and methods that the routes serve")
+  @DisplayName("the file describes exactly the paths and methods that the routes serve")
   void describesExactlyThePathsOfTheRoutes() throws Exception {
     Map<String, String> described = new TreeMap<>();
     for (var path : json(get("/api/v1/openapi.json")).get("paths").properties()) {
@@ -109,7 +109,7 @@ class OpenApiTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-2: the file describes exactly the parameters that the routes accept")
+  @DisplayName("the file describes exactly the parameters that the routes accept")
   void describesExactlyTheParametersOfTheRoutes() {
     JsonNode api = json(get("/api/v1/openapi.json"));
     for (var path : api.get("paths").properties()) {

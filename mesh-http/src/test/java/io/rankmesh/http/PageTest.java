@@ -108,7 +108,7 @@ class PageTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-14: the login URL logs in, and leaves the token in no address and no cookie")
+  @DisplayName("the login URL logs in, and leaves the token in no address and no cookie")
   void logsIn() {
     browser.get(http.address().toString());
     see("#connection", "token: missing");
@@ -123,7 +123,7 @@ class PageTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-15: the page works under the path prefix of an application")
+  @DisplayName("the page works under the path prefix of an application")
   void worksUnderAPrefix() {
     World world = train(2);
     try (MountedRoute app = new MountedRoute(mesh.system())) {
@@ -144,7 +144,7 @@ class PageTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("WP-1: a failure appears without a reload, with its cause and what to do")
+  @DisplayName("a failure appears without a reload, with its cause and what to do")
   void showsAFailure() {
     World world = train(8);
     load();
@@ -161,7 +161,7 @@ class PageTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("WP-2: 10,000 ranks fit on a phone, and each can be shown")
+  @DisplayName("10,000 ranks fit on a phone, and each can be shown")
   void showsManyRanksOnAPhone() {
     train(10_000);
     browser.executeCdpCommand(
@@ -183,7 +183,7 @@ class PageTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("WP-2: ranks are selected by keyboard, and a refresh keeps the focus")
+  @DisplayName("ranks are selected by keyboard, and a refresh keeps the focus")
   void isUsedByKeyboard() {
     World world = train(8);
     load();
@@ -204,7 +204,7 @@ class PageTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("WP-2: the page follows the rules of WCAG that a program can check")
+  @DisplayName("the page follows the rules of WCAG that a program can check")
   void isAccessible() throws IOException {
     World world = train(8);
     mesh.kill(world, 5);
@@ -233,7 +233,7 @@ class PageTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("WP-4: a leaking rank is named in the headline, the charts and the map")
+  @DisplayName("a leaking rank is named in the headline, the charts and the map")
   void explainsALeak() throws IOException {
     programs(
         """
@@ -265,7 +265,7 @@ class PageTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("WP-5: a refresh keeps the zoom of the charts and the colouring of the map")
+  @DisplayName("a refresh keeps the zoom of the charts and the colouring of the map")
   void keepsWhatTheUserHasChosen() {
     World world = train(8);
     load();
@@ -287,7 +287,7 @@ class PageTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("WP-6: a failed world is explained after its removal, even if its name is in use")
+  @DisplayName("a failed world is explained after its removal, even if its name is in use")
   void explainsAFinishedWorld() {
     programs(
         """
@@ -322,7 +322,7 @@ class PageTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("WP-3: a page without a connection shows how old it is, and continues by itself")
+  @DisplayName("a page without a connection shows how old it is, and continues by itself")
   void survivesALostConnection() {
     load();
     see("#summary", "No world is running");

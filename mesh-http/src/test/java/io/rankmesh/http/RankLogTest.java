@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class RankLogTest {
   @Test
-  @DisplayName("HT-3: lost output is an error that names the cause, unless some lines are left")
+  @DisplayName("lost output is an error that names the cause, unless some lines are left")
   void reportsLostOutput() {
     ProcId proc = ProcId.parse("train[1]");
     RankLog log = new RankLog(10);

@@ -54,7 +54,7 @@ class SecurityTest extends HttpTest {
   }
 
   @ParameterizedTest
-  @DisplayName("HT-6: only names of this server are accepted, which prevents DNS rebinding")
+  @DisplayName("only names of this server are accepted, which prevents DNS rebinding")
   @CsvSource({
     "localhost:80, 200",
     "LOCALHOST, 200",
@@ -76,14 +76,14 @@ class SecurityTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-6: a request needs one host")
+  @DisplayName("a request needs one host")
   void needsOneHost() throws IOException {
     assertThat(status("GET /alive HTTP/1.1")).isEqualTo("400");
     assertThat(status("GET /alive HTTP/1.1", "Host: localhost", "Host: evil")).isEqualTo("400");
   }
 
   @ParameterizedTest
-  @DisplayName("HT-6: a path has one spelling, and only files of the page are served")
+  @DisplayName("a path has one spelling, and only files of the page are served")
   @ValueSource(
       strings = {
         "//api/v1/worlds",
@@ -108,7 +108,7 @@ class SecurityTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-6: names in a path are checked")
+  @DisplayName("names in a path are checked")
   void checksNames() throws IOException {
     assertThat(status("GET /api/v1/worlds/..%2fhosts HTTP/1.1", "Host: localhost", authorization()))
         .isEqualTo("400");
@@ -117,7 +117,7 @@ class SecurityTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-9: large headers are refused")
+  @DisplayName("large headers are refused")
   void refusesLargeRequests() throws IOException {
     assertThat(status("GET /alive HTTP/1.1", "Host: localhost", "X: " + "x".repeat(8_000)))
         .isEqualTo("200");
@@ -134,13 +134,13 @@ class SecurityTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-9: a connection serves one request, so that it cannot be held open")
+  @DisplayName("a connection serves one request, so that it cannot be held open")
   void closesAConnectionAfterOneRequest() throws IOException {
     assertThat(raw("GET /alive HTTP/1.1", "Host: localhost")).contains("Connection: close");
   }
 
   @ParameterizedTest
-  @DisplayName("HT-8: errors have the security headers too")
+  @DisplayName("errors have the security headers too")
   @ValueSource(strings = {"/", "/alive", "/nothing", "/api/v1/worlds", "/./page.js"})
   void sendsSecurityHeaders(String path) throws IOException {
     assertThat(raw("GET " + path + " HTTP/1.1", "Host: localhost"))
@@ -149,7 +149,7 @@ class SecurityTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-9: connections beyond the limit are closed, and the others continue")
+  @DisplayName("connections beyond the limit are closed, and the others continue")
   void limitsConnections() throws IOException {
     List<Socket> idle = new ArrayList<>();
     try {
@@ -172,7 +172,7 @@ class SecurityTest extends HttpTest {
 
   @Test
   @Tag("faults")
-  @DisplayName("HT-9: a client that does not read a streamed response is disconnected")
+  @DisplayName("a client that does not read a streamed response is disconnected")
   void disconnectsClientsThatDoNotReadAStream() throws IOException {
     CompletableFuture<Void> cancelled = new CompletableFuture<>();
     Source<ByteString, ?> endless =
@@ -187,7 +187,7 @@ class SecurityTest extends HttpTest {
 
   @Test
   @Tag("faults")
-  @DisplayName("HT-9: a client that does not read a large response is disconnected")
+  @DisplayName("a client that does not read a large response is disconnected")
   void disconnectsClientsThatDoNotRead() throws IOException {
     withoutReading(
         HttpEntities.create(APPLICATION_OCTET_STREAM, new byte[32 << 20]),
@@ -228,7 +228,7 @@ class SecurityTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-7: every route but the health checks needs the token, on loopback too")
+  @DisplayName("SY-9: every route but the health checks needs the token, on loopback too")
   void needsTheToken() throws IOException {
     String host = "Host: localhost";
     List<String> open = new ArrayList<>();
@@ -250,7 +250,7 @@ class SecurityTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-14: each server has a token of its own in a private file, until it stops")
+  @DisplayName("each server has a token of its own in a private file, until it stops")
   void createsAToken() throws IOException {
     Path file;
     try (MeshHttp other = MeshHttp.start(Mesh.get(mesh.system()))) {
@@ -263,7 +263,7 @@ class SecurityTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-14: a configured token file is created once and kept")
+  @DisplayName("a configured token file is created once and kept")
   void keepsAConfiguredToken(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("token");
     String first = token(file);
@@ -274,7 +274,7 @@ class SecurityTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-14: a token that is short, or that all users can read, is refused")
+  @DisplayName("a token that is short, or that all users can read, is refused")
   void refusesWeakTokens(@TempDir Path directory) throws IOException {
     Path file = Files.writeString(directory.resolve("token"), "short");
     assertThatIllegalArgumentException()
@@ -311,7 +311,7 @@ class SecurityTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-7: the server listens on loopback unless a host is given")
+  @DisplayName("SY-9: the server listens on loopback unless a host is given")
   void listensOnLoopback() {
     assertThat(settings("address = 8080").requireAddress().getAddress().isLoopbackAddress())
         .isTrue();
@@ -327,7 +327,7 @@ class SecurityTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-9: clients that send slowly delay no other")
+  @DisplayName("clients that send slowly delay no other")
   void servesOthersBesideSlowClients() throws IOException {
     List<Socket> slow = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
@@ -354,7 +354,7 @@ class SecurityTest extends HttpTest {
     }
 
     @Test
-    @DisplayName("HT-9: a client that sends slowly is disconnected")
+    @DisplayName("a client that sends slowly is disconnected")
     void disconnectsSlowClients() throws IOException {
       try (Socket slow = startRequest(connect())) {
         assertThat(slow.getInputStream().read()).isEqualTo(-1);
@@ -364,7 +364,7 @@ class SecurityTest extends HttpTest {
     }
 
     @Test
-    @DisplayName("HT-9: a client cannot extend the timeout by sending one byte at a time")
+    @DisplayName("a client cannot extend the timeout by sending one byte at a time")
     void disconnectsClientsThatTrickle() throws IOException {
       try (Socket slow = connect()) {
         byte[] start = "GET /alive HTTP/1.1\r\nX: ".getBytes(StandardCharsets.UTF_8);

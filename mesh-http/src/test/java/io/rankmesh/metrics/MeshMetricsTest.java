@@ -45,7 +45,7 @@ class MeshMetricsTest {
   }
 
   @Test
-  @DisplayName("HT-16: the meters of a world follow its state, and disappear with it")
+  @DisplayName("the meters of a world follow its state, and disappear with it")
   void followsAWorld() {
     try (MeshMetrics metrics = MeshMetrics.polling(Mesh.get(system), Duration.ofSeconds(1))) {
       metrics.bindTo(registry);
@@ -74,7 +74,7 @@ class MeshMetricsTest {
   }
 
   @Test
-  @DisplayName("HT-16: meters report the latest refresh and its age")
+  @DisplayName("meters report the latest refresh and its age")
   void reportsItsAge() {
     try (MeshMetrics metrics = MeshMetrics.onDemand(Mesh.get(system))) {
       metrics.bindTo(registry);
@@ -90,7 +90,7 @@ class MeshMetricsTest {
   }
 
   @Test
-  @DisplayName("HT-16: gauges that a refresh cannot read are removed instead of going stale")
+  @DisplayName("gauges that a refresh cannot read are removed instead of going stale")
   void removesGaugesThatItCannotRead() {
     BoundMeters meters = new BoundMeters(registry, () -> 0);
     meters.update(Map.of(Metric.CONTROL_PLANE_EPOCH.with(), 3.0));
@@ -102,7 +102,7 @@ class MeshMetricsTest {
   }
 
   @Test
-  @DisplayName("HT-16: without a control plane, no gauge describes the mesh")
+  @DisplayName("without a control plane, no gauge describes the mesh")
   void reportsAnUnresponsiveControlPlane() {
     try (IsolatedNode node = new IsolatedNode("mesh.metrics.timeout = 50ms");
         MeshMetrics metrics = MeshMetrics.onDemand(Mesh.get(node.system()))) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** The gauges of a snapshot. */
 class SnapshotGaugesTest {
   @Test
-  @DisplayName("FA-22: a rank with a failed actor is not counted as alive")
+  @DisplayName("a rank with a failed actor is not counted as alive")
   void countsFailedActorsSeparately() {
     WorldId train = new WorldId("train");
     ProcInfo proc =

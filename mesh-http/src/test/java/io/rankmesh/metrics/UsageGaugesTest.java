@@ -31,7 +31,7 @@ class UsageGaugesTest {
           new Usage(RankSet.range(2, 3), false, Map.of(Measure.CPU, 1.0, Measure.WAIT, 0.0)));
 
   @Test
-  @DisplayName("US-38: each world has totals and maxima, and worlds beyond the limit share a tag")
+  @DisplayName("each world has totals and maxima, and worlds beyond the limit share a tag")
   void aggregatesWorlds() {
     List<WorldId> names =
         IntStream.range(0, SnapshotGauges.MAX_WORLDS + 2)
@@ -53,7 +53,7 @@ class UsageGaugesTest {
   }
 
   @Test
-  @DisplayName("US-38: the last sample of a rank that has ended does not count")
+  @DisplayName("the last sample of a rank that has ended does not count")
   void omitsEndedRanks() {
     WorldId name = new WorldId("w");
     WorldSnapshot.ProcInfo ended =

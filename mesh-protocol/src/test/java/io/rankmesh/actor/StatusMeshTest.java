@@ -18,7 +18,7 @@ class StatusMeshTest {
   private static final Status FAILED = new Status.Failed("out of memory in train[47].trainer");
 
   @Test
-  @DisplayName("AM-5: ranks with equal status are combined in the text")
+  @DisplayName("ranks with equal status are combined in the text")
   void combinesEqualRanksInItsText() {
     StatusMesh mesh =
         new StatusMesh(ValueMesh.filled(48, RUNNING).with(ValueOverlay.of(47, FAILED)));

@@ -25,7 +25,7 @@ class EnvironmentTest {
   }
 
   @Test
-  @DisplayName("HA-21: neither the text of a program nor an error shows the value of a variable")
+  @DisplayName("neither the text of a program nor an error shows the value of a variable")
   void hidesTheValuesOfVariables() {
     Environment.Exec program = new Environment.Exec("echo", List.of());
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class StackTraceTest {
   @Test
-  @DisplayName("FA-4: the innermost cause of a Java exception is found, with the user's own code")
+  @DisplayName("the innermost cause of a Java exception is found, with the user's own code")
   void findsTheCauseOfAJavaException() {
     String output =
         """
@@ -32,7 +32,7 @@ class StackTraceTest {
   }
 
   @Test
-  @DisplayName("FA-4: calls inside the libraries of the mesh are not the user's own code")
+  @DisplayName("calls inside the libraries of the mesh are not the user's own code")
   void skipsLibraries() {
     String trace =
         """
@@ -44,7 +44,7 @@ class StackTraceTest {
   }
 
   @Test
-  @DisplayName("FA-4: a wrapped exception is summarized with its innermost cause, once")
+  @DisplayName("a wrapped exception is summarized with its innermost cause, once")
   void namesTheInnermostCause() {
     String causes =
         """
@@ -70,7 +70,7 @@ class StackTraceTest {
   }
 
   @Test
-  @DisplayName("FA-4: a message of several lines does not hide the exception")
+  @DisplayName("a message of several lines does not hide the exception")
   void findsAnExceptionWithALongMessage() {
     List<String> output =
         List.of("java.lang.Error: one", "two", "three", "\tat shop.Main.main(Main.java:5)");
@@ -80,8 +80,7 @@ class StackTraceTest {
   }
 
   @Test
-  @DisplayName(
-      "FA-4: the exit of a JVM that ran out of memory is found, though it has no stack trace")
+  @DisplayName("the exit of a JVM that ran out of memory is found, though it has no stack trace")
   void findsAJvmWithoutMemory() {
     List<String> output =
         List.of("Terminating due to java.lang.OutOfMemoryError: Java heap space", "");
@@ -91,7 +90,7 @@ class StackTraceTest {
   }
 
   @Test
-  @DisplayName("FA-4: the last call in the user's own code of a Python program is found")
+  @DisplayName("the last call in the user's own code of a Python program is found")
   void findsAPythonError() {
     String output =
         """
@@ -112,7 +111,7 @@ class StackTraceTest {
   }
 
   @Test
-  @DisplayName("FA-4: output without an exception has none")
+  @DisplayName("output without an exception has none")
   void findsNothingInOtherOutput() {
     assertThat(StackTrace.find(List.of("ls: cannot access 'data': No such file or directory", "")))
         .isEmpty();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RanksAndPointsTest {
   private static final Shape SHAPE = Shape.parse("zone=2,host=3,gpu=4");
 
-  @ParameterizedTest(name = "SH-2: rank {0} is {1}")
+  @ParameterizedTest(name = "SH-1: rank {0} is {1}")
   @CsvSource(
       delimiter = '|',
       value = {
@@ -39,7 +39,7 @@ class RanksAndPointsTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  @DisplayName("SH-2: ranks and coordinates are inverse and have the same order in each shape")
+  @DisplayName("SH-1: ranks and coordinates are inverse and have the same order in each shape")
   void ranksAndCoordinatesAreInverse(long seed) {
     Random random = new Random(seed);
     for (int i = 0; i < 20; i++) {
@@ -74,7 +74,7 @@ class RanksAndPointsTest {
   }
 
   @Test
-  @DisplayName("SH-2: the last rank of the largest world has coordinates")
+  @DisplayName("SH-1: the last rank of the largest world has coordinates")
   void largeWorldsDoNotOverflow() {
     Shape line = Shape.of(Integer.MAX_VALUE);
     Shape cube = Shape.of(1290, 1290, 1290);
@@ -85,7 +85,7 @@ class RanksAndPointsTest {
     assertThat(cube.point(cube.size() - 1)).hasToString("d0=1289,d1=1289,d2=1289");
   }
 
-  @ParameterizedTest(name = "SH-2: rank {0} is refused")
+  @ParameterizedTest(name = "SH-1: rank {0} is refused")
   @ValueSource(ints = {-1, 24, Integer.MAX_VALUE, Integer.MIN_VALUE})
   void ranksOutsideTheShapeAreRefused(int rank) {
     assertThatThrownBy(() -> SHAPE.point(rank))
@@ -93,7 +93,7 @@ class RanksAndPointsTest {
         .hasMessage("rank " + rank + " is not in zone=2,host=3,gpu=4");
   }
 
-  @ParameterizedTest(name = "SH-2: {0},{1},{2} is refused for {3}")
+  @ParameterizedTest(name = "SH-1: {0},{1},{2} is refused for {3}")
   @CsvSource({"2,0,0,zone=2", "0,3,0,host=3", "0,0,4,gpu=4", "-1,0,0,zone=-1", "0,-1,5,host=-1"})
   void coordinatesOutsideTheShapeAreRefused(int zone, int host, int gpu, String naming) {
     assertThatThrownBy(() -> SHAPE.rank(zone, host, gpu))
@@ -102,7 +102,7 @@ class RanksAndPointsTest {
   }
 
   @Test
-  @DisplayName("SH-2: a wrong number of coordinates is refused")
+  @DisplayName("SH-1: a wrong number of coordinates is refused")
   void tooFewOrManyCoordinatesAreRefused() {
     for (int[] coordinates : List.of(new int[0], new int[] {1, 1}, new int[] {0, 0, 0, 0})) {
       assertThatThrownBy(() -> SHAPE.rank(coordinates))

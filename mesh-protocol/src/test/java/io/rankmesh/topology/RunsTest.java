@@ -32,7 +32,7 @@ class RunsTest {
     }
   }
 
-  @ParameterizedTest(name = "AM-5: of {0} runs each")
+  @ParameterizedTest(name = "of {0} runs each")
   @ValueSource(ints = {1, 10, 10_000, 100_000})
   void overlayingLooksAtEachRunAFewTimesOnly(int count) {
     for (int shift : new int[] {0, 1, 2, 3, 4 * count, 2 * count}) {

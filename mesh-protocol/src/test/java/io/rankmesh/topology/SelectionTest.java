@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SelectionTest {
   private static final int MAX = Integer.MAX_VALUE;
 
-  @ParameterizedTest(name = "SH-5: {0} is {1}")
+  @ParameterizedTest(name = "{0} is {1}")
   @CsvSource(
       delimiter = '|',
       value = {
@@ -67,7 +67,7 @@ class SelectionTest {
   }
 
   @Test
-  @DisplayName("SH-5: a list needs at least one position, and contains no position twice")
+  @DisplayName("a list needs at least one position, and contains no position twice")
   void aListWithoutOrWithRepeatedPositionsIsRefused() {
     refused(() -> Selection.list(), "a list needs at least one position");
     refused(() -> Selection.list(3, 1, 3), "position 3 occurs twice in a list of positions");
@@ -75,7 +75,7 @@ class SelectionTest {
   }
 
   @Test
-  @DisplayName("SH-5: a range needs at least one position")
+  @DisplayName("a range needs at least one position")
   void anEmptyRangeIsRefused() {
     refused(() -> Selection.range(3, 3), "a range needs an end after its start, was 3..3");
     refused(() -> Selection.range(3, 1), "a range needs an end after its start, was 3..1");

@@ -112,7 +112,7 @@ class ShapeTest {
   }
 
   @Test
-  @DisplayName("SH-3: an unknown shape has no size, no ranks and no points")
+  @DisplayName("SA-4: an unknown shape has no size, no ranks and no points")
   void unknownIsNoShapeOfAnySize() {
     Shape unknown = Shape.unknown();
 
@@ -129,7 +129,7 @@ class ShapeTest {
 
   @Test
   @DisplayName(
-      "SH-3: the unknown shape is unchanged by formatting and parsing, and equals no other shape")
+      "SA-4: the unknown shape is unchanged by formatting and parsing, and equals no other shape")
   void theUnknownShapeIsUnchangedByParsing() {
     assertThat(Shape.unknown()).hasToString("unknown").isEqualTo(Shape.parse("unknown"));
     assertThat(Shape.unknown()).isNotEqualTo(Shape.of(1));

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SliceNameTest {
   private static final Shape SHAPE = Shape.parse("host=2,gpu=8");
 
-  @ParameterizedTest(name = "SH-5: {0} is <{1}> of host=2,gpu=8")
+  @ParameterizedTest(name = "{0} is <{1}> of host=2,gpu=8")
   @CsvSource(
       delimiter = '|',
       value = {
@@ -79,7 +79,7 @@ class SliceNameTest {
         "train[host=1,host=0] | 13 | a dimension other than host",
         "train[2147483648] | 6 | a rank of at most 2147483647",
       })
-  @DisplayName("SH-5: the error for malformed text contains the position and the expected text")
+  @DisplayName("the error for malformed text contains the position and the expected text")
   void malformedTextIsRefusedWithItsPosition(String text, int position, String expected) {
     MalformedNameException e =
         catchThrowableOfType(MalformedNameException.class, () -> SliceName.parse(text));

@@ -18,7 +18,7 @@ class SlicePropertyTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  @DisplayName("SH-5: repeated selection equals repeated indexing of position lists")
+  @DisplayName("repeated selection equals repeated indexing of position lists")
   void compositionIsThatOfTheLists(long seed) {
     RandomSlices random = new RandomSlices(seed);
     for (int i = 0; i < 200; i++) {
@@ -45,7 +45,7 @@ class SlicePropertyTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  @DisplayName("SH-5: the ranks of members are dense, and their base ranks map back to them")
+  @DisplayName("the ranks of members are dense, and their base ranks map back to them")
   void ranksAndBaseRanksAreInverse(long seed) {
     RandomSlices random = new RandomSlices(seed);
     for (int i = 0; i < 200; i++) {
@@ -65,7 +65,7 @@ class SlicePropertyTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  @DisplayName("SH-5: a slice is unchanged by formatting and parsing, with or without its base")
+  @DisplayName("a slice is unchanged by formatting and parsing, with or without its base")
   void aSliceIsUnchangedByParsing(long seed) {
     RandomSlices random = new RandomSlices(seed);
     for (int i = 0; i < 500; i++) {
@@ -79,7 +79,7 @@ class SlicePropertyTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  @DisplayName("SH-5: slices of one base are equal when they have the same members in order")
+  @DisplayName("slices of one base are equal when they have the same members in order")
   void equalMeansTheSameMembers(long seed) {
     RandomSlices random = new RandomSlices(seed);
     for (int i = 0; i < 300; i++) {

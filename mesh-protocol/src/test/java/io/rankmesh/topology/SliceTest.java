@@ -15,7 +15,7 @@ class SliceTest {
   private static final Slice ALL = Slice.all(SHAPE);
 
   @Test
-  @DisplayName("SH-5: a slice keeps each member's base rank and has dense ranks of its own")
+  @DisplayName("a slice keeps each member's base rank and has dense ranks of its own")
   void hasRanksOfItsOwn() {
     Slice slice = ALL.at("host", 1).select("gpu", range(0, 8, 2));
 
@@ -40,7 +40,7 @@ class SliceTest {
   }
 
   @Test
-  @DisplayName("SH-5: the order of a list selection determines the ranks")
+  @DisplayName("the order of a list selection determines the ranks")
   void aListKeepsItsOrder() {
     Slice slice = ALL.select("gpu", list(5, 1));
 
@@ -50,7 +50,7 @@ class SliceTest {
   }
 
   @Test
-  @DisplayName("SH-5: a selection on a slice uses the positions in that slice")
+  @DisplayName("a selection on a slice uses the positions in that slice")
   void slicingASliceComposes() {
     Slice even = ALL.select("gpu", range(0, 8, 2));
 
@@ -176,7 +176,7 @@ class SliceTest {
   }
 
   @Test
-  @DisplayName("SH-3: the unknown shape has no slices")
+  @DisplayName("SA-4: the unknown shape has no slices")
   void anUnknownShapeHasNoSlices() {
     assertThatThrownBy(() -> Slice.all(Shape.unknown()))
         .isInstanceOf(IllegalStateException.class)
@@ -197,7 +197,7 @@ class SliceTest {
   }
 
   @Test
-  @DisplayName("SH-5: members can be selected by their ranks in the slice")
+  @DisplayName("members can be selected by their ranks in the slice")
   void selectsByRank() {
     Slice slice = Slice.parse(Shape.parse("zone=2,host=3,gpu=4"), "zone=1,gpu=1..4");
     Slice chosen = slice.select(rank -> rank % 3 != 1 && rank < 6);

@@ -22,7 +22,7 @@ class ValueMeshOfPartsTest {
   }
 
   @Test
-  @DisplayName("AM-5: an overlay replaces the values of a mesh")
+  @DisplayName("an overlay replaces the values of a mesh")
   void anOverlayReplacesValues() {
     ValueMesh<String> mesh = ValueMesh.filled(MILLION, "ok");
     ValueOverlay<String> overlay = new ValueOverlay<>(List.of(new Run<>(3, 5, "new")));
@@ -46,7 +46,7 @@ class ValueMeshOfPartsTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  @DisplayName("AM-5: applying overlays to a mesh equals setting values at ranks")
+  @DisplayName("applying overlays to a mesh equals setting values at ranks")
   void patchingIsPuttingValuesAtRanks(long seed) {
     Random random = new Random(seed);
     for (int i = 0; i < 200; i++) {
@@ -63,8 +63,7 @@ class ValueMeshOfPartsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "host=1", "gpu=0..8:2", "gpu=7+0", "host=1+0,gpu=3", "host=0,gpu=4"})
-  @DisplayName(
-      "SH-5: the mesh of a slice contains the values of its members, in the order of the slice")
+  @DisplayName("the mesh of a slice contains the values of its members, in the order of the slice")
   void aSliceHasTheValuesOfItsMembers(String text) {
     Slice slice = Slice.parse(Shape.parse("host=2,gpu=8"), text);
     for (int values : List.of(1, 2, 16)) {

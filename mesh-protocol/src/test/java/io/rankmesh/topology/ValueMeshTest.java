@@ -17,7 +17,7 @@ class ValueMeshTest {
   private static final int MILLION = 1_000_000;
 
   @Test
-  @DisplayName("AM-5: a mesh of 1,000,000 equal values is one run")
+  @DisplayName("a mesh of 1,000,000 equal values is one run")
   void equalValuesAreOneRun() {
     ValueMesh<String> filled = ValueMesh.filled(MILLION, "ok");
 
@@ -29,7 +29,7 @@ class ValueMeshTest {
   }
 
   @Test
-  @DisplayName("AM-5: equal neighbours are merged into one run")
+  @DisplayName("equal neighbours are merged into one run")
   void equalNeighboursMerge() {
     ValueMesh<String> apart =
         new ValueMesh<>(List.of(new Run<>(0, 2, "a"), new Run<>(2, 3, "a"), new Run<>(3, 4, "b")));
@@ -40,7 +40,7 @@ class ValueMeshTest {
   }
 
   @Test
-  @DisplayName("AM-5: a rank without a value is refused, and the error names the rank")
+  @DisplayName("a rank without a value is refused, and the error names the rank")
   void gapsAreRefused() {
     assertThatThrownBy(() -> new ValueMesh<>(List.of(new Run<>(0, 2, "a"), new Run<>(3, 4, "a"))))
         .isInstanceOf(IllegalArgumentException.class)
@@ -51,7 +51,7 @@ class ValueMeshTest {
   }
 
   @Test
-  @DisplayName("AM-5: a rank with two values is refused")
+  @DisplayName("a rank with two values is refused")
   void overlapsAreRefused() {
     assertThatThrownBy(() -> new ValueMesh<>(List.of(new Run<>(0, 2, "a"), new Run<>(1, 4, "b"))))
         .isInstanceOf(IllegalArgumentException.class)
@@ -67,7 +67,7 @@ class ValueMeshTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  @DisplayName("AM-5: values are returned by rank, in the minimum number of runs")
+  @DisplayName("values are returned by rank, in the minimum number of runs")
   void holdsOneValueForEveryRank(long seed) {
     Random random = new Random(seed);
     for (int i = 0; i < 50; i++) {

@@ -19,7 +19,7 @@ class ValueOverlayTest {
   private static final int RANKS = 30;
 
   @Test
-  @DisplayName("AM-5: where both overlays have a value, the right one is used")
+  @DisplayName("where both overlays have a value, the right one is used")
   void theRightOverlayReplacesTheLeft() {
     ValueOverlay<String> left = new ValueOverlay<>(List.of(new Run<>(0, 10, "old")));
     ValueOverlay<String> right =
@@ -36,7 +36,7 @@ class ValueOverlayTest {
   }
 
   @Test
-  @DisplayName("AM-5: equal neighbours of two overlays become one run")
+  @DisplayName("equal neighbours of two overlays become one run")
   void equalNeighboursMerge() {
     ValueOverlay<String> merged = ValueOverlay.<String>empty();
     for (int rank : List.of(3, 1, 2, 0)) {
@@ -53,7 +53,7 @@ class ValueOverlayTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  @DisplayName("AM-5: merging overlays equals merging maps from rank to value")
+  @DisplayName("merging overlays equals merging maps from rank to value")
   void mergesAsMapsDo(long seed) {
     Random random = new Random(seed);
     for (int i = 0; i < 200; i++) {
@@ -73,7 +73,7 @@ class ValueOverlayTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  @DisplayName("AM-5: three overlays can be merged in any grouping")
+  @DisplayName("three overlays can be merged in any grouping")
   void mergeIsAssociative(long seed) {
     Random random = new Random(seed);
     for (int i = 0; i < 100; i++) {

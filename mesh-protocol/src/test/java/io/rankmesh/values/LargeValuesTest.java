@@ -50,7 +50,7 @@ class LargeValuesTest {
         new ArrayList<>(List.of(random.longs(MB / 8).toArray())));
   }
 
-  @ParameterizedTest(name = "VA-4: value {index}")
+  @ParameterizedTest(name = "value {index}")
   @MethodSource("valuesOfOneMegabyte")
   void isCopiedOnceAtEachEndEvenInAnEnvelope(Object value) {
     Object[] arrived = new Object[1];
@@ -94,7 +94,7 @@ class LargeValuesTest {
   }
 
   @Test
-  @DisplayName("VA-4: neither the sender nor a receiver can change a payload")
+  @DisplayName("neither the sender nor a receiver can change a payload")
   void aPayloadIsASnapshot() {
     for (int length : new int[] {10, MB}) {
       byte[] bytes = new byte[length];
@@ -141,7 +141,7 @@ class LargeValuesTest {
         new Ticket("x".repeat(LIMIT + 1)));
   }
 
-  @ParameterizedTest(name = "VA-5: value {index}")
+  @ParameterizedTest(name = "value {index}")
   @MethodSource("valuesAboveTheLimit")
   void aValueAboveTheLimitIsRefusedWithItsSizeAndTheSetting(Object value) {
     assertThatThrownBy(() -> CODEC.encode(value))
@@ -151,7 +151,7 @@ class LargeValuesTest {
   }
 
   @Test
-  @DisplayName("VA-5: a value far above the limit is refused without being copied")
+  @DisplayName("a value far above the limit is refused without being copied")
   void aHugeValueIsOnlyMeasured() {
     List<long[]> huge = Collections.nCopies(100_000, new long[MB / 8]);
 
@@ -159,7 +159,7 @@ class LargeValuesTest {
   }
 
   @Test
-  @DisplayName("VA-5: an envelope does not count towards the limit")
+  @DisplayName("an envelope does not count towards the limit")
   void anEnvelopeIsNotLimited() {
     Payload params = CODEC.encode(new byte[LIMIT - 1]);
 
@@ -190,7 +190,7 @@ class LargeValuesTest {
   }
 
   @Test
-  @DisplayName("VA-5: a lack of heap fails only the message")
+  @DisplayName("a lack of heap fails only the message")
   void aLackOfHeapFailsOnlyTheMessage() {
     Payload payload = CODEC.encode(new Greedy(false));
 
@@ -206,7 +206,7 @@ class LargeValuesTest {
     return Stream.of(new byte[MB], new long[MB / 8], "x".repeat(MB), new Ticket("x".repeat(MB)));
   }
 
-  @ParameterizedTest(name = "VA-4: value {index} is not copied twice")
+  @ParameterizedTest(name = "value {index} is not copied twice")
   @MethodSource("valuesWithAnAttachment")
   void anAttachmentIsCopiedOnlyOnce(Object value) {
     Payload twice = CODEC.encode(List.of(value, value));

@@ -229,7 +229,7 @@ class OrdinaryValuesTest {
         new Tuple3<>(1L, "b", new Point(1, 2)));
   }
 
-  @ParameterizedTest(name = "VA-1: {0}")
+  @ParameterizedTest(name = "VA-2: {0}")
   @MethodSource("valuesThatKeepTheirClass")
   void arrivesUnchangedAloneInARecordAndInAList(Object value) {
     List<Object> arrived =
@@ -256,7 +256,7 @@ class OrdinaryValuesTest {
         new Range.Exclusive(0, 3, 1));
   }
 
-  @ParameterizedTest(name = "VA-1: {0}")
+  @ParameterizedTest(name = "VA-2: {0}")
   @MethodSource("valuesThatKeepTheirInterface")
   void arrivesAsAnEqualCollection(Object value) {
     assertThat(sent(value)).isEqualTo(value);
@@ -280,7 +280,7 @@ class OrdinaryValuesTest {
   }
 
   @Test
-  @DisplayName("VA-1: floating-point numbers keep their bits")
+  @DisplayName("VA-2: floating-point numbers keep their bits")
   void keepsTheBitsOfNaN() {
     long bits = 0x7ff8_0000_dead_beefL;
     double[] doubles = new double[20_000];
@@ -293,7 +293,7 @@ class OrdinaryValuesTest {
   }
 
   @Test
-  @DisplayName("VA-1: the declared types of fields and their elements need no marker")
+  @DisplayName("VA-2: the declared types of fields and their elements need no marker")
   void declaredTypesNeedNoMarker() {
     Unmarked one = new Unmarked("one");
     Map<Unmarked, Unmarked> map = new HashMap<>(Map.of(one, one));
@@ -357,7 +357,7 @@ class OrdinaryValuesTest {
       implements MeshSerializable {}
 
   @Test
-  @DisplayName("VA-1: the elements of an EnumMap keep their types")
+  @DisplayName("VA-2: the elements of an EnumMap keep their types")
   void anEnumMapKeepsItsElements() {
     ByColour full =
         new ByColour(
@@ -388,7 +388,7 @@ class OrdinaryValuesTest {
   }
 
   @Test
-  @DisplayName("VA-1: a getter may have another type than its field")
+  @DisplayName("VA-2: a getter may have another type than its field")
   void aGetterMayHaveAnotherTypeThanItsField() {
     Profile profile = new Profile();
     profile.nick = "nick";
@@ -411,7 +411,7 @@ class OrdinaryValuesTest {
   record Failed(Exception failure) implements MeshSerializable {}
 
   @Test
-  @DisplayName("VA-1: an exception with the marker keeps its message, fields, cause and stack")
+  @DisplayName("VA-2: an exception with the marker keeps its message, fields, cause and stack")
   void aMarkedExceptionArrives() {
     Rejected failure = new Rejected("why");
     failure.code = 7;
@@ -429,7 +429,7 @@ class OrdinaryValuesTest {
   record After(String text, Optional<Long> added) implements MeshSerializable {}
 
   @Test
-  @DisplayName("SY-2: a user's record can gain an Optional field")
+  @DisplayName("SY-7: a user's record can gain an Optional field")
   void aRecordCanGainAnOptionalField() {
     Payload before = CODEC.encode(new Before("a"));
     Payload after = CODEC.encode(new After("a", Optional.of(1L)));
@@ -515,7 +515,7 @@ class OrdinaryValuesTest {
   }
 
   @Test
-  @DisplayName("VA-3: the application's serializer wins, and its bindings stay as they are")
+  @DisplayName("the application's serializer wins, and its bindings stay as they are")
   void theApplicationsSerializerWins() {
     Stack<String> stack = new Stack<>();
     stack.push("top");
@@ -530,7 +530,7 @@ class OrdinaryValuesTest {
   record Price(Money money, Duration validity) implements MeshSerializable {}
 
   @Test
-  @DisplayName("VA-3: Jackson modules on the class path are used, and broken ones are reported")
+  @DisplayName("Jackson modules on the class path are used, and broken ones are reported")
   void usesTheModulesOnTheClassPath() {
     Price price = sent(new Price(new Money(1, 50), Duration.ofDays(1)));
 
@@ -543,7 +543,7 @@ class OrdinaryValuesTest {
   }
 
   @Test
-  @DisplayName("VA-3: Jackson modules do not change the mesh's own messages")
+  @DisplayName("Jackson modules do not change the mesh's own messages")
   void modulesDoNotChangeTheProtocol() {
     Gspawn spawn =
         new Gspawn(

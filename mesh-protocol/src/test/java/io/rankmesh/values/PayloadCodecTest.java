@@ -71,7 +71,7 @@ class PayloadCodecTest {
   record ReadOnce(byte[] bytes) implements MeshSerializable {}
 
   @Test
-  @DisplayName("VA-4: the codec does not keep a large value that it has read")
+  @DisplayName("the codec does not keep a large value that it has read")
   void keepsNoPayload() {
     WeakReference<byte[]> attachment = attachmentOfFirstRead();
 
@@ -91,7 +91,7 @@ class PayloadCodecTest {
 
   @ParameterizedTest
   @MethodSource("plainAnswers")
-  @DisplayName("AM-4: plain values can be serialized without a message around them")
+  @DisplayName("plain values can be serialized without a message around them")
   void plainAnswersAreUnchanged(Object answer) {
     assertThat(codec.decode(codec.encode(answer), answer.getClass())).isEqualTo(answer);
   }

@@ -25,13 +25,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The cause among the failures of a world (FA-1). */
+/** The cause among the failures of a world. */
 class RootCausesTest {
   private static final WorldId TRAIN = new WorldId("train");
   private static final Instant NOON = Instant.parse("2026-11-21T12:00:00Z");
 
   @RepeatedTest(20)
-  @DisplayName("FA-1: the cause is first among 40 failures that follow, in any order of reports")
+  @DisplayName("the cause is first among 40 failures that follow, in any order of reports")
   void theCauseIsFirst(RepetitionInfo repetition) {
     List<RankFailure> failures = new ArrayList<>();
     failures.add(exited(17, 100, "java.lang.IllegalStateException: bad record 4711"));
@@ -66,7 +66,7 @@ class RootCausesTest {
   }
 
   @Test
-  @DisplayName("FA-1: the loss of a host comes before the failures that were reported earlier")
+  @DisplayName("the loss of a host comes before the failures that were reported earlier")
   void aLostHostExplainsTheOthers() {
     WorldProblems problems =
         RootCauses.of(
@@ -84,7 +84,7 @@ class RootCausesTest {
   }
 
   @Test
-  @DisplayName("FA-1: a failure that names another failed rank follows from it")
+  @DisplayName("a failure that names another failed rank follows from it")
   void aNamedRankIsTheCause() {
     WorldProblems problems =
         RootCauses.of(
@@ -101,7 +101,7 @@ class RootCausesTest {
   }
 
   @Test
-  @DisplayName("FA-1: a cause that names one of its victims stays the cause")
+  @DisplayName("a cause that names one of its victims stays the cause")
   void aNamedVictimIsNoCause() {
     WorldProblems problems =
         RootCauses.of(
@@ -113,7 +113,7 @@ class RootCausesTest {
   }
 
   @RepeatedTest(20)
-  @DisplayName("FA-1: the only rank with an error of its kind is the cause, though reported last")
+  @DisplayName("the only rank with an error of its kind is the cause, though reported last")
   void theOddOneIsTheCause(RepetitionInfo repetition) {
     List<RankFailure> failures = new ArrayList<>();
     failures.add(exited(17, 900, "shop.BadRecord: 4711"));
@@ -133,7 +133,7 @@ class RootCausesTest {
   }
 
   @Test
-  @DisplayName("FA-1: the odd one is the cause, though others fail with an exception of its type")
+  @DisplayName("the odd one is the cause, though others fail with an exception of its type")
   void aRareTextIsTheCause() {
     List<RankFailure> failures = new ArrayList<>();
     for (int rank = 0; rank < 40; rank++) {
@@ -149,7 +149,7 @@ class RootCausesTest {
   }
 
   @Test
-  @DisplayName("FA-1: a missing module on many ranks is the cause of another error on one rank")
+  @DisplayName("a missing module on many ranks is the cause of another error on one rank")
   void aDefectOfTheInstallationIsACause() {
     List<RankFailure> failures = new ArrayList<>();
     for (int rank = 1; rank < 8; rank++) {
@@ -161,7 +161,7 @@ class RootCausesTest {
   }
 
   @Test
-  @DisplayName("FA-1: ranks that were killed together do not follow from a single error")
+  @DisplayName("ranks that were killed together do not follow from a single error")
   void ranksThatWereKilledAreNoSymptoms() {
     List<RankFailure> failures = new ArrayList<>();
     for (int rank = 0; rank < 8; rank++) {
@@ -175,7 +175,7 @@ class RootCausesTest {
   }
 
   @Test
-  @DisplayName("FA-1: a process that stood still has failed before those that waited for it")
+  @DisplayName("a process that stood still has failed before those that waited for it")
   void aSilentProcessIsTheCause() {
     ProcExit.Outcome silent = new ProcExit.Outcome.Unresponsive(Duration.ofSeconds(20));
 
@@ -190,7 +190,7 @@ class RootCausesTest {
   }
 
   @Test
-  @DisplayName("FA-1: independent causes are both listed, in order of time")
+  @DisplayName("independent causes are both listed, in order of time")
   void independentCausesAreListed() {
     WorldProblems problems =
         RootCauses.of(
@@ -205,7 +205,7 @@ class RootCausesTest {
   }
 
   @Test
-  @DisplayName("FA-1: without another cause, the first broken connection is the cause")
+  @DisplayName("without another cause, the first broken connection is the cause")
   void aSymptomWithoutACauseIsListed() {
     WorldProblems problems =
         RootCauses.of(
@@ -221,7 +221,7 @@ class RootCausesTest {
   }
 
   @Test
-  @DisplayName("FA-1: an actor that failed long ago does not explain the end of a process")
+  @DisplayName("an actor that failed long ago does not explain the end of a process")
   void anOldFailureOfAnActorComesLast() {
     WorldProblems problems =
         RootCauses.of(
@@ -254,7 +254,7 @@ class RootCausesTest {
         "psycopg2.OperationalError: server closed the connection unexpectedly",
         "shop.NoData: worker 2 sends nothing"
       })
-  @DisplayName("FA-1: errors about peers follow from an earlier failure")
+  @DisplayName("errors about peers follow from an earlier failure")
   void errorsAboutPeersAreSymptoms(String error) {
     WorldProblems problems =
         RootCauses.of(List.of(exited(1, 0, error), exited(2, 500, "ValueError: no data")));
@@ -263,7 +263,7 @@ class RootCausesTest {
   }
 
   @Test
-  @DisplayName("FA-2: equal failures differ in numbers only, not in exit codes or places")
+  @DisplayName("equal failures differ in numbers only, not in exit codes or places")
   void equalFailuresAreOne() {
     List<RankFailure> failures =
         IntStream.range(0, 5)
@@ -281,7 +281,7 @@ class RootCausesTest {
   }
 
   @Test
-  @DisplayName("FA-4: a failure keeps the last lines of output")
+  @DisplayName("a failure keeps the last lines of output")
   void theLastOutputIsKept() {
     List<String> lines = IntStream.range(0, 50).mapToObj(line -> "line " + line).toList();
     ProcExit exit = new ProcExit(new ProcExit.Outcome.Exited(1), lines, Optional.of(NOON));
@@ -294,7 +294,7 @@ class RootCausesTest {
   }
 
   @Test
-  @DisplayName("FA-1: the time between the first and the last failure includes those that follow")
+  @DisplayName("the time between the first and the last failure includes those that follow")
   void theDurationIncludesWhatFollows() {
     WorldProblems problems =
         RootCauses.of(
@@ -306,7 +306,7 @@ class RootCausesTest {
   }
 
   @Test
-  @DisplayName("FA-20: a victim that was stopped after its exception is grouped with the others")
+  @DisplayName("a victim that was stopped after its exception is grouped with the others")
   void aStoppedVictimIsNoCause() {
     List<RankFailure> failures = new ArrayList<>();
     IntStream.range(0, 3)

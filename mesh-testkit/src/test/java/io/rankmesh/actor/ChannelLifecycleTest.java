@@ -54,7 +54,7 @@ class ChannelLifecycleTest {
   }
 
   @Test
-  @DisplayName("RT-12: a killed process is named as the cause; a later channel reaches the next")
+  @DisplayName("a killed process is named as the cause; a later channel reaches the next")
   void aKilledProcessReturnsMessagesWithItsSignal() {
     try (TestMesh mesh = TestMesh.start()) {
       World world = mesh.world(twoSlots("slot=2").jvm().respawn());
@@ -77,7 +77,7 @@ class ChannelLifecycleTest {
   }
 
   @Test
-  @DisplayName("RT-12: a planned stop returns the messages of a channel, and is named as the cause")
+  @DisplayName("a planned stop returns the messages of a channel, and is named as the cause")
   void aPlannedStopReturnsMessages() {
     try (TestMesh mesh = TestMesh.start()) {
       World world = mesh.world(twoSlots("slot=2").jvm().gracePeriod(Duration.ofHours(1)));
@@ -102,7 +102,7 @@ class ChannelLifecycleTest {
   }
 
   @Test
-  @DisplayName("RT-12: a message for a member that is never spawned is returned after a timeout")
+  @DisplayName("a message for a member that is never spawned is returned after a timeout")
   void aMessageDoesNotWaitForTheSpawnForever() {
     String settings = "mesh.link { delivery-timeout = 500ms, advanced.lease = 200ms }";
     try (TestMesh mesh = TestMesh.start(1, settings)) {

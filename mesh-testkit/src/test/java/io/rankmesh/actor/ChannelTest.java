@@ -81,7 +81,7 @@ class ChannelTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
-  @DisplayName("RT-12: messages of any size reach a busy member once and in order")
+  @DisplayName("messages of any size reach a busy member once and in order")
   void messagesReachABusyMemberInOrder(int peer) {
     unblocked = new CountDownLatch(1);
     get(spawn(world).at(peer).deliver(new Block()));
@@ -97,7 +97,7 @@ class ChannelTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  @DisplayName("RT-12: messages wait for the opening up to a limit, even if their channel closes")
+  @DisplayName("messages wait for the opening up to a limit, even if their channel closes")
   void messagesWaitUntilTheChannelIsOpened(int peer) {
     spawn(world);
     Channel<String> channel = open(0, "c");
@@ -119,7 +119,7 @@ class ChannelTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  @DisplayName("RT-12: a message is returned with the failure of a member that never opened")
+  @DisplayName("a message is returned with the failure of a member that never opened")
   void theFailureOfTheMemberIsTheReason(int peer) {
     ActorMesh<Command> members = spawn(world);
     CompletableFuture<Done> waiting = open(0, "c").deliver(peer, "waits");
@@ -133,7 +133,7 @@ class ChannelTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  @DisplayName("RT-12: a channel closes on request or with its actor, and its name stays used")
+  @DisplayName("a channel closes on request or with its actor, and its name stays used")
   void aClosedChannelReturnsMessages(int peer) {
     ActorMesh<Command> members = spawn(world);
     open(peer, "closed").close();
@@ -152,7 +152,7 @@ class ChannelTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  @DisplayName("RT-12: a receiver that throws gets further messages; one of another type, none")
+  @DisplayName("a receiver that throws gets further messages; one of another type, none")
   void aFaultyReceiverHarmsNobody(int peer) {
     spawn(world);
     context(peer).ports().channel("c", String.class, text -> received.add(text.substring(1)));
@@ -169,7 +169,7 @@ class ChannelTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  @DisplayName("RT-12: a channel does not reach another spawn of the same name")
+  @DisplayName("a channel does not reach another spawn of the same name")
   void anotherSpawnIsNotReached(int peer) {
     get(spawn(world).at(peer).stop());
     spawn(world.at(peer));
@@ -181,7 +181,7 @@ class ChannelTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  @DisplayName("RT-12: only a later channel reaches the successor of a failed member")
+  @DisplayName("only a later channel reaches the successor of a failed member")
   void onlyALaterChannelReachesARestartedMember(int peer) {
     ActorMesh<Command> members =
         get(world.spawn(name, TYPE, new Params(), Ownership.restartOnFailure()));
@@ -203,7 +203,7 @@ class ChannelTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  @DisplayName("RT-12: a killed rank fails a channel, and only a later one reaches its successor")
+  @DisplayName("a killed rank fails a channel, and only a later one reaches its successor")
   void aKilledRankReturnsMessages(int peer) {
     ActorMesh<Command> members =
         get(world.spawn(name, TYPE, new Params(), Ownership.restartOnFailure()));

@@ -126,7 +126,7 @@ class HostGreetingTest {
   }
 
   @Test
-  @DisplayName("HA-6: a host on the control plane's own node is found even if it starts later")
+  @DisplayName("a host on the control plane's own node is found even if it starts later")
   void aHostThatStartsLaterIsFound() {
     ProcAddress later = new ProcAddress(plane.systemActorPath("late-host"));
     plane.membership.publish(new MembershipEvent.HostUp(TestPlane.node("h"), later, "0.1.0"));

@@ -153,7 +153,7 @@ class SubscriptionTest {
   }
 
   @Test
-  @DisplayName("TM-4: a world survives the pauses of its creator, but not its exit")
+  @DisplayName("a world survives the pauses of its creator, but not its exit")
   void aWorldSurvivesThePausesOfItsCreator() {
     createWithSilentCreator();
 
@@ -171,7 +171,7 @@ class SubscriptionTest {
   }
 
   @Test
-  @DisplayName("TM-4: a world stops if its creator's node responds, but renews nothing")
+  @DisplayName("a world stops if its creator's node responds, but renews nothing")
   void aWorldStopsIfAnotherProcessRespondsForItsCreator() {
     createWithSilentCreator();
     plane.membership.creatorsAre(Presence.RESPONSIVE);
@@ -182,7 +182,7 @@ class SubscriptionTest {
   }
 
   @Test
-  @DisplayName("TM-4: a creator that was silent for too long learns why its world is gone")
+  @DisplayName("a creator that was silent for too long learns why its world is gone")
   void aCreatorLearnsOfTheEvictionThatItHasMissed() {
     createWithSilentCreator();
     plane.timePasses(SILENT_CREATOR);

@@ -184,7 +184,7 @@ class SystemStopTest {
   }
 
   @Test
-  @DisplayName("US-22: a job that fails because its world is being stopped is not recorded")
+  @DisplayName("a job that fails because its world is being stopped is not recorded")
   void ignoresResultsDuringTheStop() {
     TestProbe<Object> recorder = KIT.createTestProbe();
     plane.system.tell(

@@ -47,7 +47,7 @@ class CommandsIT {
   }
 
   @Test
-  @DisplayName("AM-1, SA-8, SA-16: a world is created, shown, refused twice, stopped")
+  @DisplayName("SA-8, SA-16: a world is created, shown, refused twice, stopped")
   void managesAWorld() {
     Ran created = mesh.run("world", "create", "train", "--shape", "slot=1", "--label=team=a");
     assertThat(created.succeeds().stdout().get(0)).isEqualTo("world train is LIVE");
@@ -133,7 +133,7 @@ class CommandsIT {
 
   @Test
   @Tag("faults")
-  @DisplayName("HA-6: a host reports why its seed does not answer, and continues to try")
+  @DisplayName("a host reports why its seed does not answer, and continues to try")
   void reportsASeedThatDoesNotAnswer() {
     String otherName = mesh.seed().replace("127.0.0.1", "localhost");
     try (Program host = Program.mesh("host", "--seed", otherName)) {
@@ -146,14 +146,14 @@ class CommandsIT {
   }
 
   @Test
-  @DisplayName("AM-8: one seed that answers is enough")
+  @DisplayName("one seed that answers is enough")
   void triesEverySeed() {
     mesh.run("world", "list", "--seed", NOBODY).succeeds();
   }
 
   @Test
   @Tag("faults")
-  @DisplayName("AM-1: the creation of a world continues after Ctrl-C, and the command says so")
+  @DisplayName("the creation of a world continues after Ctrl-C, and the command says so")
   void reportsThatAnInterruptedCreationContinues() {
     try (Program create = mesh.start("world", "create", "half", "--shape=host=2,slot=1")) {
       create.stderr().awaitLine("world half: 1 of 2 procs have joined");
@@ -219,7 +219,7 @@ class CommandsIT {
 
   @Test
   @DisplayName(
-      "AM-1, HA-4: a world whose proc exits fails with the rank and the exit code, and its log "
+      "HA-4: a world whose proc exits fails with the rank and the exit code, and its log "
           + "can be read")
   void reportsWhyAWorldCouldNotBeCreated() {
     Ran failed = create("dies", "echo one; echo two >&2; echo three; exit 3", "--ready=never");
@@ -291,7 +291,7 @@ class CommandsIT {
 
   @Test
   @Tag("faults")
-  @DisplayName("HA-14: logs prints the output of all ranks until their world ends")
+  @DisplayName("logs prints the output of all ranks until their world ends")
   void printsTheOutputOfAllRanks() {
     String script = "echo same; [ $RANK = 0 ] || echo own $RANK; exec sleep 600";
     mesh.run(
@@ -316,7 +316,7 @@ class CommandsIT {
   }
 
   @Test
-  @DisplayName("HA-14: logs fails for a LOCAL proc, and the error contains the reason")
+  @DisplayName("logs fails for a LOCAL proc, and the error contains the reason")
   void explainsAMissingLog() {
     mesh.run("world", "create", "inside", "--shape", "slot=1").succeeds();
 

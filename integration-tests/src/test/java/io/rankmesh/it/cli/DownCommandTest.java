@@ -47,7 +47,7 @@ class DownCommandTest {
   }
 
   @Test
-  @DisplayName("SY-12: a host without a control plane downs nodes only if all are unreachable")
+  @DisplayName("a host without a control plane downs nodes only if all are unreachable")
   void downsOnlyUnreachableMembers() {
     String host = start(MeshRoles.HOST);
     String control = start(MeshRoles.SYSTEM);

@@ -33,7 +33,7 @@ class FinishedWorldsIT {
   }
 
   @Test
-  @DisplayName("US-21, US-25: an evicted world stays visible with its cause")
+  @DisplayName("an evicted world stays visible with its cause")
   void showsAnEvictedWorld() {
     Ran created = mesh.run("world", "create", "job", "--shape=slot=1", "--procs=jvm", "--json");
     ProcessHandle.of(created.json().at("/procs/0/pid").asLong()).orElseThrow().destroyForcibly();
@@ -50,7 +50,7 @@ class FinishedWorldsIT {
   }
 
   @Test
-  @DisplayName("US-21, US-25: a job that has failed fast keeps its cause, exits and output")
+  @DisplayName("a job that has failed fast keeps its cause, exits and output")
   void showsAFailedJob() {
     String script = "echo rank $RANK; [ $RANK = 0 ] && exec sleep 600; echo no data >&2; exit 3";
     String[] run = {
@@ -73,7 +73,7 @@ class FinishedWorldsIT {
   }
 
   @Test
-  @DisplayName("US-22: the worlds of a driver that fails have failed")
+  @DisplayName("the worlds of a driver that fails have failed")
   void showsAFailedDriver(@TempDir Path classes) throws IOException {
     ConsumerProject.copyPackage(GreetingProgram.class, classes);
     try (Program job = Program.mesh("run", "--seed", mesh.seed(), classes.toString(), "--fail");

@@ -66,7 +66,7 @@ class JobControlIT {
 
   @ParameterizedTest
   @EnumSource
-  @DisplayName("RU-2, RU-3: ranks get warnings, are suspended, and choose the exit code at SIGTERM")
+  @DisplayName("ranks get warnings, are suspended, and choose the exit code at SIGTERM")
   void forwardsSignals(Where where) {
     String traps =
         "trap 'echo usr1 $RANK' USR1; trap 'echo usr2 $RANK' USR2; trap 'echo term; exit 99' TERM; ";
@@ -88,7 +88,7 @@ class JobControlIT {
   }
 
   @Test
-  @DisplayName("RU-3: SIGCONT cancels a suspension that is still under way")
+  @DisplayName("SIGCONT cancels a suspension that is still under way")
   void resumesBeforeItsHostHasReplied() throws IOException {
     try (Program run = run(Where.RUNNING_MESH, application())) {
       run.stdout().awaitLine("ready");
@@ -110,7 +110,7 @@ class JobControlIT {
   }
 
   @Test
-  @DisplayName("RU-2: Ctrl-C also ends the script that runs the command")
+  @DisplayName("Ctrl-C also ends the script that runs the command")
   void abortsAScript() {
     List<String> script = List.of("bash", "-c", "\"$@\"; echo next", "bash");
     try (Program run = Program.meshThrough(script, "run", "--port=0", "--", "sh", "-c", LOOP)) {
@@ -124,7 +124,7 @@ class JobControlIT {
   }
 
   @Test
-  @DisplayName("HA-10: input arrives completely from a non-blocking pipe that runs empty")
+  @DisplayName("input arrives completely from a non-blocking pipe that runs empty")
   void readsNonBlockingInput() {
     String nonBlocking =
         "import os, sys; os.set_blocking(0, False); os.execvp(sys.argv[1], sys.argv[1:])";
@@ -149,7 +149,7 @@ class JobControlIT {
   }
 
   @Test
-  @DisplayName("RU-2: another SIGTERM changes nothing, and Ctrl-C then kills the job")
+  @DisplayName("another SIGTERM changes nothing, and Ctrl-C then kills the job")
   void killsAtCtrlC() {
     String traps = "trap 'echo term' TERM; trap 'echo usr1' USR1; ";
     try (Program run = run(Where.RUNNING_MESH, "--grace=1h", "--", "sh", "-c", traps + LOOP)) {
@@ -170,7 +170,7 @@ class JobControlIT {
   }
 
   @Test
-  @DisplayName("RU-4: at the time limit, the stacks are printed and the job is stopped")
+  @DisplayName("at the time limit, the stacks are printed and the job is stopped")
   void stopsAtTheTimeLimit() {
     try (Program run = run(Where.OWN_MESH, "--time-limit=3s", "--", "sleep", "600")) {
       assertThat(run.awaitExit()).isEqualTo(124);
@@ -183,7 +183,7 @@ class JobControlIT {
 
   @ParameterizedTest
   @EnumSource
-  @DisplayName("RU-1, RU-2: a driver gets --config, and can use its ranks after Ctrl-C")
+  @DisplayName("a driver gets --config, and can use its ranks after Ctrl-C")
   void letsADriverSaveItsState(Where where) throws Exception {
     Path config = Files.writeString(directory.resolve("job.conf"), "mesh.client.ask-timeout = 77s");
     try (Program run = run(where, "--grace=1h", "--http=0", "--config=" + config, application())) {
@@ -221,7 +221,7 @@ class JobControlIT {
   }
 
   @Test
-  @DisplayName("RU-1: the worlds of an application do not outlive a killed command")
+  @DisplayName("the worlds of an application do not outlive a killed command")
   void leavesNoWorldBehindWhenItIsKilled() throws IOException {
     try (RunningMesh mesh = new RunningMesh("mesh.system.subscription-lease=10s");
         Program run = Program.mesh("run", "--seed", mesh.seed(), application())) {

@@ -33,7 +33,7 @@ class LanguagesIT {
   @TempDir private Path directory;
 
   @Test
-  @DisplayName("VA-1, VA-3: Kotlin's data classes need no Jackson module, and other classes use it")
+  @DisplayName("VA-2: Kotlin's data classes need no Jackson module, and other classes use it")
   void kotlinValuesArriveUnchanged() throws IOException {
     Path app = directory.resolve("app.jar");
     compile(
@@ -50,7 +50,7 @@ class LanguagesIT {
   }
 
   @Test
-  @DisplayName("VA-1: Scala's collections and case classes arrive unchanged")
+  @DisplayName("VA-2: Scala's collections and case classes arrive unchanged")
   void scalaValuesArriveUnchanged() throws IOException {
     Path app = directory.resolve("app.jar");
     compile("scala.tools.nsc.Main", List.of("-d", app.toString()), "Values.scala");

@@ -15,7 +15,7 @@ class LostOutputIT {
   private static final String SCRIPT = "trap 'seq 200000; exit' TERM; echo up; sleep 600 & wait";
 
   @Test
-  @DisplayName("OU-2: a host that shuts down delivers all output, and a killed one is reported")
+  @DisplayName("OU-1: a host that shuts down delivers all output, and a killed one is reported")
   void theOutputOfAHostThatExits() {
     try (RunningMesh mesh = new RunningMesh()) {
       try (Program run = start(mesh)) {
@@ -38,7 +38,7 @@ class LostOutputIT {
   }
 
   @Test
-  @DisplayName("RU-12: a job that recovers from the loss of a host succeeds")
+  @DisplayName("a job that recovers from the loss of a host succeeds")
   void aJobSurvivesTheLossOfItsOutput() {
     String script = "[ $TORCHELASTIC_RESTART_COUNT != 0 ] || { echo up; sleep 600; }";
     try (RunningMesh mesh = new RunningMesh();

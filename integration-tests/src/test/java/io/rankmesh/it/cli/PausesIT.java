@@ -37,7 +37,7 @@ class PausesIT {
               "akka.cluster.split-brain-resolver.stable-after=1s");
 
   @Test
-  @DisplayName("TM-2, TM-3: an application and a program survive a pause of all their processes")
+  @DisplayName("TM-1: an application and a program survive a pause of all their processes")
   void jobsSurviveAPause(@TempDir Path classes) throws IOException {
     ConsumerProject.copyPackage(AskingProgram.class, classes);
     try (Program program = IMPATIENT.start("run", "--port=0", "--stdin", "--", "sh", "-c", READ);
@@ -59,7 +59,7 @@ class PausesIT {
   }
 
   @Test
-  @DisplayName("TM-4: a mesh waits for a paused `mesh run`, and tells it if it has waited in vain")
+  @DisplayName("a mesh waits for a paused `mesh run`, and tells it if it has waited in vain")
   void aRunningMeshWaitsForAPausedCommand() {
     try (RunningMesh mesh =
             new RunningMesh(LEASE, RENEWAL, "mesh.system.silent-creator-timeout=16s");

@@ -21,7 +21,7 @@ class ProblemsIT {
   private static final String PLACE = "io.rankmesh.it.program.DependentRanks.load";
 
   @Test
-  @DisplayName("FA-1, FA-4: mesh run names the rank that failed first, and where in its code")
+  @DisplayName("mesh run names the rank that failed first, and where in its code")
   void aRunNamesTheCause() {
     try (Program run =
         Program.mesh(
@@ -45,8 +45,7 @@ class ProblemsIT {
   }
 
   @Test
-  @DisplayName(
-      "FA-1, FA-2: mesh world show names the rank that failed first, and counts the others")
+  @DisplayName("mesh world show names the rank that failed first, and counts the others")
   void aWorldShowsTheCause() throws Exception {
     try (RunningMesh mesh = new RunningMesh()) {
       mesh.run(

@@ -54,7 +54,7 @@ class ProgramEnvironmentIT {
   }
 
   @Test
-  @DisplayName("HA-21: a rank has the user's variables and limit, and none of the launcher's")
+  @DisplayName("a rank has the user's variables and limit, and none of the launcher's")
   void aRankHasTheUsersEnvironment() throws IOException {
     String script =
         """
@@ -75,7 +75,7 @@ class ProgramEnvironmentIT {
   }
 
   @Test
-  @DisplayName("HA-20, HA-21: a running mesh gets the caller's arguments, directory and variables")
+  @DisplayName("a running mesh gets the caller's arguments, directory and variables")
   void aRunningMeshGetsWhatTheCallerPassesOn() throws IOException {
     Path tool = Files.createDirectory(directory.resolve("venv")).resolve("tool");
     Files.writeString(tool, "printf '%s\\0' \"$@\" \"$TOKEN\" \"${OTHER-unset}\" >received");
@@ -99,7 +99,7 @@ class ProgramEnvironmentIT {
   }
 
   @Test
-  @DisplayName("HA-23: ranks and clients use the port range, and fail if it is exhausted")
+  @DisplayName("ranks and clients use the port range, and fail if it is exhausted")
   void ranksAndClientsUseThePortRange() {
     int port = ReservedPorts.next();
     String range = "mesh.port-range=" + port + "-" + port;

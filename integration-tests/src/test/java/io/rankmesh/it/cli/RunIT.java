@@ -120,7 +120,7 @@ class RunIT {
   }
 
   @Test
-  @DisplayName("HA-9, HA-10: programs on a running mesh get their files, and rank 0 the input")
+  @DisplayName("programs on a running mesh get their files, and rank 0 the input")
   void sendsFilesAndInputToARunningMesh() throws IOException {
     Path script = Files.writeString(directory.resolve("sum.sh"), "#!/bin/sh\nsha256sum - data/*");
     Path data = Files.createDirectory(directory.resolve("data"));

@@ -31,13 +31,13 @@ class RunOutputIT {
   @TempDir private Path directory;
 
   @Test
-  @DisplayName("RU-10: a slow reader gets every byte of every rank, on its own stream")
+  @DisplayName("a slow reader gets every byte of every rank, on its own stream")
   void deliversEverythingFromItsOwnMesh() throws IOException {
     deliversEverything(OWN_MESH);
   }
 
   @Test
-  @DisplayName("RU-10: so does a reader of a running mesh, and a single rank's bytes are unchanged")
+  @DisplayName("so does a reader of a running mesh, and a single rank's bytes are unchanged")
   void deliversEverythingFromARunningMesh() throws IOException {
     try (RunningMesh mesh = new RunningMesh()) {
       String seed = "--seed=" + mesh.seed();
@@ -104,7 +104,7 @@ class RunOutputIT {
   }
 
   @Test
-  @DisplayName("RU-11: --output writes the streams of all starts of each rank to files")
+  @DisplayName("--output writes the streams of all starts of each rank to files")
   void writesFiles() {
     String script =
         """
@@ -125,7 +125,7 @@ class RunOutputIT {
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  @DisplayName("RU-12: a full disk is reported, and stops the job")
+  @DisplayName("a full disk is reported, and stops the job")
   void reportsAFullDisk() {
     try (Program run = run("\"$@\" >/dev/full", "exec yes", OWN_MESH)) {
       assertThat(run.awaitExit()).isEqualTo(1);
@@ -137,7 +137,7 @@ class RunOutputIT {
   }
 
   @Test
-  @DisplayName("RU-12: a closed stdout stops the job like SIGPIPE, and stderr still arrives")
+  @DisplayName("a closed stdout stops the job like SIGPIPE, and stderr still arrives")
   void stopsWhenNobodyReads() {
     String script = "trap 'echo stopped >&2; exit' TERM; while :; do seq 1000; done";
     try (Program run = run("{ \"$@\"; echo exit code $? >&2; } | head -n 1", script, OWN_MESH)) {
@@ -151,7 +151,7 @@ class RunOutputIT {
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  @DisplayName("RU-13: a terminal shows a prompt before its line is finished")
+  @DisplayName("a terminal shows a prompt before its line is finished")
   void showsAPromptOnATerminal() throws IOException {
     Path screen = Files.createFile(directory.resolve("screen"));
     String script = "printf \"Name? \"; read name; echo hello $name";

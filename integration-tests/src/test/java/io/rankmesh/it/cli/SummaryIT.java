@@ -34,7 +34,7 @@ class SummaryIT {
       """;
 
   @Test
-  @DisplayName("FA-20, ST-23: --fail-fast and the finished world name the rank that has thrown")
+  @DisplayName("--fail-fast and the finished world name the rank that has thrown")
   void aVictimIsNotBlamed(@TempDir Path directory) throws IOException {
     Path script = Files.writeString(directory.resolve("cascade.sh"), CASCADE);
     try (RunningMesh mesh = new RunningMesh()) {
@@ -63,7 +63,7 @@ class SummaryIT {
   }
 
   @Test
-  @DisplayName("FA-21, ST-22, ST-23: a killed host is named, and keeps its ranks in the overview")
+  @DisplayName("a killed host is named, and keeps its ranks in the overview")
   void aLostHostIsNamed() throws IOException {
     try (RunningMesh mesh = new RunningMesh();
         Program second = mesh.start("host")) {

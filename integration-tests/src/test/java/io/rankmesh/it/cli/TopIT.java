@@ -109,7 +109,7 @@ class TopIT {
   }
 
   @Test
-  @DisplayName("ST-6: top draws the mesh, runs the command of a key, and restores the terminal")
+  @DisplayName("top draws the mesh, runs the command of a key, and restores the terminal")
   void reactsToKeys() {
     try (Terminal top = new Terminal("top", "--seed", mesh.seed())) {
       top.await("train  LIVE  2 of 2 ranks alive");
@@ -127,7 +127,7 @@ class TopIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"TERM", "INT", "HUP"})
-  @DisplayName("ST-6: top restores the terminal when a signal ends it")
+  @DisplayName("top restores the terminal when a signal ends it")
   void restoresTheTerminalWhenItIsKilled(String signal) throws IOException {
     try (Terminal top = new Terminal("top", "--seed", mesh.seed())) {
       top.await("train  LIVE");
@@ -137,7 +137,7 @@ class TopIT {
   }
 
   @Test
-  @DisplayName("ST-6: top restores the terminal while it is suspended, and after Ctrl-C")
+  @DisplayName("top restores the terminal while it is suspended, and after Ctrl-C")
   void restoresTheTerminalWhileItIsSuspended() throws IOException {
     try (Terminal top = new Terminal("top", "--seed", mesh.seed())) {
       top.await("train  LIVE");
@@ -158,7 +158,7 @@ class TopIT {
   }
 
   @Test
-  @DisplayName("US-37: top, ps and world show have the CPU and memory of ranks")
+  @DisplayName("top, ps and world show have the CPU and memory of ranks")
   void showsUsage() {
     String row = "train\\[[\\d-]+] .* \\d+% +[\\d.]+ [MG]iB";
     Waiting.untilAsserted(() -> assertThat(text("ps")).containsPattern(row));
@@ -179,7 +179,7 @@ class TopIT {
   }
 
   @Test
-  @DisplayName("ST-6: without a terminal, top prints the state once")
+  @DisplayName("without a terminal, top prints the state once")
   void printsOnceWithoutATerminal() {
     assertThat(text("top")).contains("train  LIVE  2 of 2 ranks alive");
     assertThat(mesh.run("top", "train", "--json").succeeds().json().at("/worlds/0/name").asText())
@@ -189,7 +189,7 @@ class TopIT {
   }
 
   @Test
-  @DisplayName("ST-6: top reports that the mesh does not answer, and continues when it does again")
+  @DisplayName("top reports that the mesh does not answer, and continues when it does again")
   void survivesARestartOfTheMesh() {
     int port = ReservedPorts.next();
     String seed = "akka://mesh@127.0.0.1:" + port;

@@ -60,7 +60,7 @@ class TorchIT {
   }
 
   @Test
-  @DisplayName("HA-22: PyTorch detects torchrun, and all ranks see the count of a joint restart")
+  @DisplayName("PyTorch detects torchrun, and all ranks see the count of a joint restart")
   void pyTorchSeesTheRestartCount() {
     String script =
         """

@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 @Tag("faults")
 class GracePeriodIT {
   @Test
-  @DisplayName(
-      "HA-30, HA-31: a JVM proc handles user signals, and its shutdown hook has the grace period")
+  @DisplayName("HA-30: a JVM proc handles user signals, and its shutdown hook has the grace period")
   void aJvmProcHandlesSignalsAndFinishesItsHook() {
     try (RunningMesh mesh = RunningMesh.withTestTypes()) {
       mesh.run("world", "create", "w", "--shape=slot=1", "--procs=jvm", "--grace=10m").succeeds();

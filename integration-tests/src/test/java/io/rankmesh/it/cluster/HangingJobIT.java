@@ -106,14 +106,13 @@ class HangingJobIT {
   }
 
   @Test
-  @DisplayName(
-      "ST-8: the rank of a job that has not entered comes first, and all have their frames")
+  @DisplayName("the rank of a job that has not entered comes first, and all have their frames")
   void namesTheRankOfAJob() {
     Waiting.untilAsserted(() -> assertRankTwoHoldsUp("train"));
   }
 
   @Test
-  @DisplayName("ST-8: actors wait in a collective although their handlers have returned")
+  @DisplayName("actors wait in a collective although their handlers have returned")
   void namesAnIdleActor() {
     Waiting.untilAsserted(
         () ->
@@ -126,7 +125,7 @@ class HangingJobIT {
   }
 
   @Test
-  @DisplayName("ST-8: a JVM rank that has not entered is named, even when it is suspended")
+  @DisplayName("a JVM rank that has not entered is named, even when it is suspended")
   void namesAJvmRank() {
     World world = startJob(world("jvm").jvm());
     Waiting.untilAsserted(() -> assertRankTwoHoldsUp("jvm"));

@@ -45,7 +45,7 @@ class LostMajorityIT {
   }
 
   @Test
-  @DisplayName("SA-25, SY-8: all three nodes bring a mesh back, and fewer only if one is forced to")
+  @DisplayName("SY-8: all three nodes bring a mesh back, and fewer only if one is forced to")
   void recoversFromTheLossOfAMajority() {
     seeds = List.of(0, 1, 2);
     start(0).stderr().awaitLine("all control plane nodes (3) to create one; no reply from");
@@ -74,8 +74,7 @@ class LostMajorityIT {
   }
 
   @Test
-  @DisplayName(
-      "SA-25: the first node of a mesh that has grown waits for the others and their state")
+  @DisplayName("SY-8: the first node of a mesh that has grown waits for the others and their state")
   void aGrownMeshNeedsItsMajority() throws IOException {
     seeds = List.of(0);
     start(0);
@@ -94,7 +93,7 @@ class LostMajorityIT {
   }
 
   @Test
-  @DisplayName("SA-25: a sole node waits for a host with a lease until its exit is certain")
+  @DisplayName("SY-8: a sole node waits for a host with a lease until its exit is certain")
   void aSoleNodeWaitsForLeases() throws IOException {
     start(0);
     createWorld();

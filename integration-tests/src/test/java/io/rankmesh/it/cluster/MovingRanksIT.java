@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MovingRanksIT {
   @ParameterizedTest(name = "{0}")
   @DisplayName(
-      "SA-26, SA-27: ranks are restarted, moved, and leave a drained host, which ends; no old"
+      "SA-26: ranks are restarted, moved, and leave a drained host, which ends; no old"
           + " process is left")
   @ValueSource(strings = {"--procs=jvm", "--exec=sleep --arg=600"})
   void ranksMoveBetweenHosts(String kind) {

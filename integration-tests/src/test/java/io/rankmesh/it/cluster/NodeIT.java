@@ -56,7 +56,7 @@ class NodeIT {
   }
 
   @Test
-  @DisplayName("HT-1, HT-14: a control plane node serves HTTP until it ends, and logs no token")
+  @DisplayName("a control plane node serves HTTP until it ends, and logs no token")
   void servesHttp() throws IOException {
     try (Program system = Program.mesh("system", "--port", "0", "--http", "0")) {
       String line = system.stdout().awaitLine("serving HTTP at ");

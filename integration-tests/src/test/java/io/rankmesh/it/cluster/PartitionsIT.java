@@ -111,7 +111,7 @@ class PartitionsIT {
   }
 
   @Test
-  @DisplayName("SY-3, HA-6: a sole control plane and most of its hosts wait for each other")
+  @DisplayName("SY-3: a sole control plane and most of its hosts wait for each other")
   void nothingIsReplacedWithoutAQuorum() throws IOException {
     lab.up(List.of("s1", "h1", "h2", "h3"));
     Program s1 = system("s1");

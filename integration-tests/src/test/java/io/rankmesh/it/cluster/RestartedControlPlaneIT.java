@@ -30,7 +30,7 @@ class RestartedControlPlaneIT {
   @TempDir private Path directory;
 
   @ParameterizedTest(name = "with the store {0}")
-  @DisplayName("SA-25: hosts and procs continue without a control plane, which finds them again")
+  @DisplayName("SY-8: hosts and procs continue without a control plane, which finds them again")
   @ValueSource(strings = {"first", "empty"})
   void findsItsWorlds(String nextStore) throws IOException {
     // A control plane with an empty store restarts to join the host, and drops open requests.
@@ -69,7 +69,7 @@ class RestartedControlPlaneIT {
   }
 
   @Test
-  @DisplayName("SA-25: without surviving members, a control plane creates a new cluster")
+  @DisplayName("SY-8: without surviving members, a control plane creates a new cluster")
   void createsAClusterWhenNobodyIsLeft() {
     String store = "--store=" + directory;
     try (Program first = Program.mesh("system", "--port=" + ReservedPorts.next(), store)) {
@@ -87,7 +87,7 @@ class RestartedControlPlaneIT {
   }
 
   @Test
-  @DisplayName("SA-25: after a shutdown, a control plane does not wait for hosts that wait for it")
+  @DisplayName("SY-8: after a shutdown, a control plane does not wait for hosts that wait for it")
   void createsAClusterAfterAShutdown() {
     String store = "--store=" + directory;
     String seed;
@@ -105,8 +105,7 @@ class RestartedControlPlaneIT {
   }
 
   @Test
-  @DisplayName(
-      "SA-25, HA-6: a control plane and hosts that were all killed form a new cluster at once")
+  @DisplayName("SY-8: a control plane and hosts that were all killed form a new cluster at once")
   void createsAClusterWhenAllNodesWereKilled() {
     String store = "--store=" + directory;
     String seed;

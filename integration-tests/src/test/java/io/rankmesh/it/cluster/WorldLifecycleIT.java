@@ -44,7 +44,7 @@ class WorldLifecycleIT {
   }
 
   @Test
-  @DisplayName("AM-1, SA-16: a world is created, receives each cast in order, and is stopped")
+  @DisplayName("SA-16: a world is created, receives each cast in order, and is stopped")
   void createsCastsAndStops() {
     World world = create("counting");
     List<ProcessHandle> procs = processes(world);

@@ -44,7 +44,7 @@ class DebugIT {
   }
 
   @Test
-  @DisplayName("JV-4: a job survives breakpoints in a spawn, an ask and a collective")
+  @DisplayName("a job survives breakpoints in a spawn, an ask and a collective")
   void survivesBreakpointsOnANewMesh() throws Exception {
     String[] timeouts =
         Stream.of(SHORT_TIMEOUTS, SHORT_LINK_TIMEOUTS).flatMap(Stream::of).toArray(String[]::new);
@@ -62,8 +62,7 @@ class DebugIT {
   }
 
   @Test
-  @DisplayName(
-      "JV-4: on a running mesh too, and the exit of the debugged rank fails an ask at once")
+  @DisplayName("on a running mesh too, and the exit of the debugged rank fails an ask at once")
   void survivesBreakpointsOnARunningMeshAndReportsAnExit() throws Exception {
     try (RunningMesh mesh = new RunningMesh(SHORT_TIMEOUTS);
         Program run =
@@ -82,7 +81,7 @@ class DebugIT {
   }
 
   @Test
-  @DisplayName("JV-4: the driver can be debugged")
+  @DisplayName("the driver can be debugged")
   void theDriverWaitsForADebugger() throws Exception {
     try (Program run = Program.mesh("run", "--port=0", "--debug=driver", classes.toString())) {
       run.stderr().awaitLine("the driver waits for a debugger");
@@ -94,7 +93,7 @@ class DebugIT {
   }
 
   @Test
-  @DisplayName("JV-4: a rank of a world that the application never creates is reported")
+  @DisplayName("a rank of a world that the application never creates is reported")
   void reportsAnUnknownWorld() {
     try (Program run = Program.mesh("run", "--port=0", "--debug=trian[1]", classes.toString())) {
       assertThat(run.awaitExit()).isZero();

@@ -173,7 +173,7 @@ class DiscoveryIT {
   }
 
   @Test
-  @DisplayName("SA-25: a restarted sole node rejoins its host, which is not a contact point")
+  @DisplayName("SY-8: a restarted sole node rejoins its host, which is not a contact point")
   void aSoleNodeReturnsToItsHost() {
     source = "config:sole:" + port;
     systems = 1;

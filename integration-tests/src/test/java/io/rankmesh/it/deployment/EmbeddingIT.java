@@ -69,7 +69,7 @@ class EmbeddingIT {
   }
 
   @Test
-  @DisplayName("SY-11: a rolling update adds a mesh to an application with Akka's resolver")
+  @DisplayName("a rolling update adds a mesh to an application with Akka's resolver")
   void addsAMeshByARollingUpdate() throws IOException {
     Documentation.assertJavaIsPartOf(
         PAGE, Path.of("src/test/java/io/rankmesh/it/consumer/Shop.java"));

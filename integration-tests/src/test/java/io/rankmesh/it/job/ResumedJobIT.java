@@ -58,7 +58,7 @@ class ResumedJobIT {
   }
 
   @Test
-  @DisplayName("CO-13: a program that was killed with its own mesh resumes when it is run again")
+  @DisplayName("CO-10: a program that was killed with its own mesh resumes when it is run again")
   void resumesOnItsOwnMesh() throws IOException {
     try (Program first = run("--port=0")) {
       killAfterACheckpoint(first);
@@ -71,7 +71,7 @@ class ResumedJobIT {
 
   @Test
   @DisplayName(
-      "CO-11, CO-13: a job on a running mesh resumes after its driver, then a host, is killed")
+      "CO-11, CO-10: a job on a running mesh resumes after its driver, then a host, is killed")
   void resumesOnARunningMesh() throws IOException {
     try (RunningMesh mesh = new RunningMesh();
         Program host = Program.mesh("host", "--seed", mesh.seed());

@@ -58,7 +58,7 @@ class LargeMessagesIT {
   }
 
   @Test
-  @DisplayName("RT-8: large spawn parameters, casts and scatters arrive intact and in order")
+  @DisplayName("large spawn parameters, casts and scatters arrive intact and in order")
   void spawnsCastsAndScatters() {
     Blob parameters = Blob.random(20 * MB);
     Blob large = Blob.random(25 * MB);
@@ -75,7 +75,7 @@ class LargeMessagesIT {
   }
 
   @Test
-  @DisplayName("RT-8: a large message by name arrives intact, and before a later small one")
+  @DisplayName("a large message by name arrives intact, and before a later small one")
   void sendsByName() {
     ActorMesh<Message> stores = spawn(EMPTY);
     Blob large = Blob.random(25 * MB);
@@ -88,7 +88,7 @@ class LargeMessagesIT {
   }
 
   @Test
-  @DisplayName("RT-8, AM-4: large requests, replies and reductions arrive intact")
+  @DisplayName("large requests, replies and reductions arrive intact")
   void asksAndReduces() {
     ActorMesh<Message> stores = spawn(EMPTY);
     List<Blob> own = List.of(Blob.random(25 * MB), Blob.random(3 * MB));
@@ -103,7 +103,7 @@ class LargeMessagesIT {
   }
 
   @Test
-  @DisplayName("RT-8: a proc receives a message of a third of its heap")
+  @DisplayName("a proc receives a message of a third of its heap")
   void receivesAThirdOfItsHeap() {
     ActorMesh<Message> store = spawn(EMPTY).at(0);
     Blob huge = Blob.random(200 * MB);
@@ -114,7 +114,7 @@ class LargeMessagesIT {
   }
 
   @Test
-  @DisplayName("RT-8: another actor of a proc replies while a large message is in transit")
+  @DisplayName("another actor of a proc replies while a large message is in transit")
   void answersDuringALargeTransfer() {
     ActorMesh<Message> busy = spawn(EMPTY).at(1);
     ActorMesh<Message> other = spawn(EMPTY).at(1);

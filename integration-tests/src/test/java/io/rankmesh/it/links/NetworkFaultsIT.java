@@ -117,7 +117,7 @@ class NetworkFaultsIT {
   }
 
   @Test
-  @DisplayName("RT-8: a large message arrives once and intact when its connection is reset halfway")
+  @DisplayName("a large message arrives once and intact when its connection is reset halfway")
   void aResetDuringALargeMessage() {
     start();
     int large = sendHalfOfALargeMessage();
@@ -130,7 +130,7 @@ class NetworkFaultsIT {
 
   @Test
   @DisplayName(
-      "RT-8: a large message is returned when the network is cut halfway, and the next one arrives")
+      "a large message is returned when the network is cut halfway, and the next one arrives")
   void aCutDuringALargeMessage() {
     start(RETURNS_SOON);
     int large = sendHalfOfALargeMessage();
@@ -144,7 +144,7 @@ class NetworkFaultsIT {
 
   @Test
   @DisplayName(
-      "RT-8: a large message is returned when its receiver is killed halfway, and the next one arrives")
+      "a large message is returned when its receiver is killed halfway, and the next one arrives")
   void aKillDuringALargeMessage() {
     start(RETURNS_SOON);
     int large = sendHalfOfALargeMessage();

@@ -56,7 +56,7 @@ class LoggingIT {
   }
 
   @Test
-  @DisplayName("JV-2, JV-3: the file applies to the driver and all procs, but Akka stays quiet")
+  @DisplayName("the file applies to the driver and all procs, but Akka stays quiet")
   void appliesOnANewMesh() {
     try (Program run = Program.mesh("run", "--port=0", jar, "local", "jvm")) {
       assertThat(run.awaitExit()).isZero();
@@ -67,7 +67,7 @@ class LoggingIT {
   }
 
   @Test
-  @DisplayName("JV-3: the file applies to procs with shipped code")
+  @DisplayName("the file applies to procs with shipped code")
   void appliesOnARunningMesh() {
     try (RunningMesh mesh = new RunningMesh();
         Program run = Program.mesh("run", "--seed", mesh.seed(), jar, "jvm")) {

@@ -26,15 +26,14 @@ class OperationsIT {
   private static final int ROUNDS = Integer.getInteger("operations.rounds", 4);
 
   @Test
-  @DisplayName(
-      "SA-26, SA-27: planned changes that overlap leave no outcome unknown, and are no failures")
+  @DisplayName("SA-26: planned changes that overlap leave no outcome unknown, and are no failures")
   void plannedChangesLoseNothing() throws IOException {
     assertThat(run(false).counts().takenAlong()).isZero();
   }
 
   @Test
   @DisplayName(
-      "SA-26, SA-27: planned changes converge while ranks, hosts, the control plane and"
+      "SA-26: planned changes converge while ranks, hosts, the control plane and"
           + " clients are killed; each message is delivered once or returned")
   void changesConvergeDespiteKills() throws IOException {
     run(true);

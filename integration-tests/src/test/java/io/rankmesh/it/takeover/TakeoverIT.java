@@ -19,7 +19,7 @@ class TakeoverIT {
   @TempDir Path classes;
 
   @Test
-  @DisplayName("AM-40: a driver continues with the world of a killed one, unless its code differs")
+  @DisplayName("a driver continues with the world of a killed one, unless its code differs")
   void driversTakeOver() throws IOException {
     ConsumerProject.copyPackage(Service.class, classes);
     try (RunningMesh mesh = new RunningMesh();

@@ -23,7 +23,7 @@ class ReplyBatchTest {
   private final ReplyBatch batch = new ReplyBatch();
 
   @Test
-  @DisplayName("AM-4: equal replies of neighbours are sent once")
+  @DisplayName("equal replies of neighbours are sent once")
   void equalRepliesAreOnePiece() {
     IntStream.range(0, 10_000).forEach(rank -> batch.addReply(rank, codec.encode("same")));
     batch.addReply(10_000, codec.encode("other"));
@@ -33,7 +33,7 @@ class ReplyBatchTest {
   }
 
   @Test
-  @DisplayName("AM-21: each large reply is a message of its own, after the small ones")
+  @DisplayName("each large reply is a message of its own, after the small ones")
   void largeRepliesShareNoMessage() {
     String large = "x".repeat(ReplyBatch.FULL_BYTES);
     List<String> replies = List.of(large + 0, "a", large + 2, "b");

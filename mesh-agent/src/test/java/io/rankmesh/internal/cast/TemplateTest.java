@@ -42,7 +42,7 @@ class TemplateTest {
   }
 
   @Test
-  @DisplayName("AM-4: each member receives the question with its own reply reference")
+  @DisplayName("each member receives the question with its own reply reference")
   void replacesTheReplyReference() {
     Question question = new Question("what?", 7, asked);
     int slot = Template.slot(question, asked).orElseThrow();
@@ -55,7 +55,7 @@ class TemplateTest {
   }
 
   @Test
-  @DisplayName("AM-4: a question may be a private record with only a reply reference")
+  @DisplayName("a question may be a private record with only a reply reference")
   void acceptsAPrivateRecord() {
     Bare question = new Bare(asked);
 
@@ -64,7 +64,7 @@ class TemplateTest {
   }
 
   @Test
-  @DisplayName("AM-4: the reply reference may be a component of a wider type")
+  @DisplayName("the reply reference may be a component of a wider type")
   void acceptsAComponentOfAWiderType() {
     Anything question = new Anything(asked);
 
@@ -73,7 +73,7 @@ class TemplateTest {
   }
 
   @Test
-  @DisplayName("AM-4: a question without exactly one reply reference is not a template")
+  @DisplayName("a question without exactly one reply reference is not a template")
   void refusesOtherNumbersOfReplyReferences() {
     assertThat(Template.slot(new Twice(asked, asked), asked)).isEmpty();
     assertThat(Template.slot(new Twice(asked, own), asked)).hasValue(0);
@@ -84,7 +84,7 @@ class TemplateTest {
   }
 
   @Test
-  @DisplayName("AM-4: an index without a reply reference is refused")
+  @DisplayName("an index without a reply reference is refused")
   void refusesAnIndexWithoutReplyReference() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Template.with(new Question("", 0, asked), 3, own))

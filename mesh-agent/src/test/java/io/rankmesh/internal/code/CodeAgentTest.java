@@ -128,7 +128,7 @@ class CodeAgentTest {
   }
 
   @Test
-  @DisplayName("HA-7: concurrent requests load a jar once")
+  @DisplayName("concurrent requests load a jar once")
   void concurrentRequestsLoadAJarOnce() throws IOException {
     keepers.add(client.getRef());
     ActorRef<Object> host = agent();
@@ -144,7 +144,7 @@ class CodeAgentTest {
   }
 
   @Test
-  @DisplayName("HA-7: a damaged copy is loaded again")
+  @DisplayName("a damaged copy is loaded again")
   void aDamagedCopyIsLoadedAgain() throws IOException {
     keeper.tell(new Keep(List.of(jar), client.getRef(), kept.getRef()));
     Read first = client.expectMessageClass(Read.class);
@@ -178,7 +178,7 @@ class CodeAgentTest {
   }
 
   @Test
-  @DisplayName("HA-7: a load without progress fails with the jar, the node and the reason")
+  @DisplayName("a load without progress fails with the jar, the node and the reason")
   void anUnreachableSourceFailsTheLoadWithJarNodeAndReason() {
     keepers.add(keeper);
 

@@ -77,7 +77,7 @@ class ContentStoreTest {
   }
 
   @Test
-  @DisplayName("HA-7: a jar whose content does not have its hash is not kept")
+  @DisplayName("a jar whose content does not have its hash is not kept")
   void doesNotAddAJarWhoseContentDoesNotHaveItsHash() throws IOException {
     CodeJar jar = jar('a', 10);
     ContentStore.Part part = store.create(jar, Set.of());
@@ -114,7 +114,7 @@ class ContentStoreTest {
   }
 
   @Test
-  @DisplayName("HA-9: the next host deletes the files of programs after a crash")
+  @DisplayName("the next host deletes the files of programs after a crash")
   void deletesTheFilesOfProgramsAfterACrash() throws IOException {
     store.close();
     Path run = directory.resolve("code/0/run-train-0-1");
@@ -128,7 +128,7 @@ class ContentStoreTest {
   }
 
   @Test
-  @DisplayName("HA-7: the least recently used jars are deleted first, and none of a running proc")
+  @DisplayName("the least recently used jars are deleted first, and none of a running proc")
   void deletesTheLeastRecentlyUsedJarsThatAreNotInUse() throws IOException {
     CodeJar inUse = add('a', 30);
     CodeJar oldest = add('b', 30);

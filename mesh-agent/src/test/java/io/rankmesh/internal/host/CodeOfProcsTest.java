@@ -69,7 +69,7 @@ class CodeOfProcsTest {
   }
 
   @Test
-  @DisplayName("HA-7: a proc starts when its code has arrived, however long that takes")
+  @DisplayName("a proc starts when its code has arrived, however long that takes")
   void aProcStartsWithTheCodeWhenItHasArrived() throws IOException {
     CodeMessage.Read read = keeper.expectMessageClass(CodeMessage.Read.class);
     ManualTime.get(kit.system()).timePasses(START_TIMEOUT.plusSeconds(1));
@@ -100,7 +100,7 @@ class CodeOfProcsTest {
   }
 
   @Test
-  @DisplayName("HA-7: a stop does not wait for code that has not arrived")
+  @DisplayName("a stop does not wait for code that has not arrived")
   void aStopDoesNotWaitForTheCode() {
     keeper.expectMessageClass(CodeMessage.Read.class);
 

@@ -149,7 +149,7 @@ class ExecProcsTest extends HostTest {
 
   @Test
   @DisplayName(
-      "HA-2, SY-4: a JVM proc runs the main class with the options of its world and the settings of its host")
+      "HA-1: a JVM proc runs the main class with the options of its world and the settings of its host")
   void aJvmProcRunsTheMainClassWithTheWorldsOptions() {
     host.spawn(new Environment.Jvm(List.of("-Dwho=a test")), TRAIN, 3);
 

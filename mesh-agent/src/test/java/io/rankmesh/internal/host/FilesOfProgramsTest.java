@@ -99,7 +99,7 @@ class FilesOfProgramsTest {
   }
 
   @Test
-  @DisplayName("HA-9: each program runs in a new directory with its own files, deleted at its end")
+  @DisplayName("each program runs in a new directory with its own files, deleted at its end")
   void eachProgramHasItsOwnFiles() throws IOException {
     start("on");
     host.spawn(new Exec("true", List.of()).files(files.jars()), TestHost.TRAIN, 2);
@@ -111,7 +111,7 @@ class FilesOfProgramsTest {
   }
 
   @Test
-  @DisplayName("HA-9: a host that accepts no code refuses files")
+  @DisplayName("a host that accepts no code refuses files")
   void aHostCanRefuseFiles() {
     start("off");
     host.spawn(new Exec("true", List.of()).files(files.jars()), TestHost.TRAIN, 0);

@@ -161,7 +161,7 @@ class GracePeriodTest {
   }
 
   @Test
-  @DisplayName("HA-31: KILL ends the grace period")
+  @DisplayName("KILL ends the grace period")
   void killEndsTheGracePeriod() {
     start(COUNTER);
     TestProbe<HostStopResult> stop = host.stopWorld(TRAIN, GRACE_PERIOD);
@@ -173,7 +173,7 @@ class GracePeriodTest {
   }
 
   @Test
-  @DisplayName("FA-20: a program that is stopped just after printing an exception has failed")
+  @DisplayName("a program that is stopped just after printing an exception has failed")
   void aProgramThatIsAboutToExitHasFailed() {
     host.running(
         TestHost.sh("printf 'java.lang.Error: a\\n\\tat a.B.c(B.java:1)\\n' >&2; exec sleep 600"),

@@ -122,7 +122,7 @@ class HostEndTest {
   }
 
   @Test
-  @DisplayName("FA-21: a host that shuts down names itself as the cause of its procs' exits")
+  @DisplayName("a host that shuts down names itself as the cause of its procs' exits")
   void namesItselfAsTheCause() {
     host.running(TestHost.sleep(), TRAIN);
     CompletableFuture<Done> left = new CompletableFuture<>(); // the probes end with the system

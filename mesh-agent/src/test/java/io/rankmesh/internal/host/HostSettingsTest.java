@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class HostSettingsTest {
   @Test
-  @DisplayName("SY-4: the defaults are those of reference.conf")
+  @DisplayName("the defaults are those of reference.conf")
   void takesItsDefaultsFromReferenceConf() {
     assertThat(HostSettings.from(ConfigFactory.defaultReference()))
         .isEqualTo(
@@ -75,7 +75,7 @@ class HostSettingsTest {
   }
 
   @ParameterizedTest
-  @DisplayName("SY-4: the error for an invalid value contains its path")
+  @DisplayName("the error for an invalid value contains its path")
   @CsvSource({
     "advanced.exit-timeout, -1s, must be 0 or longer",
     "advanced.exit-timeout, soon, soon",
@@ -96,7 +96,7 @@ class HostSettingsTest {
   }
 
   @Test
-  @DisplayName("HA-2: a JVM proc runs the mesh's main class on the host's own class path")
+  @DisplayName("HA-1: a JVM proc runs the mesh's main class on the host's own class path")
   void runsJvmProcsOnTheHostsClassPath() {
     HostSettings settings =
         new HostSettings(

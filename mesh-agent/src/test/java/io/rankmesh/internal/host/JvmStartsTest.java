@@ -35,7 +35,7 @@ class JvmStartsTest extends HostTest {
   }
 
   @Test
-  @DisplayName("HA-11: a JVM proc waits until another one has joined or ended, and reports that")
+  @DisplayName("a JVM proc waits until another one has joined or ended, and reports that")
   void aProcWaitsForItsTurn() {
     host.spawn(STAYS, TRAIN, 0, 1, 2, 3);
     assertThat(started(2)).containsExactlyInAnyOrder(TRAIN.proc(0), TRAIN.proc(1));
@@ -51,7 +51,7 @@ class JvmStartsTest extends HostTest {
   }
 
   @Test
-  @DisplayName("HA-11: programs do not wait for JVM procs")
+  @DisplayName("programs do not wait for JVM procs")
   void programsDoNotWait() {
     host.spawn(STAYS, TRAIN, 0, 1, 2);
     started(2);

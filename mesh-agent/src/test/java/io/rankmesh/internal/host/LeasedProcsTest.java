@@ -131,7 +131,7 @@ class LeasedProcsTest {
   }
 
   @Test
-  @DisplayName("HA-17: an actor knows the start number of its rank")
+  @DisplayName("HA-16: an actor knows the start number of its rank")
   void anActorKnowsItsStartNumber() {
     host.spawn(new Environment.Local(), TRAIN, 0);
 

@@ -47,7 +47,7 @@ class LocalProcsTest extends HostTest {
   }
 
   @Test
-  @DisplayName("HA-2, SA-8: LOCAL procs join as agents in the host's own JVM, with its labels")
+  @DisplayName("HA-1, SA-8: LOCAL procs join as agents in the host's own JVM, with its labels")
   void localProcsJoinAsAgentsInTheHostsJvm() {
     host.spawn(LOCAL, TRAIN, 0, 1, 2);
 

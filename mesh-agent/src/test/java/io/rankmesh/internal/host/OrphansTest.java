@@ -24,14 +24,14 @@ import org.junit.jupiter.api.io.TempDir;
 class OrphansTest extends HostTest {
   @TempDir private Path directory;
 
-  /** Holds the script back until the host reads its output, which OU-4 requires. */
+  /** Holds the script back until the host reads its output, or that of filters may be lost. */
   private Environment bash(String script) {
     String gate = "echo ready; until [ -e \"$0/go\" ]; do sleep 0.01; done; ";
     return new Environment.Exec("bash", List.of("-c", gate + script, directory.toString()));
   }
 
   @Test
-  @DisplayName("OU-4: a filter may finish until the grace period or a stop, and others are killed")
+  @DisplayName("a filter may finish until the grace period or a stop, and others are killed")
   void onlyFiltersDelayTheExit() throws IOException {
     host.outputReader = Optional.of("job");
     TestReader reader = new TestReader(host, new OutputSelection.OfReader("job"));

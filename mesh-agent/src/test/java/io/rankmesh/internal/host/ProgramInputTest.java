@@ -58,8 +58,7 @@ class ProgramInputTest extends HostTest {
   }
 
   @Test
-  @DisplayName(
-      "HA-10: a program reads its input unchanged to its end, also if messages are repeated")
+  @DisplayName("a program reads its input unchanged to its end, also if messages are repeated")
   void aProgramReadsItsInput() throws NoSuchAlgorithmException {
     start("sha256sum");
     write("a", 0, 1000);
@@ -75,7 +74,7 @@ class ProgramInputTest extends HostTest {
   }
 
   @Test
-  @DisplayName("HA-10: the answer waits until the program reads")
+  @DisplayName("the answer waits until the program reads")
   void theAnswerWaitsUntilTheProgramReads(@TempDir Path directory) throws IOException {
     Path go = directory.resolve("go");
     start("while [ ! -e " + go + " ]; do sleep 0.01; done; wc -c");
@@ -93,7 +92,7 @@ class ProgramInputTest extends HostTest {
   }
 
   @Test
-  @DisplayName("HA-10: a program that does not read can be stopped, and its input is refused")
+  @DisplayName("a program that does not read can be stopped, and its input is refused")
   void aProgramThatDoesNotReadCanBeStopped() {
     start("sleep 600 & wait");
     write("a", 0, PIPE);

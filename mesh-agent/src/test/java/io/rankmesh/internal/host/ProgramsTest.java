@@ -38,7 +38,7 @@ class ProgramsTest extends HostTest {
   private static final WorldId TRAIN = TestHost.TRAIN;
 
   @Test
-  @DisplayName("HA-8: the agent of a program joins with the program's process when it runs")
+  @DisplayName("the agent of a program joins with the program's process when it runs")
   void aProgramJoinsWhenItRuns() {
     ProcessHandle process = host.running(TestHost.sleep(), TRAIN);
 
@@ -50,7 +50,7 @@ class ProgramsTest extends HostTest {
   }
 
   @Test
-  @DisplayName("HA-8: a program joins when its output has a match")
+  @DisplayName("a program joins when its output has a match")
   void aProgramJoinsWhenItSaysSo(@TempDir Path directory) throws IOException {
     Path go = directory.resolve("go");
     String script =
@@ -66,7 +66,7 @@ class ProgramsTest extends HostTest {
   }
 
   @Test
-  @DisplayName("HA-8: a program joins when its port accepts connections")
+  @DisplayName("a program joins when its port accepts connections")
   void aProgramJoinsWhenItListens() throws IOException {
     int port = ReservedPorts.next();
     host.running(TestHost.sleep().ready(new Ready.Listening(port)), TRAIN);
@@ -79,7 +79,7 @@ class ProgramsTest extends HostTest {
   }
 
   @Test
-  @DisplayName("HA-23: the rendezvous port is reserved until rank 0 exits or its world stops")
+  @DisplayName("the rendezvous port is reserved until rank 0 exits or its world stops")
   void aHostReservesAPortForTheRendezvous() {
     int first = findPort();
     assertThat(findPort()).as("a repetition").isEqualTo(first);
@@ -116,7 +116,7 @@ class ProgramsTest extends HostTest {
   }
 
   @Test
-  @DisplayName("HA-8: a program receives the variables of torchrun, and those of its world")
+  @DisplayName("a program receives the variables of torchrun, and those of its world")
   void aProgramReceivesTheVariablesOfTorchrun(@TempDir Path directory) throws IOException {
     host.group = group(29_500);
     String script = "env | grep -E '^(MASTER|LOCAL|GROUP|WORLD|RANK=|LR=)' | sort > out";
@@ -146,7 +146,7 @@ class ProgramsTest extends HostTest {
   }
 
   @Test
-  @DisplayName("HA-8: a program has an empty standard input")
+  @DisplayName("a program has an empty standard input")
   void aProgramHasNoInput() {
     host.spawn(new Exec("cat", List.of()), TRAIN, 0);
 
@@ -154,7 +154,7 @@ class ProgramsTest extends HostTest {
   }
 
   @Test
-  @DisplayName("HA-8, SA-16: a program receives SIGTERM as soon as its world is stopped")
+  @DisplayName("SA-16: a program receives SIGTERM as soon as its world is stopped")
   void aStoppedProgramReceivesSigterm() {
     host.running(TestHost.sleep(), TRAIN);
     host.joins.receiveMessage();

@@ -112,7 +112,7 @@ class ReadOutputTest extends HostTest {
   }
 
   @Test
-  @DisplayName("OU-2: a host that stops waits until its reader has the rest")
+  @DisplayName("OU-1: a host that stops waits until its reader has the rest")
   void aHostWaitsForItsReader() {
     TestReader reader = readerOf(host);
     reader.read(Mode.FOLLOW);
@@ -128,7 +128,7 @@ class ReadOutputTest extends HostTest {
   }
 
   @Test
-  @DisplayName("OU-2: the output of an exited rank is given up when its reader is gone for long")
+  @DisplayName("OU-1: the output of an exited rank is given up when its reader is gone for long")
   void unreadOutputExpires() {
     try (TestHost impatient = hostWith(directory, Duration.ofMillis(20))) {
       TestReader reader = readerOf(impatient);
@@ -142,7 +142,7 @@ class ReadOutputTest extends HostTest {
   }
 
   @Test
-  @DisplayName("OU-5: a rank whose creator and reader are gone is not blocked by its full spool")
+  @DisplayName("a rank whose creator and reader are gone is not blocked by its full spool")
   void abandonedOutputIsReleased() {
     TestReader reader = readerOf(host);
     host.spawn(TestHost.sh("seq 400000"), TRAIN, 0);
@@ -154,7 +154,7 @@ class ReadOutputTest extends HostTest {
   }
 
   @Test
-  @DisplayName("OU-5: a reader that outlives the creator of a world loses nothing")
+  @DisplayName("a reader that outlives the creator of a world loses nothing")
   void aPresentReaderKeepsAbandonedOutput() {
     TestReader reader = readerOf(host);
     host.spawn(TestHost.sh("seq 400000"), TRAIN, 0);
@@ -166,7 +166,7 @@ class ReadOutputTest extends HostTest {
   }
 
   @Test
-  @DisplayName("OU-3: without a spool file a reader loses nothing, and others learn the cause")
+  @DisplayName("without a spool file a reader loses nothing, and others learn the cause")
   void anUnwritableDirectoryIsReported() {
     Path missing = directory.resolve("missing");
     try (TestHost broken = hostWith(missing, TestHost.LONG)) {
@@ -183,7 +183,7 @@ class ReadOutputTest extends HostTest {
   }
 
   @Test
-  @DisplayName("OU-3: spool files have no name, so a killed host leaves none behind")
+  @DisplayName("spool files have no name, so a killed host leaves none behind")
   void spoolFilesHaveNoName() {
     try (TestHost other = hostWith(directory, TestHost.LONG)) {
       TestReader reader = readerOf(other);
@@ -196,7 +196,7 @@ class ReadOutputTest extends HostTest {
   }
 
   @Test
-  @DisplayName("HA-14: the output of several ranks arrives in the order in which it was read")
+  @DisplayName("the output of several ranks arrives in the order in which it was read")
   void outputArrivesInOrder() throws IOException {
     String wait = "while [ ! -e " + directory + "/go ]; do sleep 0.01; done; ";
     host.spawn(TestHost.sh("echo a; " + wait + "echo c"), TRAIN, 0);
@@ -212,7 +212,7 @@ class ReadOutputTest extends HostTest {
   }
 
   @Test
-  @DisplayName("HA-14: a client begins with the last lines of all starts, and then misses none")
+  @DisplayName("a client begins with the last lines of all starts, and then misses none")
   void beginsWithTheLastLines() throws IOException {
     host.spawn(TestHost.sh("seq 9000; exit 3"), TRAIN, 0);
     host.exits.receiveMessage();
@@ -256,7 +256,7 @@ class ReadOutputTest extends HostTest {
   }
 
   @Test
-  @DisplayName("HA-14: a LOCAL proc has no streams, and a proc that did not start has empty ones")
+  @DisplayName("a LOCAL proc has no streams, and a proc that did not start has empty ones")
   void procsWithoutOutput() {
     host.spawn(new Environment.Exec("/no/such/program", List.of()), TRAIN, 0);
     host.spawn(new Environment.Local(), TRAIN, 1);

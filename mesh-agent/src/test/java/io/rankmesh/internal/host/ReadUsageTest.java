@@ -110,7 +110,7 @@ class ReadUsageTest {
   }
 
   @Test
-  @DisplayName("US-1, US-2: a program has the CPU of a reaped child and the memory of an orphan")
+  @DisplayName("a program has the CPU of a reaped child and the memory of an orphan")
   void includesDescendants() {
     String allocate = "x=$(head -c 8000000 /dev/zero | tr '\\0' x); echo ready; sleep 600; :";
     host.running(TestHost.sh("(%s); ( (%s) &); exec sleep 600".formatted(BURN, allocate)), TRAIN);
@@ -124,7 +124,7 @@ class ReadUsageTest {
   }
 
   @Test
-  @DisplayName("US-3: requests share a sample until it is too old")
+  @DisplayName("requests share a sample until it is too old")
   void sharesRecentSamples() {
     Duration maxAge = Duration.ofSeconds(1);
     assertThat(read(maxAge).worlds()).isEmpty();
@@ -136,7 +136,7 @@ class ReadUsageTest {
   }
 
   @Test
-  @DisplayName("US-3: setting the wall clock back does not keep a sample recent")
+  @DisplayName("setting the wall clock back does not keep a sample recent")
   void samplesAfterTheClockWasSetBack() {
     Duration maxAge = Duration.ofSeconds(1);
     assertThat(read(maxAge).worlds()).isEmpty();
@@ -147,7 +147,7 @@ class ReadUsageTest {
   }
 
   @Test
-  @DisplayName("US-20: a sample that fails does not look like that of a host without ranks")
+  @DisplayName("a sample that fails does not look like that of a host without ranks")
   void doesNotReplyAfterAFailure() {
     try (UsageSampler sampler = new UsageSampler(kit.system())) {
       var usage = sampler.read(TestHost.NOW, Duration.ZERO, () -> new Procs(null, null));
@@ -158,7 +158,7 @@ class ReadUsageTest {
   }
 
   @Test
-  @DisplayName("US-4: local procs share the values of their JVM, and equal ranks share an entry")
+  @DisplayName("local procs share the values of their JVM, and equal ranks share an entry")
   void combinesLocalProcs() {
     spawnLocal(8);
     sample();
@@ -171,7 +171,7 @@ class ReadUsageTest {
   }
 
   @Test
-  @DisplayName("US-4: a local rank has the CPU time of its short handlers and its blocking tasks")
+  @DisplayName("a local rank has the CPU time of its short handlers and its blocking tasks")
   void findsTheBusyLocalRanks() {
     spawnLocal(3);
     Behavior<String> busy =
@@ -202,7 +202,7 @@ class ReadUsageTest {
   }
 
   @Test
-  @DisplayName("US-5: WAIT is the increase of the reported waits, also of withdrawn reports")
+  @DisplayName("WAIT is the increase of the reported waits, also of withdrawn reports")
   void derivesWaits() {
     spawnLocal(2);
     ActorRuntime runtime = blockedActor(0);
@@ -221,7 +221,7 @@ class ReadUsageTest {
 
   @Test
   @Tag("faults")
-  @DisplayName("US-6: a progress report that blocks affects only WAIT, and only while it blocks")
+  @DisplayName("a progress report that blocks affects only WAIT, and only while it blocks")
   void survivesABlockedReport() {
     spawnLocal(1);
     CompletableFuture<PeerProgress> report = new CompletableFuture<>();
@@ -236,7 +236,7 @@ class ReadUsageTest {
   }
 
   @Test
-  @DisplayName("US-7: a proc reports its JVM's collections while its actor is blocked")
+  @DisplayName("a proc reports its JVM's collections while its actor is blocked")
   void aProcMeasuresItsJvm() {
     spawnLocal(1);
     blockedActor(0).reportProgress(() -> waited(Duration.ZERO));
@@ -258,7 +258,7 @@ class ReadUsageTest {
 
   @Test
   @Tag("faults")
-  @DisplayName("US-6: a silent JVM has CPU and memory, and its late reply counts")
+  @DisplayName("a silent JVM has CPU and memory, and its late reply counts")
   void doesNotWaitForASilentJvm() {
     TestProbe<ProcMessage> agent = host.probe(ProcMessage.class);
     host.joinedJvm(TRAIN, agent.getRef());

@@ -27,7 +27,7 @@ class SignalsTest extends HostTest {
               + " while kill -0 $!; do wait; done");
 
   @Test
-  @DisplayName("HA-31: a user signal reaches the selected rank once, and not its child")
+  @DisplayName("a user signal reaches the selected rank once, and not its child")
   void aUserSignalReachesOnlyTheRank() {
     host.running(PARENT, TRAIN);
     ProcessHandle child = printedProcess();
@@ -43,7 +43,7 @@ class SignalsTest extends HostTest {
   }
 
   @Test
-  @DisplayName("HA-31: STOP and CONT reach a program and its child")
+  @DisplayName("STOP and CONT reach a program and its child")
   void stopAndContReachTheTree() {
     List<ProcessHandle> tree = List.of(host.running(PARENT, TRAIN), printedProcess());
 
@@ -54,7 +54,7 @@ class SignalsTest extends HostTest {
   }
 
   @Test
-  @DisplayName("HA-31: a LOCAL proc ignores every signal but KILL")
+  @DisplayName("a LOCAL proc ignores every signal but KILL")
   void aLocalProcIsOnlyKilled() {
     host.spawn(new Environment.Local(), TRAIN, 0);
     host.joins.receiveMessage();

@@ -34,8 +34,7 @@ class SilentProcsTest extends HostTest {
   }
 
   @Test
-  @DisplayName(
-      "HA-12: a proc that does not answer is unreachable, and is killed if it stays silent")
+  @DisplayName("a proc that does not answer is unreachable, and is killed if it stays silent")
   void aSilentProcIsKilled() {
     Duration lostAfter = Duration.ofMillis(100);
     start(lostAfter);
@@ -47,7 +46,7 @@ class SilentProcsTest extends HostTest {
   }
 
   @Test
-  @DisplayName("JV-4: a debugged proc may stay silent, but the others of its world may not")
+  @DisplayName("a debugged proc may stay silent, but the others of its world may not")
   void aDebuggedProcIsNotKilled() {
     host = new TestHost(kit, new FailureDetection(UNREACHABLE, Duration.ofMillis(100)));
     List<String> stays = List.of("-D" + HelloProc.STAYS + "=true");
@@ -77,7 +76,7 @@ class SilentProcsTest extends HostTest {
   }
 
   @Test
-  @DisplayName("HA-12: a proc that answers again is reachable again")
+  @DisplayName("a proc that answers again is reachable again")
   void aProcRecovers() {
     start(TestHost.LONG);
     host.answers.expectMessage(new ProcResponsiveness(PROC.proc(), PROC.start(), false));

@@ -126,7 +126,7 @@ class StartTimeoutTest {
   }
 
   @Test
-  @DisplayName("JV-4: a JVM proc may wait for its debugger indefinitely")
+  @DisplayName("a JVM proc may wait for its debugger indefinitely")
   void aDebuggedProcHasNoTimeLimit() {
     ProcessHandle process =
         host.running(new Environment.Jvm(List.of(), List.of(), Optional.of(0)), TRAIN);
@@ -139,7 +139,7 @@ class StartTimeoutTest {
   }
 
   @Test
-  @DisplayName("HA-8: a program that is not ready yet keeps running")
+  @DisplayName("a program that is not ready yet keeps running")
   void aProgramHasNoTimeLimit() {
     host.running(TestHost.neverReady(), TRAIN);
 

@@ -243,7 +243,7 @@ class LinkSerializerTest {
   }
 
   @ParameterizedTest
-  @DisplayName("SY-2: a truncated link message is refused, wherever it is cut")
+  @DisplayName("SY-7: a truncated link message is refused, wherever it is cut")
   @MethodSource("messages")
   void truncatedBytesAreRefused(LinkMessage message) {
     byte[] bytes = serializer.toBinary(message);
@@ -256,7 +256,7 @@ class LinkSerializerTest {
   }
 
   @ParameterizedTest
-  @DisplayName("SY-2: garbled bytes cause a refusal or another message, but no other error")
+  @DisplayName("SY-7: garbled bytes cause a refusal or another message, but no other error")
   @MethodSource("messages")
   void garbledBytesAreRefusedOrRead(LinkMessage message) {
     long seed = 20261121;
@@ -277,7 +277,7 @@ class LinkSerializerTest {
   }
 
   @Test
-  @DisplayName("SY-2: a message of a later version is refused, and the error names its manifest")
+  @DisplayName("SY-7: a message of a later version is refused, and the error names its manifest")
   void aMessageOfALaterVersionIsRefused() {
     byte[] bytes = serializer.toBinary(frames().findFirst().orElseThrow());
 
@@ -287,7 +287,7 @@ class LinkSerializerTest {
   }
 
   @Test
-  @DisplayName("SY-2: an unknown reason of a later version is refused")
+  @DisplayName("SY-7: an unknown reason of a later version is refused")
   void aReasonOfALaterVersionIsRefused() {
     UndeliverableReason why = new CannotDeserialize("here");
     byte[] bytes = serializer.toBinary(ack(List.of(new Reject(9, 1, why))));

@@ -30,7 +30,7 @@ class LinkSettingsTest {
   }
 
   @ParameterizedTest
-  @DisplayName("SY-4: an invalid value is refused, and the error names its path")
+  @DisplayName("an invalid value is refused, and the error names its path")
   @CsvSource({
     "mesh.link.delivery-timeout, 0s",
     "mesh.link.delivery-timeout, soon",
@@ -52,8 +52,7 @@ class LinkSettingsTest {
   }
 
   @Test
-  @DisplayName(
-      "SY-4: a lease too long for the delivery timeout is refused, and the error names both")
+  @DisplayName("a lease too long for the delivery timeout is refused, and the error names both")
   void aLeaseTooLongForTheDeliveryTimeoutIsRefused() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> with("mesh.link.advanced.lease", "20s"))

@@ -34,7 +34,7 @@ class PortRangeTest {
   }
 
   @Test
-  @DisplayName("HA-23: a port is not chosen while it is reserved or open")
+  @DisplayName("a port is not chosen while it is reserved or open")
   void skipsPortsThatAreTaken() throws IOException {
     int port = ReservedPorts.next();
     PortRange range = new PortRange(port, port);

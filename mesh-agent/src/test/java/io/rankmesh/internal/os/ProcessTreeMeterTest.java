@@ -46,7 +46,7 @@ class ProcessTreeMeterTest {
   }
 
   @Test
-  @DisplayName("US-1: the first sample is the average since the start")
+  @DisplayName("the first sample is the average since the start")
   void beginsAtTheStart() {
     assertThat(at(4, root(1, 1), child(4))).isEqualTo(usage(1.5, 2));
     assertThat(at(6, root(1, 1), child(5))).isEqualTo(usage(0.5, 2));
@@ -65,7 +65,7 @@ class ProcessTreeMeterTest {
   }
 
   @Test
-  @DisplayName("US-1: a tree has descendants in any session, and orphans, but no other process")
+  @DisplayName("a tree has descendants in any session, and orphans, but no other process")
   void findsTheMembers() {
     Entry grandchild = process(5, 12, 12, 1, 0);
     Entry detached = process(12, ROOT, 12, 1, 0);
@@ -78,7 +78,7 @@ class ProcessTreeMeterTest {
   }
 
   @Test
-  @DisplayName("US-2: a reaped child counts once, whether or not a scan has seen it")
+  @DisplayName("a reaped child counts once, whether or not a scan has seen it")
   void countsReapedChildrenOnce() {
     at(100, root(0, 0), child(100));
     assertThat(at(102, root(0, 101))).isEqualTo(usage(0.5, 1));
@@ -86,7 +86,7 @@ class ProcessTreeMeterTest {
   }
 
   @Test
-  @DisplayName("US-2: a child that is reaped during a scan causes no spike")
+  @DisplayName("a child that is reaped during a scan causes no spike")
   void toleratesAScanThatIsNotAtomic() {
     at(100, root(0, 0), child(100));
     assertThat(at(102, root(0, 0))).isEqualTo(usage(0, 1));
@@ -94,7 +94,7 @@ class ProcessTreeMeterTest {
   }
 
   @Test
-  @DisplayName("US-2: the exit of an orphan does not hide the CPU time of the others")
+  @DisplayName("the exit of an orphan does not hide the CPU time of the others")
   void toleratesTheExitOfAnOrphan() {
     at(100, root(100, 0), process(CHILD, INIT, ROOT, 100, 0));
     assertThat(at(102, root(102, 0))).isEqualTo(usage(1, 1));

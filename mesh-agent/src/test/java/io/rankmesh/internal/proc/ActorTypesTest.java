@@ -21,7 +21,7 @@ class ActorTypesTest {
   private static final ClassLoader LOADER = ActorTypesTest.class.getClassLoader();
 
   @Test
-  @DisplayName("PA-4: providers on the class path are loaded")
+  @DisplayName("providers on the class path are loaded")
   void findsTheProvidersOnTheClassPath() {
     ActorTypes types = ActorTypes.load(LOADER);
 
@@ -31,7 +31,7 @@ class ActorTypesTest {
   }
 
   @Test
-  @DisplayName("PA-4: types can be registered in code, alone or in addition to providers")
+  @DisplayName("types can be registered in code, alone or in addition to providers")
   void registersTypesInCode() {
     ActorType<?, ?> mine = type("mine", Long.class);
 
@@ -41,7 +41,7 @@ class ActorTypesTest {
   }
 
   @Test
-  @DisplayName("PA-4: a provider that can't be loaded is refused, and the error names it")
+  @DisplayName("a provider that can't be loaded is refused, and the error names it")
   void refusesAProviderThatCannotBeLoaded(@TempDir Path directory) throws IOException {
     Path services = Files.createDirectories(directory.resolve("META-INF/services"));
     Files.writeString(services.resolve(ActorTypeProvider.class.getName()), "com.example.Missing");
@@ -75,8 +75,7 @@ class ActorTypesTest {
   }
 
   @Test
-  @DisplayName(
-      "PA-4: two types with one name registered in code are refused, and the error names both")
+  @DisplayName("two types with one name registered in code are refused, and the error names both")
   void refusesTwoRegisteredTypesWithOneName() {
     List<ActorType<?, ?>> two = List.of(type("twin", Long.class), type("twin", Integer.class));
 
@@ -90,7 +89,7 @@ class ActorTypesTest {
 
   @Test
   @DisplayName(
-      "PA-4: a registered type with the name of a provided type is refused, and the error "
+      "a registered type with the name of a provided type is refused, and the error "
           + "names both")
   void refusesTheNameOfAProvidedType() {
     ActorTypes found = ActorTypes.load(LOADER);
@@ -105,7 +104,7 @@ class ActorTypesTest {
 
   @Test
   @DisplayName(
-      "PA-4: two provided types with one name are refused, even if they accept the same "
+      "two provided types with one name are refused, even if they accept the same "
           + "message class")
   void refusesTwoProvidedTypesWithOneName(@TempDir Path directory) throws IOException {
     Path services = Files.createDirectories(directory.resolve("META-INF/services"));
@@ -128,7 +127,7 @@ class ActorTypesTest {
   }
 
   @Test
-  @DisplayName("PA-4: a type in a static field of its class needs no registration")
+  @DisplayName("a type in a static field of its class needs no registration")
   void findsTypesByTheirClass() {
     ActorTypes types = ActorTypes.load(LOADER);
 
@@ -139,14 +138,14 @@ class ActorTypesTest {
   }
 
   @Test
-  @DisplayName("PA-4: a registered type is found although its class has no such field")
+  @DisplayName("a registered type is found although its class has no such field")
   void findsRegisteredTypesWithoutTheirClass() {
     assertThat(ActorTypes.load(LOADER).resolve("com.example.Missing#echo"))
         .isSameAs(TestTypes.ECHO);
   }
 
   @Test
-  @DisplayName("PA-4: the error for an unknown type states why its class does not provide it")
+  @DisplayName("the error for an unknown type states why its class does not provide it")
   void explainsWhyAClassDoesNotProvideItsType() {
     ActorTypes types = ActorTypes.load(LOADER);
 

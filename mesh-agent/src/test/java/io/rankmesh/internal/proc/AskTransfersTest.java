@@ -38,7 +38,7 @@ class AskTransfersTest {
   record Request(byte[] data, ActorRef<Object> replyTo) implements MeshSerializable {}
 
   @Test
-  @DisplayName("AM-21: a reply that the link returns fails its member with the reason")
+  @DisplayName("a reply that the link returns fails its member with the reason")
   void aReturnedReplyIsAFailure() {
     CastWorld world = world(THERE);
     Failure failure =
@@ -60,7 +60,7 @@ class AskTransfersTest {
   }
 
   @Test
-  @DisplayName("AM-4: a request that the link returns fails each member, by its rank in the slice")
+  @DisplayName("a request that the link returns fails each member, by its rank in the slice")
   void aReturnedRequestIsAFailure() {
     TestNode lost = new TestNode();
     CastWorld world = world(lost);

@@ -44,7 +44,7 @@ class AwaitedMessagesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @DisplayName("RT-11: a delivery completes when the receiver begins to handle the message")
+  @DisplayName("a delivery completes when the receiver begins to handle the message")
   void aDeliveryCompletesWhenHandlingBegins(boolean isRemote) {
     ActorId receiver = spawnBlocking(isRemote ? far : near);
     CompletableFuture<Done> first = client.deliver(receiver, "first");
@@ -59,7 +59,7 @@ class AwaitedMessagesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @DisplayName("RT-11: a delivery fails if the receiver stops with the message in its mailbox")
+  @DisplayName("a delivery fails if the receiver stops with the message in its mailbox")
   void aDeliveryFailsIfTheReceiverStops(boolean isRemote) {
     near.hears(far);
     ActorId receiver = spawnBlocking(isRemote ? far : near);
@@ -76,7 +76,7 @@ class AwaitedMessagesTest {
   }
 
   @Test
-  @DisplayName("RT-11: a delivery fails if the lookup of its address fails")
+  @DisplayName("a delivery fails if the lookup of its address fails")
   void aDeliveryFailsWithItsLookup() {
     CompletableFuture<Done> delivered = client.deliver(far.actor("any"), "hello");
     near.expectAsks(far);

@@ -77,7 +77,7 @@ class CastAsksTest {
   }
 
   @Test
-  @DisplayName("AM-4: each member's answer arrives once, under its rank in the slice")
+  @DisplayName("each member's answer arrives once, under its rank in the slice")
   void eachMembersAnswerArrivesOnce() {
     world.procs.forEach(this::answer);
 
@@ -90,7 +90,7 @@ class CastAsksTest {
   }
 
   @Test
-  @DisplayName("AM-4: members that have ended or cannot be reached fail before the timeout")
+  @DisplayName("members that have ended or cannot be reached fail before the timeout")
   void unavailableMembersFailBeforeTheTimeout() {
     answer(world.procs.get(0));
     end(1, Behaviors::stopped);
@@ -116,7 +116,7 @@ class CastAsksTest {
   }
 
   @Test
-  @DisplayName("AM-4: only the first answer of a member counts, even if it is late")
+  @DisplayName("only the first answer of a member counts, even if it is late")
   void onlyTheFirstAnswerCounts() {
     CountDownLatch released = new CountDownLatch(1);
     for (int rank = 0; rank < 4; rank++) {
@@ -141,7 +141,7 @@ class CastAsksTest {
   }
 
   @Test
-  @DisplayName("AM-4: each member can receive a different question")
+  @DisplayName("each member can receive a different question")
   void eachMemberCanReceiveADifferentQuestion() {
     world.procs.forEach(this::answer);
 
@@ -152,7 +152,7 @@ class CastAsksTest {
   }
 
   @Test
-  @DisplayName("AM-4: a question without a reply reference is refused")
+  @DisplayName("a question without a reply reference is refused")
   void aQuestionWithoutReplyReferenceIsRefused() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> world.caster.ask(world.all(), "who?", this::ask))

@@ -196,7 +196,7 @@ class CastsTest {
   }
 
   @Test
-  @DisplayName("RT-8: a cast larger than a frame reaches every member, before the next cast")
+  @DisplayName("a cast larger than a frame reaches every member, before the next cast")
   void aCastLargerThanAFrameArrives() {
     List<TestProbe<Heard>> heard = world.listen(String.class);
     String large = "x".repeat(3_000_000);

@@ -194,7 +194,7 @@ class CastsToManyNodesTest {
   }
 
   @Test
-  @DisplayName("AM-3, AM-10: large and small casts keep their order, and are awaited")
+  @DisplayName("AM-3: large and small casts keep their order, and are awaited")
   void largeCastsKeepTheirOrder() {
     startRanks(Map.of());
     String large = "x".repeat(2_000_000);
@@ -208,7 +208,7 @@ class CastsToManyNodesTest {
   }
 
   @Test
-  @DisplayName("AM-10: a delivery fails for a lost node only, after the others have begun")
+  @DisplayName("a delivery fails for a lost node only, after the others have begun")
   void aDeliveryFailsForALostNodeOnly() {
     startRanks(Map.of(0, node(TestNode.CRASHES)));
     long lost = nodes.get(0).uid();
@@ -261,7 +261,7 @@ class CastsToManyNodesTest {
   }
 
   @Test
-  @DisplayName("AM-4: a slow member does not delay the answers of the others")
+  @DisplayName("a slow member does not delay the answers of the others")
   void aSlowMemberDelaysNoOthers() {
     startRanks(Map.of());
     CountDownLatch slow = new CountDownLatch(1);

@@ -118,7 +118,7 @@ class HandoverTest {
   }
 
   @Test
-  @DisplayName("PA-27, RT-13: a proc exits after its replies, and its senders know each outcome")
+  @DisplayName("PA-27: a proc exits after its replies, and its senders know each outcome")
   void exitsAfterItsReplies() {
     try (TestNode own = new TestNode(PATIENT)) {
       startBusyActor(own.soleProc(world.proc(0).toString()));

@@ -119,7 +119,7 @@ class LostNodesTest {
   }
 
   @Test
-  @DisplayName("RT-7: an Unbind that lists ended nodes returns the messages in transit to them")
+  @DisplayName("SA-13: an Unbind that lists ended nodes returns the messages in transit to them")
   void anUnbindReturnsMessagesToEndedNodes() {
     connect();
     sendToStuck(3);

@@ -230,7 +230,7 @@ class MessagesByNameTest {
   }
 
   @Test
-  @DisplayName("RT-8: a message that exceeds a frame arrives, in order with small ones")
+  @DisplayName("a message that exceeds a frame arrives, in order with small ones")
   void aLargeMessageArrives() {
     TestProbe<String> texts = there.probe(String.class);
     PortId port = far.client().open(String.class, texts.getRef());

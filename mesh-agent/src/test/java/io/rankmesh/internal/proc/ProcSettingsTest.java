@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ProcSettingsTest {
   @Test
-  @DisplayName("SY-4: the defaults are those of reference.conf")
+  @DisplayName("the defaults are those of reference.conf")
   void takesItsDefaultsFromReferenceConf() {
     assertThat(ProcSettings.from(ConfigFactory.defaultReference()))
         .isEqualTo(
@@ -58,7 +58,7 @@ class ProcSettingsTest {
   }
 
   @ParameterizedTest
-  @DisplayName("SY-4: the error for an invalid value contains its path")
+  @DisplayName("the error for an invalid value contains its path")
   @CsvSource({
     "start-actor-timeout, 0s, must be longer than 0",
     "stop-actor-timeout, -1s, must be 0 or longer",

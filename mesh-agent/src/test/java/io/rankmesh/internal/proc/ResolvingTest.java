@@ -182,7 +182,7 @@ class ResolvingTest {
   }
 
   @Test
-  @DisplayName("RT-7: after Unbind, the proc requests the address again")
+  @DisplayName("SA-13: after Unbind, the proc requests the address again")
   void afterUnbindTheAddressIsRequested() {
     ProcClient client = near.client();
     near.hears(far);
@@ -279,7 +279,7 @@ class ResolvingTest {
   }
 
   @Test
-  @DisplayName("RT-12: a new channel does not use the route to a predecessor")
+  @DisplayName("a new channel does not use the route to a predecessor")
   void aChannelConfirmsTheAddress() {
     near.hears(far);
     NodeProc successor = there.proc(far.id.toString(), 2);
@@ -293,7 +293,7 @@ class ResolvingTest {
   }
 
   @Test
-  @DisplayName("RT-12: a new channel uses the known route while the control plane is silent")
+  @DisplayName("a new channel uses the known route while the control plane is silent")
   void aChannelWorksWithoutTheControlPlane() {
     try (TestNode repeating = new TestNode("mesh.proc.advanced.retry-interval = 20ms")) {
       NodeProc sender = repeating.proc(world + "[2]");
@@ -322,7 +322,7 @@ class ResolvingTest {
   }
 
   @Test
-  @DisplayName("RT-12: after a takeover, the new control plane is asked about a channel's peers")
+  @DisplayName("after a takeover, the new control plane is asked about a channel's peers")
   void aChannelSubscribesAgain() {
     channel(near).deliver(1, "1");
     near.expectAsks(far);

@@ -42,7 +42,7 @@ class ShellCommandTest {
   }
 
   @Test
-  @DisplayName("HA-20: the PATH of the job is searched, and a script needs no #! line")
+  @DisplayName("the PATH of the job is searched, and a script needs no #! line")
   void searchesThePathOfTheJob() throws IOException {
     script("data/sort", "echo not executable", false);
     script("venv/sort", "echo from the job", true);
@@ -54,7 +54,7 @@ class ShellCommandTest {
   }
 
   @ParameterizedTest
-  @DisplayName("HA-20: a program that can't run has the exit code that a shell gives it")
+  @DisplayName("a program that can't run has the exit code that a shell gives it")
   @CsvSource({
     "missing, 127, command not found",
     "'', 127, command not found",
@@ -76,7 +76,7 @@ class ShellCommandTest {
   }
 
   @Test
-  @DisplayName("HA-20: arguments keep bytes that are not text")
+  @DisplayName("arguments keep bytes that are not text")
   void passesAnyBytes() throws IOException {
     assertThat(run(Map.of(), "printf", "[%s]", "a" + INVALID + "7", "", "'\"$x\\c %s", "\n\n"))
         .isEqualTo("[a\u00ff7][]['\"$x\\c %s][\n\n]");
@@ -91,7 +91,7 @@ class ShellCommandTest {
   }
 
   @Test
-  @DisplayName("HA-21: a process knows its directory, and no signal is blocked or ignored")
+  @DisplayName("a process knows its directory, and no signal is blocked or ignored")
   void startsWithACleanState() throws IOException {
     assertThat(run(Map.of(), "printenv", "PWD")).isEqualTo(directory + "\n");
     assertThat(run(Map.of(), "grep", "-E", "^Sig(Blk|Ign)", "/proc/self/status"))

@@ -60,7 +60,7 @@ class ApplicationTest {
   }
 
   @Test
-  @DisplayName("JV-1: a main class that does not exist is named, with those that do")
+  @DisplayName("a main class that does not exist is named, with those that do")
   void namesAMainClassThatDoesNotExist() throws IOException {
     copy(First.class);
 
@@ -79,7 +79,7 @@ class ApplicationTest {
   public static class Base {}
 
   @Test
-  @DisplayName("JV-1: a missing dependency is named, however the main class is chosen")
+  @DisplayName("a missing dependency is named, however the main class is chosen")
   void namesAMissingDependency() throws IOException {
     Path file = copyToOtherPackage(Derived.class);
     String name = inOtherPackage(Derived.class.getName());
@@ -97,7 +97,7 @@ class ApplicationTest {
   }
 
   @Test
-  @DisplayName("JV-1: a class for a newer Java is named, with the version that it needs")
+  @DisplayName("a class for a newer Java is named, with the version that it needs")
   void namesAClassForANewerJava() throws IOException {
     Path file = copyToOtherPackage(First.class);
     byte[] content = Files.readAllBytes(file);
@@ -112,8 +112,7 @@ class ApplicationTest {
 
   @ParameterizedTest
   @CsvSource({"pom.xml, .mvn/, mvnw, Maven", "build.gradle.kts, settings.gradle, gradlew, Gradle"})
-  @DisplayName(
-      "JV-1: the wrapper at the root of a build runs without input, even if not executable")
+  @DisplayName("the wrapper at the root of a build runs without input, even if not executable")
   void runsTheWrapperOfABuild(String buildFile, String rootFile, String wrapper, String tool)
       throws IOException {
     Path project = Files.createDirectories(directory.resolve("modules/app"));
@@ -132,7 +131,7 @@ class ApplicationTest {
   }
 
   @Test
-  @DisplayName("JV-2: one warning names the libraries of which the mesh has another version")
+  @DisplayName("one warning names the libraries of which the mesh has another version")
   void warnsOfHiddenLibrariesInSeparateAndMergedJars() throws IOException {
     jar("lib/json-core-2.2.jar", Map.of(), Map.of("", First.class));
     jar("lib/actors_2.13-1.1.jar", Map.of(), Map.of("", Second.class));

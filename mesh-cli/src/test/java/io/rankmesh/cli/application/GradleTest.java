@@ -24,7 +24,7 @@ class GradleTest {
   @TempDir Path directory;
 
   @Test
-  @DisplayName("JV-1: the root of a Gradle build yields its application, with its dependencies")
+  @DisplayName("the root of a Gradle build yields its application, with its dependencies")
   void compilesTheApplicationOfABuildWithSeveralProjects() throws Exception {
     Path gradle = Prerequisites.program("gradle", "too old; install Gradle 7.3 or later");
     Path home = directory.resolve("home");

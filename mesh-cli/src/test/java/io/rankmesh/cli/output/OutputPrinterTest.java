@@ -36,7 +36,7 @@ class OutputPrinterTest {
   private OutputPrinter printer = printer(stdout, Kind.PIPE, true);
 
   @Test
-  @DisplayName("RU-10: a pipe gets whole lines with unchanged bytes, each on its own stream")
+  @DisplayName("a pipe gets whole lines with unchanged bytes, each on its own stream")
   void printsWholeLines() {
     add(0, STDOUT, "same\n\u00ff\u0000\r");
     add(1, STDOUT, "same\n\nno newline");
@@ -151,7 +151,7 @@ class OutputPrinterTest {
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  @DisplayName("RU-12: a full disk is reported once, even if only the last bytes don't fit")
+  @DisplayName("a full disk is reported once, even if only the last bytes don't fit")
   void reportsAFullDisk() throws IOException {
     try (FileChannel full = new FileOutputStream("/dev/full").getChannel()) {
       printer = printer(full, Kind.FILE, true);
@@ -212,7 +212,7 @@ class OutputPrinterTest {
   }
 
   @Test
-  @DisplayName("RU-11: files get the bytes of all starts of a rank, and nothing is overwritten")
+  @DisplayName("files get the bytes of all starts of a rank, and nothing is overwritten")
   void writesFiles(@TempDir Path directory) {
     for (String run : new String[] {"first", "second"}) {
       printer =

@@ -9,7 +9,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("RU-13: output on a terminal")
+@DisplayName("output on a terminal")
 class TerminalLinesTest {
   private final RecordingChannel screen = new RecordingChannel();
   private TerminalLines lines = new TerminalLines(new LineWriter(screen), true);

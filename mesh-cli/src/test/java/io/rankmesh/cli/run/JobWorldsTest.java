@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JobWorldsTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 5})
-  @DisplayName("US-22: a stop also accounts for a world that is killed after the grace period")
+  @DisplayName("a stop also accounts for a world that is killed after the grace period")
   void allowsForTheKill(int graceSeconds) {
     JobWorlds worlds = JobWorlds.withNewId(Duration.ofSeconds(graceSeconds));
     Instant stopped = Instant.EPOCH;

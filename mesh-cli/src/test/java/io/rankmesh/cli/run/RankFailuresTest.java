@@ -75,7 +75,7 @@ class RankFailuresTest {
   }
 
   @Test
-  @DisplayName("FA-20: --fail-fast stops at once, unless the only errors are about a peer")
+  @DisplayName("--fail-fast stops at once, unless the only errors are about a peer")
   void letsThePeerOfAVictimExit() {
     RankFailures failures = failures(true);
 
@@ -89,7 +89,7 @@ class RankFailuresTest {
   }
 
   @Test
-  @DisplayName("FA-20: --fail-fast waits at most 3 s for the peer of a victim")
+  @DisplayName("--fail-fast waits at most 3 s for the peer of a victim")
   void doesNotWaitLongForThePeer() {
     RankFailures failures = failures(true);
 

@@ -122,7 +122,7 @@ class TopViewTest {
   }
 
   @Test
-  @DisplayName("ST-6: the screen shows the world that needs attention first, and names the keys")
+  @DisplayName("the screen shows the world that needs attention first, and names the keys")
   void showsTheOverview() {
     assertThat(lines(ROWS, COLUMNS))
         .startsWith(
@@ -148,7 +148,7 @@ class TopViewTest {
   }
 
   @Test
-  @DisplayName("US-37: the top ranks of the selected world fill the screen, in the chosen order")
+  @DisplayName("the top ranks of the selected world fill the screen, in the chosen order")
   void sortsTheTopRanks() {
     WorldId train = new WorldId("train");
     List<Usage> samples = new ArrayList<>();
@@ -176,7 +176,7 @@ class TopViewTest {
   }
 
   @Test
-  @DisplayName("ST-6: a small screen shows the chosen world in detail, and how much is missing")
+  @DisplayName("a small screen shows the chosen world in detail, and how much is missing")
   void fitsASmallScreen() {
     assertThat(lines(7, 80))
         .containsSubsequence(
@@ -194,7 +194,7 @@ class TopViewTest {
   }
 
   @Test
-  @DisplayName("ST-6: of many worlds, the screen shows those around the chosen one")
+  @DisplayName("of many worlds, the screen shows those around the chosen one")
   void scrollsToTheChosenWorld() {
     String[] worlds = new String[50];
     for (int i = 0; i < worlds.length; i++) {
@@ -209,7 +209,7 @@ class TopViewTest {
   }
 
   @Test
-  @DisplayName("ST-6: the arrow keys choose the failed rank first, and digits choose any rank")
+  @DisplayName("the arrow keys choose the failed rank first, and digits choose any rank")
   void choosesARank() {
     press("right");
     assertThat(choice()).isEqualTo("train[2]  lost on 10.0.0.1:25521, pid 7: exited with code 3");
@@ -224,7 +224,7 @@ class TopViewTest {
   }
 
   @Test
-  @DisplayName("ST-6: a change runs only after y, and its output is shown")
+  @DisplayName("a change runs only after y, and its output is shown")
   void asksBeforeAChange() {
     press("r");
     assertThat(choice()).startsWith("select a rank first");
@@ -244,7 +244,7 @@ class TopViewTest {
   }
 
   @Test
-  @DisplayName("ST-6: each key runs the command that the help names")
+  @DisplayName("each key runs the command that the help names")
   void runsCommands() {
     press("2", "l");
     press("escape", "s");
@@ -270,7 +270,7 @@ class TopViewTest {
   }
 
   @Test
-  @DisplayName("ST-6: the last state remains on the screen while the mesh does not answer")
+  @DisplayName("the last state remains on the screen while the mesh does not answer")
   void showsThatTheMeshDoesNotAnswer() {
     view.showNoReply("it is gone");
     assertThat(lines(ROWS, COLUMNS))
@@ -282,7 +282,7 @@ class TopViewTest {
   }
 
   @Test
-  @DisplayName("ST-6: the last lines of a log are shown first")
+  @DisplayName("the last lines of a log are shown first")
   void showsTheEndOfALog() {
     press("l");
     for (int i = 1; i <= 100; i++) {

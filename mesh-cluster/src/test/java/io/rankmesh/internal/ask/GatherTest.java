@@ -88,8 +88,7 @@ class GatherTest {
 
   @Test
   @DisplayName(
-      "AM-4, SA-22: a member of a lost proc fails immediately, and the gather waits for the "
-          + "others")
+      "SA-22: a member of a lost proc fails immediately, and the gather waits for the " + "others")
   void aMemberOfALostProcFailsAtOnce() {
     gather();
     lose(1);
@@ -102,7 +101,7 @@ class GatherTest {
   }
 
   @Test
-  @DisplayName("AM-4: the loss of a proc without members has no effect")
+  @DisplayName("the loss of a proc without members has no effect")
   void aLossElsewhereChangesNothing() {
     gather();
     lose(7);
@@ -114,7 +113,7 @@ class GatherTest {
 
   @Test
   @DisplayName(
-      "AM-4, PA-23: a member that terminates fails immediately, and its cause is looked up later")
+      "PA-23: a member that terminates fails immediately, and its cause is looked up later")
   void aMemberThatEndsFailsAtOnce() {
     gather();
     end(0);
@@ -126,7 +125,7 @@ class GatherTest {
   }
 
   @Test
-  @DisplayName("AM-4, SA-22: when an agent terminates, the gather waits for the exit of its proc")
+  @DisplayName("SA-22: when an agent terminates, the gather waits for the exit of its proc")
   void anEndedAgentFailsWithTheExitOfItsProc() {
     gatherFromAgents();
     end(0);
@@ -138,7 +137,7 @@ class GatherTest {
 
   @Test
   @DisplayName(
-      "AM-4: a terminated agent fails without a cause if the exit of its proc is not reported in time")
+      "a terminated agent fails without a cause if the exit of its proc is not reported in time")
   void anEndedAgentFailsWithoutAnExit() {
     gatherFromAgents();
     end(0);
@@ -149,7 +148,7 @@ class GatherTest {
   }
 
   @Test
-  @DisplayName("AM-4, SA-16: terminated agents fail without a delay when their world was stopped")
+  @DisplayName("SA-16: terminated agents fail without a delay when their world was stopped")
   void terminatedAgentsFailWithTheirWorld() {
     lateReports = HOUR.multipliedBy(2);
     gatherFromAgents();
@@ -162,7 +161,7 @@ class GatherTest {
   }
 
   @Test
-  @DisplayName("AM-4, SA-16: replies in transit still count when the world is stopped")
+  @DisplayName("SA-16: replies in transit still count when the world is stopped")
   void answersInTransitCountWhenTheWorldIsStopped() {
     gather();
     stopWorld();
@@ -173,7 +172,7 @@ class GatherTest {
   }
 
   @Test
-  @DisplayName("AM-4, SA-16: members that do not reply fail soon after the world was stopped")
+  @DisplayName("SA-16: members that do not reply fail soon after the world was stopped")
   void theOthersFailSoonAfterTheWorldWasStopped() {
     gather();
     stopWorld();
@@ -186,8 +185,7 @@ class GatherTest {
   }
 
   @Test
-  @DisplayName(
-      "AM-4, SA-16: a gather in a terminated world sends no requests and fails immediately")
+  @DisplayName("SA-16: a gather in a terminated world sends no requests and fails immediately")
   void aGatherAfterTheEndFailsAtOnce() {
     endOfWorld.complete(new TerminationCause("was stopped"));
     start("echo", Ask.class);
@@ -197,7 +195,7 @@ class GatherTest {
   }
 
   @Test
-  @DisplayName("AM-4: a failed watch does not fail a gather")
+  @DisplayName("a failed watch does not fail a gather")
   void aFailedWatchDoesNotFailAGather() {
     gather();
     watch.stop();
@@ -208,8 +206,7 @@ class GatherTest {
   }
 
   @Test
-  @DisplayName(
-      "AM-4, SA-22: the remaining members fail when no member has replied for the idle timeout")
+  @DisplayName("SA-22: the remaining members fail when no member has replied for the idle timeout")
   void membersFailAfterTheIdleTimeout() {
     start("echo", Ask.class, HOUR.dividedBy(2));
     answer(1);
@@ -227,7 +224,7 @@ class GatherTest {
   }
 
   @Test
-  @DisplayName("AM-4, SA-22: a member whose proc was lost before the ask fails immediately")
+  @DisplayName("SA-22: a member whose proc was lost before the ask fails immediately")
   void aMemberOfAnEarlierLossFailsAtOnce() {
     lose(1);
     gather();
@@ -237,7 +234,7 @@ class GatherTest {
   }
 
   @Test
-  @DisplayName("AM-22: a timeout grows with each full MiB of the request")
+  @DisplayName("a timeout grows with each full MiB of the request")
   void aTimeoutGrowsWithTheRequest() {
     timeout = new AskTimeout(Duration.ofSeconds(1), Duration.ofSeconds(2));
     data = new byte[3 << 20];
@@ -248,7 +245,7 @@ class GatherTest {
   }
 
   @Test
-  @DisplayName("AM-22: a member may reply in the time that the size of its request has added")
+  @DisplayName("a member may reply in the time that the size of its request has added")
   void aMemberMayUseTheAddedTime() {
     timeout = new AskTimeout(Duration.ofSeconds(1), Duration.ofMinutes(10));
     data = new byte[1 << 20];
@@ -262,7 +259,7 @@ class GatherTest {
   }
 
   @Test
-  @DisplayName("AM-22: an explicit timeout does not grow")
+  @DisplayName("an explicit timeout does not grow")
   void anExplicitTimeoutDoesNotGrow() {
     timeout = AskTimeout.fixed(Duration.ofSeconds(1));
     data = new byte[3 << 20];
@@ -273,7 +270,7 @@ class GatherTest {
   }
 
   @Test
-  @DisplayName("AM-4: an ask to a rank without a node fails immediately, for that rank only")
+  @DisplayName("an ask to a rank without a node fails immediately, for that rank only")
   void aRankWithoutANodeFailsImmediately() {
     members = List.of(new ProbeProc<>(KIT, rank(1).actor("echo", 0), Ask.class));
     ask(group("echo", 1), HOUR);

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ClientSettingsTest {
   @Test
-  @DisplayName("SY-4: the defaults are those of reference.conf")
+  @DisplayName("the defaults are those of reference.conf")
   void readsTheDefaults() {
     ClientSettings settings = ClientSettings.from(with(""));
     assertThat(settings.createWorldTimeout()).isEqualTo(Duration.ofSeconds(60));
@@ -52,7 +52,7 @@ class ClientSettingsTest {
   }
 
   @ParameterizedTest
-  @DisplayName("SY-4: the error for an invalid value contains its path")
+  @DisplayName("the error for an invalid value contains its path")
   @CsvSource({
     "create-world-timeout, 0s, must be longer than 0",
     "advanced.spawn-timeout, 11d, must be at most 10 d",

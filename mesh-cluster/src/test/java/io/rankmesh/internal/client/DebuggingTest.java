@@ -30,7 +30,7 @@ class DebuggingTest {
   }
 
   @Test
-  @DisplayName("JV-4: a rank that is missing or has no JVM of its own is refused")
+  @DisplayName("a rank that is missing or has no JVM of its own is refused")
   void refusesRanksThatCannotBeDebugged() {
     assertThatThrownBy(() -> of("train[1]").applyTo(TRAIN))
         .hasMessage(

@@ -39,7 +39,7 @@ class PlacementTest {
   }
 
   @Test
-  @DisplayName("SA-8, SH-5: a slice contains the ranks whose procs have a label")
+  @DisplayName("SA-8: a slice contains the ranks whose procs have a label")
   void selectsRanksByLabel() {
     Placement placement = placement();
     Slice second = ALL.select("slot", Selection.at(1));

@@ -180,8 +180,7 @@ class RepeatedRequestsTest {
   }
 
   @Test
-  @DisplayName(
-      "SA-30: a change is repeated with its id; if nobody replies, it may have been accepted")
+  @DisplayName("a change is repeated with its id; if nobody replies, it may have been accepted")
   void anUnansweredChange() {
     var restarted = restart();
     var first = system.expectMessageClass(ApplyChange.class);
@@ -198,7 +197,7 @@ class RepeatedRequestsTest {
   }
 
   @Test
-  @DisplayName("SA-30: if the control plane falls silent, the error says that the change continues")
+  @DisplayName("if the control plane falls silent, the error says that the change continues")
   void anAcceptedChangeContinues() {
     var restarted = restart();
     accept();
@@ -215,8 +214,7 @@ class RepeatedRequestsTest {
   }
 
   @Test
-  @DisplayName(
-      "SA-30: a client waits as long as a change progresses, then gives up without undoing it")
+  @DisplayName("a client waits as long as a change progresses, then gives up without undoing it")
   void aStalledChangeContinues() {
     var restarted = restart();
     accept();

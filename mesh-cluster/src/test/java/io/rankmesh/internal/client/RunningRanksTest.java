@@ -40,7 +40,7 @@ class RunningRanksTest {
   }
 
   @Test
-  @DisplayName("AM-30: the wait for ranks outlasts a control plane that does not reply in time")
+  @DisplayName("the wait for ranks outlasts a control plane that does not reply in time")
   void outlastsASilentControlPlane() {
     ControlPlaneClient client = new ControlPlaneClient(KIT.system(), KIT.spawn(controlPlane()));
     CompletableFuture<Done> running =

@@ -94,7 +94,7 @@ class SilentControlPlaneTest {
   }
 
   @Test
-  @DisplayName("HA-14: the output is followed while no control plane replies, and after that")
+  @DisplayName("the output is followed while no control plane replies, and after that")
   void outlivesTheControlPlane(@TempDir Path directory) throws Exception {
     String script = "echo up; while [ ! -e $0/go ]; do sleep 0.05; done; echo down";
     World world =

@@ -141,7 +141,7 @@ class SubscribersTest {
   }
 
   @Test
-  @DisplayName("AM-1, SA-18: a creation renews its subscription while it waits")
+  @DisplayName("SA-18: a creation renews its subscription while it waits")
   void renewsWhileAWorldIsCreated() {
     CompletableFuture<WorldSnapshot> live = new CompletableFuture<>();
     var creation =

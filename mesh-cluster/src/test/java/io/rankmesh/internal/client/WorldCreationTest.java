@@ -101,7 +101,7 @@ class WorldCreationTest {
   }
 
   @Test
-  @DisplayName("AM-1: events that arrive before the reply are not lost")
+  @DisplayName("events that arrive before the reply are not lost")
   void earlyEventsCount() {
     subscription.subscriber().tell(new WorldEvent.Live(TRAIN));
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
@@ -138,7 +138,7 @@ class WorldCreationTest {
   }
 
   @Test
-  @DisplayName("AM-1: a world that is created after its creation has failed is stopped")
+  @DisplayName("a world that is created after its creation has failed is stopped")
   void aLateWorldIsStopped() {
     begin(SPEC.within(Duration.ofMillis(300)));
     TIME.timePasses(Duration.ofMillis(300));
@@ -150,7 +150,7 @@ class WorldCreationTest {
 
   @Test
   @DisplayName(
-      "AM-1, SA-22: a world that is not LIVE in time is stopped, and the error contains the state"
+      "SA-22: a world that is not LIVE in time is stopped, and the error contains the state"
           + " of each missing rank")
   void aLateWorldReportsItsMissingRanks() {
     begin(SPEC.within(Duration.ofMillis(300)));
@@ -169,7 +169,7 @@ class WorldCreationTest {
   }
 
   @Test
-  @DisplayName("AM-1: a world that is LIVE at the timeout is not stopped, even if no event said so")
+  @DisplayName("a world that is LIVE at the timeout is not stopped, even if no event said so")
   void aLiveWorldIsNotStopped() {
     begin(SPEC.within(Duration.ofMillis(300)));
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
@@ -241,7 +241,7 @@ class WorldCreationTest {
   }
 
   @Test
-  @DisplayName("SA-22, FA-1: the error of a creation starts with the cause, which is reported late")
+  @DisplayName("SA-22: the error of a creation starts with the cause, which is reported late")
   void theCauseIsAwaited() {
     begin(SPEC.shape("slot=3"));
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
@@ -292,7 +292,7 @@ class WorldCreationTest {
   }
 
   @Test
-  @DisplayName("AM-1, SA-23: a world is created whose programs fail before the others run")
+  @DisplayName("a world is created whose programs fail before the others run")
   void failedProgramsAreAResult() {
     begin(SPEC.shape("slot=2").program("false"));
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
@@ -309,7 +309,7 @@ class WorldCreationTest {
   }
 
   @Test
-  @DisplayName("AM-1: a world can't be created with a program that can't be started")
+  @DisplayName("a world can't be created with a program that can't be started")
   void aProgramMustRun() {
     begin(SPEC.shape("slot=2").program("flase"));
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));

@@ -36,13 +36,13 @@ class WorldLookupTest {
   private final TestProbe<SystemMessage> system = KIT.createTestProbe(SystemMessage.class);
 
   @Test
-  @DisplayName("AM-8: a world whose procs are all alive is usable, even with a failed actor")
+  @DisplayName("a world whose procs are all alive is usable, even with a failed actor")
   void aWorldWithAFailedActorIsUsable() {
     assertThat(get(lookUp(train(UNHEALTHY, List.of(), ALIVE, ALIVE))).procs()).hasSize(2);
   }
 
   @Test
-  @DisplayName("AM-8, SA-22: a world with a lost proc is refused")
+  @DisplayName("SA-22: a world with a lost proc is refused")
   void aWorldThatLacksAProcIsRefused() {
     WorldSnapshot train = train(UNHEALTHY, List.of(), ALIVE, KILLED);
 
@@ -54,7 +54,7 @@ class WorldLookupTest {
   }
 
   @Test
-  @DisplayName("AM-8, SA-4: a world that was not created is refused, even if procs have joined")
+  @DisplayName("SA-4: a world that was not created is refused, even if procs have joined")
   void aWorldThatWasNotCreatedIsRefused() {
     WorldSnapshot train = train(new WorldStatus.AwaitingCreation(), List.of(), ALIVE);
 
@@ -76,7 +76,7 @@ class WorldLookupTest {
   }
 
   @Test
-  @DisplayName("SA-29: a lookup waits for the ranks that a planned change is restarting")
+  @DisplayName("SA-26: a lookup waits for the ranks that a planned change is restarting")
   void waitsForAPlannedRestart() {
     WorldSnapshot updating =
         train(new WorldStatus.Updating(), List.of(new PendingRanks(rank(1), 1, "starting")), ALIVE);

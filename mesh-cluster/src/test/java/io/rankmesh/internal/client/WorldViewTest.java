@@ -131,7 +131,7 @@ class WorldViewTest {
   }
 
   @Test
-  @DisplayName("SA-29: a missed planned change is not reported as a failure, but one during it is")
+  @DisplayName("SA-26: a missed planned change is not reported as a failure, but one during it is")
   void aMissedUpdate() {
     SystemSnapshot updating = state(new WorldStatus.Updating(), proc(0, 1, ALIVE));
 

@@ -72,7 +72,7 @@ class WorldWatchTest {
   }
 
   @Test
-  @DisplayName("AM-4, SA-18: one subscription to one world serves all gathers")
+  @DisplayName("SA-18: one subscription to one world serves all gathers")
   void oneSubscriptionServesAllGathers() {
     TestProbe<News> first = listener();
     TestProbe<News> second = listener();
@@ -115,7 +115,7 @@ class WorldWatchTest {
   }
 
   @Test
-  @DisplayName("AM-4: a gather receives the losses that occurred before its start")
+  @DisplayName("a gather receives the losses that occurred before its start")
   void aGatherReceivesEarlierLosses() {
     events.tell(current(KILLED, ALIVE, ALIVE));
     events.tell(lost(1, KILLED));
@@ -124,7 +124,7 @@ class WorldWatchTest {
   }
 
   @Test
-  @DisplayName("AM-4: a gather does not receive the loss of a rank that has joined again")
+  @DisplayName("a gather does not receive the loss of a rank that has joined again")
   void aGatherReceivesNoLossOfARejoinedRank() {
     events.tell(lost(0, KILLED));
     events.tell(joined(0));
@@ -149,7 +149,7 @@ class WorldWatchTest {
   }
 
   @Test
-  @DisplayName("AM-4: a removed node is reported as a loss when no exit arrives in time")
+  @DisplayName("a removed node is reported as a loss when no exit arrives in time")
   void aRemovedNodeIsALoss() {
     TestProbe<News> listener = listener();
     events.tell(lost(0, REMOVED));
@@ -172,7 +172,7 @@ class WorldWatchTest {
   }
 
   @Test
-  @DisplayName("AM-4: a gather that has completed receives no further losses")
+  @DisplayName("a gather that has completed receives no further losses")
   void anEndedGatherReceivesNothing() {
     TestProbe<News> other = listener();
     TestProbe<News> ended = KIT.createTestProbe();

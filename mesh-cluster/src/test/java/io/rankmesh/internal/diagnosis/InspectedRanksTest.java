@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class InspectedRanksTest {
   private static final SystemSnapshot SYSTEM = system(Shape.parse("host=2,gpu=4"));
 
-  @ParameterizedTest(name = "SH-5: {0}")
+  @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',
       value = {
@@ -72,7 +72,7 @@ class InspectedRanksTest {
 
   @Test
   @DisplayName(
-      "SH-5, SA-22: hosts without any of the selected ranks are skipped, unless their procs "
+      "SA-22: hosts without any of the selected ranks are skipped, unless their procs "
           + "are unknown")
   void hostsThatHaveNoneOfTheRanksAreLeftOut() {
     assertThat(hosts("train[host=0]")).containsExactly("hosttrain[0]", "hosttrain[2]");

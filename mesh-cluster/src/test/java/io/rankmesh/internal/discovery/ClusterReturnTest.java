@@ -32,7 +32,7 @@ class ClusterReturnTest {
   }
 
   @ParameterizedTest
-  @DisplayName("SA-25: it gives up a host that may hold a lease only after the grace period")
+  @DisplayName("SY-8: it gives up a host that may hold a lease only after the grace period")
   @EnumSource
   void waitsForLeases(Result answer) {
     Map<String, Result> host = Map.of("holder", answer);
@@ -43,7 +43,7 @@ class ClusterReturnTest {
   }
 
   @Test
-  @DisplayName("SA-25: a restarted control plane node contacts the members that may still run")
+  @DisplayName("SY-8: a restarted control plane node contacts the members that may still run")
   void contactsTheSurvivors() {
     Map<String, Result> ports = Map.of("h1", Result.REFUSED, "h2", Result.OPEN, "h3", Result.NONE);
 
@@ -51,7 +51,7 @@ class ClusterReturnTest {
   }
 
   @Test
-  @DisplayName("SA-25: it waits for nobody if all known members have exited")
+  @DisplayName("SY-8: it waits for nobody if all known members have exited")
   void waitsForNobodyWhenAllHaveExited() {
     Map<String, Result> ports = Map.of("h1", Result.REFUSED, "holder", Result.REFUSED);
 
@@ -60,7 +60,7 @@ class ClusterReturnTest {
   }
 
   @Test
-  @DisplayName("SA-25: it waits for an unreachable member until that has downed itself")
+  @DisplayName("SY-8: it waits for an unreachable member until that has downed itself")
   void waitsForUnreachableMembers() {
     Map<String, Result> ports = Map.of("h1", Result.NONE, "h2", Result.REFUSED);
 
@@ -77,7 +77,7 @@ class ClusterReturnTest {
   }
 
   @Test
-  @DisplayName("SA-25: it gives up a port at which no member replies")
+  @DisplayName("SY-8: it gives up a port at which no member replies")
   void givesUpAnotherProgram() {
     Map<String, Result> other = Map.of("h1", Result.OPEN);
 
@@ -87,7 +87,7 @@ class ClusterReturnTest {
   }
 
   @Test
-  @DisplayName("SA-25: a control plane that has grown beyond --nodes needs its former majority")
+  @DisplayName("SY-8: a control plane that has grown beyond --nodes needs its former majority")
   void needsTheMajorityOfAGrownControlPlane() {
     decision = decision(new FormerCluster(List.of("s2", "s3"), List.of()), 1);
     Map<String, Result> none = Map.of("s2", Result.REFUSED, "s3", Result.REFUSED);

@@ -33,7 +33,7 @@ class WaitingReasonTest {
   }
 
   @Test
-  @DisplayName("SA-25: a restarted node also names the recovery from a lost node")
+  @DisplayName("SY-8: a restarted node also names the recovery from a lost node")
   void namesTheRecovery() {
     assertThat(new WaitingReason("a", true, true, SEEDS).fault(ALL, SILENT).orElseThrow())
         .contains("--force-new-cluster");

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class DowningStrategyTest {
   @ParameterizedTest(name = "{0}")
-  @DisplayName("SY-3, HA-6: a side removes the others, exits or waits")
+  @DisplayName("SY-3: a side removes the others, exits or waits")
   @CsvSource({
     "a loss is not stable yet, s1 s2 s3 h1, s1 s2, 6, '', NOTHING, false",
     "the majority removes the others, s1 s2 s3 h1, s1 s2, 7, s3 h1, NOTHING, false",

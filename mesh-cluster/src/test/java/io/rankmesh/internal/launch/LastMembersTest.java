@@ -20,7 +20,7 @@ class LastMembersTest {
   @TempDir private Path directory;
 
   @Test
-  @DisplayName("SA-25: a control plane node remembers the members of its cluster")
+  @DisplayName("SY-8: a control plane node remembers the members of its cluster")
   void remembersMembers() throws IOException {
     LastMembers members = LastMembers.in(directory.resolve("new"));
     assertThat(members.read()).isEqualTo(FormerCluster.NONE);
@@ -32,7 +32,7 @@ class LastMembersTest {
   }
 
   @Test
-  @DisplayName("SA-25: members that can't be stored are reported, and the old ones remain")
+  @DisplayName("SY-8: members that can't be stored are reported, and the old ones remain")
   void reportsAFailure() throws IOException {
     LastMembers members = LastMembers.in(directory);
     members.write(MEMBERS);
@@ -43,7 +43,7 @@ class LastMembersTest {
   }
 
   @Test
-  @DisplayName("SA-25: members that can't be read are not taken for an empty cluster")
+  @DisplayName("SY-8: members that can't be read are not taken for an empty cluster")
   void refusesAnUnreadableFile() throws IOException {
     LastMembers members = LastMembers.in(directory);
     Files.writeString(members.file(), "akka://mesh@10.0");

@@ -99,7 +99,7 @@ class NodeConfigTest {
   }
 
   @Test
-  @DisplayName("SY-4: one setting selects fast detection")
+  @DisplayName("one setting selects fast detection")
   void fastDetectionIsOneSetting() {
     Config normal = NodeConfig.withRoles(MeshRoles.HOST).load();
     Config fast = NodeConfig.withRoles(MeshRoles.HOST).fast().load();
@@ -132,7 +132,7 @@ class NodeConfigTest {
 
   @Test
   @DisplayName(
-      "SY-4: an unknown detection is refused, and the error contains the setting and its "
+      "an unknown detection is refused, and the error contains the setting and its "
           + "possible values")
   void anUnknownDetectionIsRefused() {
     assertThatThrownBy(

@@ -69,7 +69,7 @@ class NodeTerminationTest {
   }
 
   @Test
-  @DisplayName("HA-6: a node ends in time even if one of its actors blocks its thread")
+  @DisplayName("a node ends in time even if one of its actors blocks its thread")
   void aNodeEndsInTimeDespiteABlockedActor() {
     joinItself();
     CountDownLatch stuck = new CountDownLatch(1);
@@ -92,7 +92,7 @@ class NodeTerminationTest {
   }
 
   @Test
-  @DisplayName("HA-6: a node that was requested to leave the cluster ends with that reason")
+  @DisplayName("a node that was requested to leave the cluster ends with that reason")
   void aLeavingNodeEndsWithThatReason() {
     joinItself();
 
@@ -103,7 +103,7 @@ class NodeTerminationTest {
   }
 
   @Test
-  @DisplayName("HA-6: a node whose actor system was terminated ends with that reason")
+  @DisplayName("a node whose actor system was terminated ends with that reason")
   void aTerminatedNodeEndsWithThatReason() {
     node.terminate();
 

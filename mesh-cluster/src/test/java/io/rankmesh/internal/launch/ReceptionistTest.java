@@ -40,7 +40,7 @@ class ReceptionistTest {
       kit.spawn(Receptionist.create(controlPlane.ref()));
 
   @Test
-  @DisplayName("HA-2: the answer to the join of a proc returns through its host")
+  @DisplayName("HA-1: the answer to the join of a proc returns through its host")
   void theAnswerToAJoinReturnsThroughTheHost() {
     TestProbe<JoinReply> proc = kit.createTestProbe();
     ProcId id = ProcId.parse("train[0]");
@@ -86,7 +86,7 @@ class ReceptionistTest {
   }
 
   @Test
-  @DisplayName("AM-8: other requests are forwarded unchanged, so that they are answered directly")
+  @DisplayName("other requests are forwarded unchanged, so that they are answered directly")
   void otherRequestsAreForwardedUnchanged() {
     SystemMessage request =
         new SystemMessage.Snapshot(

@@ -25,7 +25,7 @@ class DowningCheckTest {
   }
 
   @Test
-  @DisplayName("SY-11: Akka's split brain resolver passes the check")
+  @DisplayName("Akka's split brain resolver passes the check")
   void akkasResolverIsFine() {
     Config config =
         ConfigFactory.parseString(
@@ -40,7 +40,7 @@ class DowningCheckTest {
     "akka.cluster.downing-provider-class = \"\", is empty",
     "akka.cluster.run-coordinated-shutdown-when-down = off, ranks may keep running"
   })
-  @DisplayName("SY-11: settings that remove no node, or do not stop a removed host, are reported")
+  @DisplayName("settings that remove no node, or do not stop a removed host, are reported")
   void otherSettingsFailTheCheck(String setting, String complaint) {
     Config config = NodeConfig.withRoles(MeshRoles.HOST).over(ConfigFactory.parseString(setting));
 

@@ -71,7 +71,7 @@ class MembershipFeedTest {
   }
 
   @Test
-  @DisplayName("TM-3: a host in the JVM of the control plane has no deadline until it is downed")
+  @DisplayName("a host in the JVM of the control plane has no deadline until it is downed")
   void aHostInTheSameJvm() {
     String settings = "akka.cluster.run-coordinated-shutdown-when-down = off";
     ActorSystem<Void> control = node(MeshRoles.SYSTEM, settings);

@@ -22,7 +22,7 @@ class ResolverCheckTest {
     "shop, ''",
     "mesh, downing-provider-class = akka.cluster.sbr.SplitBrainResolverProvider"
   })
-  @DisplayName("SY-11: another system name or provider selects Akka's resolver and its defaults")
+  @DisplayName("another system name or provider selects Akka's resolver and its defaults")
   void usesAkkasDefaults(String name, String setting) {
     Config host = host(name, setting);
 
@@ -47,7 +47,7 @@ class ResolverCheckTest {
     "failure-detector.acceptable-heartbeat-pause, 1s",
     "down-removal-margin, 10ms"
   })
-  @DisplayName("SY-11: a different resolver setting is refused, with both values")
+  @DisplayName("a different resolver setting is refused, with both values")
   void refusesDifferences(String key, String value) {
     String theirs = AKKA.getString("akka.cluster." + key);
 

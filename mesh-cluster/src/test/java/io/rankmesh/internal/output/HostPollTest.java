@@ -50,7 +50,7 @@ class HostPollTest {
   }
 
   @Test
-  @DisplayName("OU-2: the unfinished streams of a host are lost as soon as the mesh has lost it")
+  @DisplayName("OU-1: the unfinished streams of a host are lost as soon as the mesh has lost it")
   void aRemovedHostLosesItsUnfinishedStreams() {
     beginBoth();
     host.onBatch(batch(1, List.of(), end(FIRST, Stream.STDOUT), end(FIRST, Stream.STDERR)));
@@ -68,7 +68,7 @@ class HostPollTest {
   }
 
   @Test
-  @DisplayName("OU-2: a silent host is given up only at the end, and its ranks are reported")
+  @DisplayName("OU-1: a silent host is given up only at the end, and its ranks are reported")
   void aSilentHostIsWaitedFor() {
     host.expect(FIRST);
     beSilent(PATIENCE - 1);
@@ -82,7 +82,7 @@ class HostPollTest {
   }
 
   @Test
-  @DisplayName("OU-2: a host that turns silent loses the ranks that it has not mentioned yet")
+  @DisplayName("OU-1: a host that turns silent loses the ranks that it has not mentioned yet")
   void placedRanksAreLostUnlessTheyHaveEnded() {
     ProcId unmentioned = ProcId.parse("train[2]");
     ProcId local = ProcId.parse("inside[0]");
@@ -109,7 +109,7 @@ class HostPollTest {
   }
 
   @Test
-  @DisplayName("OU-2: a host that was restarted at its address is read from its first byte")
+  @DisplayName("OU-1: a host that was restarted at its address is read from its first byte")
   void aRestartedHostBeginsAnew() {
     host.onBatch(batch(1, List.of(new ProcStart(FIRST, 7))));
     Bytes first = new Bytes(FIRST, 8, Stream.STDOUT, 0, new byte[1]);

@@ -39,7 +39,7 @@ class OutputScopeTest {
           List.of());
 
   @Test
-  @DisplayName("US-25: output that no host has is reported for the selected ranks, with the cause")
+  @DisplayName("output that no host has is reported for the selected ranks, with the cause")
   void explainsMissingOutput() {
     Optional<FinishedWorld> finished =
         Optional.of(
@@ -61,7 +61,7 @@ class OutputScopeTest {
   }
 
   @Test
-  @DisplayName("US-25: the output of a lost host is reported, although the world no longer has it")
+  @DisplayName("the output of a lost host is reported, although the world no longer has it")
   void explainsTheOutputOfALostHost() {
     ProcHealth health = new ProcHealth.Expired(true, Optional.of("b"));
     WorldSnapshot world =

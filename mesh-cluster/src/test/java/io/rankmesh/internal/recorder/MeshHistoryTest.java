@@ -58,7 +58,7 @@ class MeshHistoryTest {
   }
 
   @Test
-  @DisplayName("US-24: neither many successes nor many failures displace the other kind")
+  @DisplayName("neither many successes nor many failures displace the other kind")
   void sharesTheCapacity() {
     run("failure", true);
     IntStream.range(0, 200).forEach(i -> run("success" + i, false));
@@ -70,7 +70,7 @@ class MeshHistoryTest {
   }
 
   @Test
-  @DisplayName("US-24: existing worlds count toward the memory, but leave room for a failure")
+  @DisplayName("existing worlds count toward the memory, but leave room for a failure")
   void limitsTheMemory() {
     run("failure", true);
     List<Usage> ranks =
@@ -95,7 +95,7 @@ class MeshHistoryTest {
   }
 
   @Test
-  @DisplayName("US-24: a world that is too large keeps its outcome, and displaces no other")
+  @DisplayName("a world that is too large keeps its outcome, and displaces no other")
   void keepsTheSummaryOfALargeWorld() {
     run("failure", true);
     ProcHealth health =
@@ -113,7 +113,7 @@ class MeshHistoryTest {
   }
 
   @Test
-  @DisplayName("US-21: a world whose programs have exited keeps their end time and outcome")
+  @DisplayName("a world whose programs have exited keeps their end time and outcome")
   void keepsTheOutcomeOfPrograms() {
     record(new WorldEvent.Created(TRAIN, Shape.parse("slot=2")), new WorldEvent.Completed(TRAIN));
     now = now.plusSeconds(3600);
@@ -124,7 +124,7 @@ class MeshHistoryTest {
   }
 
   @Test
-  @DisplayName("US-23: a world that disappears during a gap finishes with its last known causes")
+  @DisplayName("a world that disappears during a gap finishes with its last known causes")
   void finishesAWorldAfterAGap() {
     record(
         new WorldEvent.Created(TRAIN, Shape.parse("slot=2")),
@@ -139,7 +139,7 @@ class MeshHistoryTest {
   }
 
   @Test
-  @DisplayName("US-21: a world that has recovered before its stop has not failed")
+  @DisplayName("a world that has recovered before its stop has not failed")
   void forgetsARecoveredFailure() {
     record(
         new WorldEvent.Unhealthy(TRAIN, List.of("lost")),

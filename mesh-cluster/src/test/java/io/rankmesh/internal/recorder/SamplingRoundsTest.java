@@ -27,7 +27,7 @@ class SamplingRoundsTest {
   }
 
   @Test
-  @DisplayName("US-20: a silent host delays one round, and has one request at a time")
+  @DisplayName("a silent host delays one round, and has one request at a time")
   void skipsASilentHost() {
     assertThat(rounds.begin(HOSTS)).containsExactly("a", "b");
     reply("a");
@@ -44,7 +44,7 @@ class SamplingRoundsTest {
   }
 
   @Test
-  @DisplayName("US-20: a host without ranks is not asked again until a rank joins")
+  @DisplayName("a host without ranks is not asked again until a rank joins")
   void skipsAnIdleHost() {
     rounds.begin(HOSTS);
     reply("a");

@@ -57,7 +57,7 @@ class StoredDataTest {
   }
 
   @Test
-  @DisplayName("SY-2: unknown fields from newer nodes are ignored in a bucket and its records")
+  @DisplayName("SY-7: unknown fields from newer nodes are ignored in a bucket and its records")
   void unknownFieldsAreTolerated() throws IOException {
     Bucket bucket = bucket(Records.world("train", 2));
     ObjectNode tree = tree(bucket);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class ReplyCacheTest {
   @Test
-  @DisplayName("HT-10: many scrapers cause one request to the mesh per second")
+  @DisplayName("many scrapers cause one request to the mesh per second")
   void sharesRequests() {
     AtomicLong nanos = new AtomicLong();
     AtomicInteger requests = new AtomicInteger();

@@ -41,7 +41,7 @@ class EventViewTest {
   }
 
   @Test
-  @DisplayName("SA-18, SA-23: a world whose programs have exited has no procs alive")
+  @DisplayName("SA-18: a world whose programs have exited has no procs alive")
   void showsAnEndedWorld() {
     WorldSnapshot ended =
         new WorldSnapshot(

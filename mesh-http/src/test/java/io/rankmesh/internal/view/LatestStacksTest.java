@@ -87,7 +87,7 @@ class LatestStacksTest {
   }
 
   @Test
-  @DisplayName("ST-5: a view waits for first stacks, and for those that replace stale ones")
+  @DisplayName("a view waits for first stacks, and for those that replace stale ones")
   void waitsIfItHasNoCurrentStacks() {
     assertWaitsForStacksAt(0, FINE);
     assertWaitsForStacksAt(600, stacks(new Activity.Other("is later", false)));
@@ -96,7 +96,7 @@ class LatestStacksTest {
   }
 
   @Test
-  @DisplayName("ST-5: a first read is repeated after 5 s, and then every 30 s")
+  @DisplayName("a first read is repeated after 5 s, and then every 30 s")
   void readsTwiceAndThenRarely() {
     IntStream.range(0, 65).forEach(second -> outliersAt(second, FINE));
     assertThat(requests).hasSize(3);
@@ -106,7 +106,7 @@ class LatestStacksTest {
   }
 
   @Test
-  @DisplayName("ST-5: stacks stay visible while the next read waits 25 s for a silent host")
+  @DisplayName("stacks stay visible while the next read waits 25 s for a silent host")
   void keepsStacksDuringASlowRead() {
     outliersAt(0, FINE);
     outliersAt(5, FINE);
@@ -116,14 +116,14 @@ class LatestStacksTest {
   }
 
   @Test
-  @DisplayName("ST-5: a client that polls rarely also sees an unresponsive rank")
+  @DisplayName("a client that polls rarely also sees an unresponsive rank")
   void confirmsSilenceAfterALongPause() {
     assertThat(outliersAt(0, SILENT)).isEmpty();
     assertThat(outliersAt(600, SILENT)).hasSize(1);
   }
 
   @Test
-  @DisplayName("ST-5: a failed read keeps the outliers, and is retried by the next refresh")
+  @DisplayName("a failed read keeps the outliers, and is retried by the next refresh")
   void keepsTheStacksIfAReadFails() {
     outliersAt(0, SILENT);
     outliersAt(5, SILENT);
@@ -135,7 +135,7 @@ class LatestStacksTest {
   }
 
   @Test
-  @DisplayName("ST-5: a rank is an outlier after two missed replies in a row, until it restarts")
+  @DisplayName("a rank is an outlier after two missed replies in a row, until it restarts")
   void confirmsSilence() {
     outliersAt(0, FINE);
     outliersAt(5, FINE);

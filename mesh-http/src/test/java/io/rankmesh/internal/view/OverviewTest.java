@@ -52,7 +52,7 @@ class OverviewTest {
   }
 
   @Test
-  @DisplayName("ST-9: the overview says why it has no Python frames")
+  @DisplayName("the overview says why it has no Python frames")
   void saysThatFramesAreMissing() {
     Activity python =
         new Activity.Program("python3", "sleeps", false, "").withoutStack("no py-spy");
@@ -70,7 +70,7 @@ class OverviewTest {
   }
 
   @Test
-  @DisplayName("SA-29: draining hosts are listed")
+  @DisplayName("SA-26: draining hosts are listed")
   void listsDrainingHosts() {
     SystemSnapshot system =
         new SystemSnapshot(List.of(), List.of(), List.of(Scenes.NODE), "run", 1, Optional.empty());
@@ -81,7 +81,7 @@ class OverviewTest {
   }
 
   @Test
-  @DisplayName("ST-5: a world with lost ranks shows them by host, and then who holds up others")
+  @DisplayName("a world with lost ranks shows them by host, and then who holds up others")
   void showsWhatNeedsAttention() {
     Rendered overview =
         Rendered.overview(

@@ -92,7 +92,7 @@ class PeerWaitsViewTest {
   }
 
   @Test
-  @DisplayName("ST-8: the rank that has not entered a collective comes first, and is the outlier")
+  @DisplayName("the rank that has not entered a collective comes first, and is the outlier")
   void namesTheRankThatHasNotEntered() {
     IntStream.of(0, 1, 3).forEach(rank -> reducing(rank, "all", 17, FOUR));
     busy(2, "all", 16);
@@ -119,7 +119,7 @@ class PeerWaitsViewTest {
   }
 
   @Test
-  @DisplayName("ST-8: idle, dead and terminated members have not entered, unlike other ranks")
+  @DisplayName("idle, dead and terminated members have not entered, unlike other ranks")
   void namesMembersWithoutAReport() {
     reducing(0, "all", 1, FOUR);
     add(1, actor("job", State.IDLE, ""));
@@ -141,7 +141,7 @@ class PeerWaitsViewTest {
   }
 
   @Test
-  @DisplayName("ST-8: ranks that have not entered come first even if they are the majority")
+  @DisplayName("ranks that have not entered come first even if they are the majority")
   void putsAMajorityOfCulpritsFirst() {
     reducing(0, "all", 2, FOUR);
     IntStream.range(1, 4).forEach(rank -> busy(rank, "all", 1));
@@ -150,7 +150,7 @@ class PeerWaitsViewTest {
   }
 
   @Test
-  @DisplayName("ST-8: a rank outside the inspected slice is not blamed")
+  @DisplayName("a rank outside the inspected slice is not blamed")
   void blamesNoRankOutsideTheSlice() {
     reducing(0, "all", 17, FOUR);
 
@@ -159,7 +159,7 @@ class PeerWaitsViewTest {
   }
 
   @Test
-  @DisplayName("ST-8: a chain through a collective and a receive ends at the rank that is busy")
+  @DisplayName("a chain through a collective and a receive ends at the rank that is busy")
   void followsAChain() {
     IntStream.of(0, 1).forEach(rank -> reducing(rank, "three", 1, RankSet.range(0, 3)));
     receiving(2, 3, MINUTE);
@@ -176,7 +176,7 @@ class PeerWaitsViewTest {
   }
 
   @Test
-  @DisplayName("ST-8: a rank that two groups wait for is shown with the collective of the smaller")
+  @DisplayName("a rank that two groups wait for is shown with the collective of the smaller")
   void namesTheCollectiveOfTheSmallerGroup() {
     Duration longer = MINUTE.plusSeconds(1);
     busy(0, "row", 6);
@@ -187,7 +187,7 @@ class PeerWaitsViewTest {
   }
 
   @Test
-  @DisplayName("ST-8: ranks that have long been waiting for each other's messages are a deadlock")
+  @DisplayName("ranks that have long been waiting for each other's messages are a deadlock")
   void namesADeadlock() {
     receiving(0, 1, MINUTE);
     receiving(1, 0, MINUTE);
@@ -196,7 +196,7 @@ class PeerWaitsViewTest {
   }
 
   @Test
-  @DisplayName("ST-8: a job with short waits has neither a deadlock nor outliers")
+  @DisplayName("a job with short waits has neither a deadlock nor outliers")
   void aHealthyJobNeedsNoAttention() {
     receiving(0, 1, Duration.ofMillis(3));
     receiving(1, 0, Duration.ofMillis(3));
@@ -207,7 +207,7 @@ class PeerWaitsViewTest {
   }
 
   @Test
-  @DisplayName("ST-8: 100 subgroups of 10 ranks, each with its own culprit, are two entries")
+  @DisplayName("100 subgroups of 10 ranks, each with its own culprit, are two entries")
   void mergesSubgroups() {
     for (int row = 0; row < 100; row++) {
       RankSet members = RankSet.range(10 * row, 10 * row + 10);
@@ -224,7 +224,7 @@ class PeerWaitsViewTest {
   }
 
   @Test
-  @DisplayName("ST-8: a pipeline of 1,000 ranks is two entries")
+  @DisplayName("a pipeline of 1,000 ranks is two entries")
   void mergesAPipeline() {
     busy(0, "all", 0);
     IntStream.range(1, 1000).forEach(rank -> receiving(rank, rank - 1, MINUTE));

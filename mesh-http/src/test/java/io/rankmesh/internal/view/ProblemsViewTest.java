@@ -27,7 +27,7 @@ class ProblemsViewTest {
   private static final Instant NOON = Instant.parse("2026-11-21T12:00:00.5Z");
 
   @Test
-  @DisplayName("FA-4: the first failure is shown with its place, and equal ones as one line")
+  @DisplayName("the first failure is shown with its place, and equal ones as one line")
   void showsWhatFailedFirst() {
     assertThat(Rendered.problems(world(new WorldStatus.Unhealthy(NOON)), ZoneOffset.UTC).text())
         .isEqualTo(
@@ -42,7 +42,7 @@ class ProblemsViewTest {
   }
 
   @Test
-  @DisplayName("FA-4: a world that is LIVE again shows from what it has recovered")
+  @DisplayName("a world that is LIVE again shows from what it has recovered")
   void showsARecoveredWorld() {
     assertThat(Rendered.problems(world(new WorldStatus.Live()), ZoneOffset.UTC).text())
         .startsWith("RECOVERED FROM  12:00:00.500  train[5]")
@@ -50,7 +50,7 @@ class ProblemsViewTest {
   }
 
   @Test
-  @DisplayName("FA-4: problems as JSON have every key")
+  @DisplayName("problems as JSON have every key")
   void showsProblemsToPrograms() throws Exception {
     JsonNode json =
         new ObjectMapper()
@@ -67,7 +67,7 @@ class ProblemsViewTest {
   }
 
   @Test
-  @DisplayName("FA-4: lost ranks that can't restart without another host are named")
+  @DisplayName("lost ranks that can't restart without another host are named")
   void namesRanksWithoutAHost() {
     WorldSnapshot world =
         new WorldSnapshot(

@@ -107,7 +107,7 @@ class PythonStacksTest {
   }
 
   @Test
-  @DisplayName("ST-9, ST-10: a rank in a loop is named with its line, behind a shell's pipeline")
+  @DisplayName("a rank in a loop is named with its line, behind a shell's pipeline")
   void namesABusyRank() throws IOException {
     run("python3 $0 spin | cat");
 
@@ -117,7 +117,7 @@ class PythonStacksTest {
   }
 
   @Test
-  @DisplayName("ST-9, ST-10: a rank that waits elsewhere is named, behind a launcher in Python")
+  @DisplayName("a rank that waits elsewhere is named, behind a launcher in Python")
   void namesARankThatWaitsElsewhere() throws IOException {
     String launcher =
         "import subprocess, sys, time; subprocess.Popen(sys.argv[1:]); time.sleep(1000)";
@@ -127,7 +127,7 @@ class PythonStacksTest {
   }
 
   @Test
-  @DisplayName("ST-9: a suspended rank has its frames")
+  @DisplayName("a suspended rank has its frames")
   void readsASuspendedRank() throws IOException {
     run("python3 $0 stop; true");
 
@@ -135,7 +135,7 @@ class PythonStacksTest {
   }
 
   @Test
-  @DisplayName("ST-10: busy ranks at different lines are not outliers")
+  @DisplayName("busy ranks at different lines are not outliers")
   void leavesBusyRanksAlone() throws IOException {
     run("exec python3 $0 busy");
 
@@ -153,7 +153,7 @@ class PythonStacksTest {
   }
 
   @Test
-  @DisplayName("ST-9: equal threads and subprocesses of all ranks are one entry each")
+  @DisplayName("equal threads and subprocesses of all ranks are one entry each")
   void mergesThreadsAndSubprocesses() throws IOException {
     run("exec python3 $0 workers");
 
@@ -191,7 +191,7 @@ class PythonStacksTest {
   }
 
   @Test
-  @DisplayName("ST-9: if py-spy is denied access, the report says once what to do")
+  @DisplayName("if py-spy is denied access, the report says once what to do")
   void explainsDeniedAccess() throws Exception {
     runWithPySpy(
         "echo 'Permission Denied: Try running again with elevated permissions' >&2; exit 1");
@@ -200,7 +200,7 @@ class PythonStacksTest {
   }
 
   @Test
-  @DisplayName("ST-9: a py-spy that hangs is killed with its children")
+  @DisplayName("a py-spy that hangs is killed with its children")
   void killsAHangingPySpy() throws Exception {
     Path pids = directory.resolve("pids");
     runWithPySpy("sleep 1000 & echo $$ $! >> " + pids + "; wait");

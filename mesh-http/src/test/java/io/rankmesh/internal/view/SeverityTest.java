@@ -36,7 +36,7 @@ class SeverityTest {
       new ProcHealth.Exited(new ProcExit(new ProcExit.Outcome.Exited(1), List.of()));
 
   @Test
-  @DisplayName("ST-20: the worst world comes first, in the text and in JSON")
+  @DisplayName("the worst world comes first, in the text and in JSON")
   void theWorstWorldComesFirst() {
     MeshReading overview =
         overview(
@@ -57,7 +57,7 @@ class SeverityTest {
   }
 
   @Test
-  @DisplayName("ST-21: a world that is LIVE again is healthy only 10 min after its last failure")
+  @DisplayName("a world that is LIVE again is healthy only 10 min after its last failure")
   void aRecentFailureIsNotHealthy() {
     MeshReading overview =
         overview(recovered("a", Duration.ofMinutes(10)), recovered("b", Duration.ofMinutes(9)));
@@ -70,7 +70,7 @@ class SeverityTest {
   }
 
   @Test
-  @DisplayName("US-36: an overview says that it may lack outliers and finished worlds")
+  @DisplayName("an overview says that it may lack outliers and finished worlds")
   void tellsThatTheRecorderIsSilent() {
     Rendered report =
         Rendered.overview(

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 @Tag("faults")
 class SilentRecorderTest {
   @Test
-  @DisplayName("US-36: a view that refreshes itself does not wait for a silent recorder")
+  @DisplayName("a view that refreshes itself does not wait for a silent recorder")
   void doesNotWaitForTheRequest() {
     try (IsolatedNode node = new IsolatedNode("mesh.client.control-plane-timeout = 1h")) {
       KnownWorld world = new KnownWorld(Scenes.UNHEALTHY, Optional.empty());
@@ -30,7 +30,7 @@ class SilentRecorderTest {
   }
 
   @Test
-  @DisplayName("US-36: a command does not wait for a silent recorder until the request times out")
+  @DisplayName("a command does not wait for a silent recorder until the request times out")
   void givesUpEarly() {
     String settings = "mesh.client { control-plane-timeout = 1h, inspect-timeout = 10ms }";
     try (IsolatedNode node = new IsolatedNode(settings)) {
@@ -44,7 +44,7 @@ class SilentRecorderTest {
   }
 
   @Test
-  @DisplayName("US-36: a finished world, which the page loads once, never lacks its outliers")
+  @DisplayName("a finished world, which the page loads once, never lacks its outliers")
   void failsForAFinishedWorld() {
     try (IsolatedNode node = new IsolatedNode("mesh.client.control-plane-timeout = 50ms")) {
       FinishedWorld finished =
@@ -65,7 +65,7 @@ class SilentRecorderTest {
   }
 
   @Test
-  @DisplayName("US-36: if the request times out, a report lacks only the usage")
+  @DisplayName("if the request times out, a report lacks only the usage")
   void continuesWithoutUsage() {
     try (IsolatedNode node = new IsolatedNode("mesh.client.control-plane-timeout = 50ms")) {
       Mesh mesh = Mesh.get(node.system());

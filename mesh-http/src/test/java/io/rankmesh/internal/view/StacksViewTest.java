@@ -114,7 +114,7 @@ class StacksViewTest {
   }
 
   @Test
-  @DisplayName("ST-7: the rank at the end of a chain comes first, with those that it holds up")
+  @DisplayName("the rank at the end of a chain comes first, with those that it holds up")
   void printsAChain() {
     assertThat(text(List.of(waiting(3), waiting(7), waiting(12)), request(3, 7), request(7, 12)))
         .startsWith(
@@ -131,7 +131,7 @@ class StacksViewTest {
   }
 
   @Test
-  @DisplayName("ST-7: actors that wait for each other are named first")
+  @DisplayName("actors that wait for each other are named first")
   void printsADeadlock() {
     assertThat(text(List.of(waiting(3), waiting(7)), request(3, 7), request(7, 3)))
         .startsWith(
@@ -140,7 +140,7 @@ class StacksViewTest {
   }
 
   @Test
-  @DisplayName("ST-1, ST-2: each entry has its ranks, what they do, since when, and where")
+  @DisplayName("each entry has its ranks, what they do, since when, and where")
   void printsEachActivity() {
     assertThat(Rendered.stacks(STACKS, false).text())
         .isEqualTo(
@@ -172,7 +172,7 @@ class StacksViewTest {
   }
 
   @Test
-  @DisplayName("ST-10: only a Python rank that most others wait for is an outlier")
+  @DisplayName("only a Python rank that most others wait for is an outlier")
   void findsThePythonRankThatOthersWaitFor() {
     RankActivity root = python(0, 1, State.WAITING, "barrier(t.py:2)", "main(t.py:9)");
     RankActivity most = python(1, 7, State.WAITING, "barrier(t.py:3)", "main(t.py:9)");
@@ -187,7 +187,7 @@ class StacksViewTest {
   }
 
   @Test
-  @DisplayName("ST-9: equal Python stacks are one entry in any state, unless others wait for it")
+  @DisplayName("equal Python stacks are one entry in any state, unless others wait for it")
   void mergesEqualPythonStacks() {
     RankActivity waiting = python(0, 3, State.WAITING, "f(t.py:1)");
     RankActivity working = python(3, 4, State.WORKING, "f(t.py:1)");
@@ -222,7 +222,7 @@ class StacksViewTest {
   }
 
   @Test
-  @DisplayName("ST-11: workers on different items are one entry, which names the first items")
+  @DisplayName("workers on different items are one entry, which names the first items")
   void mergesTasksWithDifferentItems() {
     List<RankActivity> workers =
         IntStream.range(0, 6)
@@ -242,7 +242,7 @@ class StacksViewTest {
   }
 
   @Test
-  @DisplayName("ST-1: actors that are behind are one entry, with their most frequent frames")
+  @DisplayName("actors that are behind are one entry, with their most frequent frames")
   void mergesFloodedActors() {
     List<RankActivity> workers =
         IntStream.range(0, 3)
@@ -261,7 +261,7 @@ class StacksViewTest {
   }
 
   @Test
-  @DisplayName("ST-1: the JSON has the ranks and frames of each activity")
+  @DisplayName("the JSON has the ranks and frames of each activity")
   void writesJson() {
     assertThat(Rendered.stacks(STACKS, false).jsonLine())
         .startsWith("{\"world\":\"train\",\"activities\":[{\"ranks\":\"2\",\"count\":1,")

@@ -56,7 +56,7 @@ class UsageViewTest {
   }
 
   @Test
-  @DisplayName("US-35: aggregates count each rank, but a shared JVM only once")
+  @DisplayName("aggregates count each rank, but a shared JVM only once")
   void aggregates() {
     assertThat(json(UsageView.of(LOCAL, CPU, 0, List.of())))
         .contains(
@@ -66,7 +66,7 @@ class UsageViewTest {
   }
 
   @Test
-  @DisplayName("US-35: each measure is an array by rank, with null for ranks without a value")
+  @DisplayName("each measure is an array by rank, with null for ranks without a value")
   void listsAllRanks() {
     assertThat(json(UsageByRank.of(LOCAL, 5, rank -> rank > 0)))
         .contains(
@@ -80,7 +80,7 @@ class UsageViewTest {
   }
 
   @Test
-  @DisplayName("US-35: the usage of 10,000 ranks takes less than 10 bytes for each value")
+  @DisplayName("the usage of 10,000 ranks takes less than 10 bytes for each value")
   void isCompact() {
     List<Usage> samples =
         IntStream.range(0, 10_000)
@@ -92,7 +92,7 @@ class UsageViewTest {
   }
 
   @Test
-  @DisplayName("US-37: the table marks shared values, and starts with the rank that waits least")
+  @DisplayName("the table marks shared values, and starts with the rank that waits least")
   void marksSharedValues() {
     UsageView usage = UsageView.of(LOCAL, CPU, 1, List.of());
 
@@ -110,7 +110,7 @@ class UsageViewTest {
   }
 
   @Test
-  @DisplayName("US-36: the usage and the stacks of a rank make one outlier, the most telling first")
+  @DisplayName("the usage and the stacks of a rank make one outlier, the most telling first")
   void mergesOutliers() {
     List<UsageOutlier> usage =
         List.of(
@@ -131,7 +131,7 @@ class UsageViewTest {
   }
 
   @Test
-  @DisplayName("US-36: the overview has the totals, the outliers and the top ranks of a world")
+  @DisplayName("the overview has the totals, the outliers and the top ranks of a world")
   void extendsTheOverview() {
     Rendered overview =
         Rendered.overview(
@@ -146,7 +146,7 @@ class UsageViewTest {
   }
 
   @Test
-  @DisplayName("US-35, US-37: a timeline has an array for each statistic; a world its last events")
+  @DisplayName("a timeline has an array for each statistic; a world its last events")
   void showsATimeline() {
     List<TimelineEntry> entries =
         IntStream.range(0, 12)

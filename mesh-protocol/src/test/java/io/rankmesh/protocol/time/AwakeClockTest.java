@@ -25,7 +25,7 @@ class AwakeClockTest {
   }
 
   @Test
-  @DisplayName("TM-2: a pause is left out, even before the next tick")
+  @DisplayName("TM-1: a pause is left out, even before the next tick")
   void leavesOutAPause() {
     real.addAndGet(PAUSE.toNanos());
     assertThat(elapsed()).isEqualTo(AwakeClock.LONGEST_STEP);
@@ -38,7 +38,7 @@ class AwakeClockTest {
   }
 
   @Test
-  @DisplayName("TM-2: after a pause, the clock follows real time without waiting for a tick")
+  @DisplayName("TM-1: after a pause, the clock follows real time without waiting for a tick")
   void continuesWithoutATick() {
     real.addAndGet(PAUSE.toNanos());
     Duration resumed = elapsed();

@@ -41,7 +41,7 @@ class TimersTest {
   }
 
   @Test
-  @DisplayName("TM-2: after each pause, a timer runs for the time that it had left")
+  @DisplayName("TM-1: after each pause, a timer runs for the time that it had left")
   void continuesAfterPauses() {
     run(Duration.ofSeconds(10));
     pause(Duration.ofHours(3));

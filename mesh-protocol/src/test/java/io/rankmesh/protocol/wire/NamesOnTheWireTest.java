@@ -59,7 +59,7 @@ class NamesOnTheWireTest {
         .map(Arguments::of);
   }
 
-  @ParameterizedTest(name = "ID-5: {0} is written as that text")
+  @ParameterizedTest(name = "{0} is written as that text")
   @MethodSource("texts")
   void namesAreWrittenAsTheirText(Object name) throws IOException {
     JsonNode tree = mapper.readTree(mapper.writeValueAsBytes(name));
@@ -69,7 +69,7 @@ class NamesOnTheWireTest {
     assertThat(mapper.treeToValue(tree, name.getClass())).isEqualTo(name);
   }
 
-  @ParameterizedTest(name = "ID-5: {0}")
+  @ParameterizedTest(name = "{0}")
   @ValueSource(strings = {"train", "train[3]", "train[3].trainer[0]", "train[3].trainer[0][7]"})
   void aNameOfAnyKindKeepsItsKind(String text) throws IOException {
     byte[] bytes = mapper.writeValueAsBytes(MeshName.parse(text));
@@ -78,7 +78,7 @@ class NamesOnTheWireTest {
   }
 
   @Test
-  @DisplayName("ID-5: names that are keys of a map are written as text")
+  @DisplayName("names that are keys of a map are written as text")
   void namesAreKeysAsTheirText() throws IOException {
     Map<ProcId, Rank> map = Map.of(ProcId.parse("train[3]"), new Rank(3));
     byte[] bytes = mapper.writeValueAsBytes(map);
@@ -100,7 +100,7 @@ class NamesOnTheWireTest {
     assertThat(tree).hasToString("{\"zone\":\"eu\"}");
   }
 
-  @ParameterizedTest(name = "SH-5: {0} is written as that text")
+  @ParameterizedTest(name = "{0} is written as that text")
   @ValueSource(strings = {"host=2,gpu=8", "host=2,gpu=8[host=0,gpu=0..8:2]"})
   void slicesAreWrittenAsTheirBaseAndSelections(String text) throws IOException {
     JsonNode tree = mapper.readTree(mapper.writeValueAsBytes(Slice.parse(text)));
@@ -110,7 +110,7 @@ class NamesOnTheWireTest {
   }
 
   @Test
-  @DisplayName("AM-5: a mesh of 1,000,000 equal values is serialized as one run")
+  @DisplayName("a mesh of 1,000,000 equal values is serialized as one run")
   void equalValuesAreOneRunOnTheWire() throws IOException {
     ValueMesh<String> mesh = ValueMesh.filled(1_000_000, "ok");
     byte[] bytes = mapper.writeValueAsBytes(mesh);
@@ -120,7 +120,7 @@ class NamesOnTheWireTest {
   }
 
   @Test
-  @DisplayName("AM-5: equal statuses of 1,000,000 ranks are serialized as one run")
+  @DisplayName("equal statuses of 1,000,000 ranks are serialized as one run")
   void statusesAreRunsOnTheWire() throws IOException {
     ValueOverlay<Status> failed = ValueOverlay.of(7, new Status.Failed("out of memory"));
     StatusMesh mesh =
@@ -132,7 +132,7 @@ class NamesOnTheWireTest {
   }
 
   @Test
-  @DisplayName("AM-5: an overlay of two runs is serialized as a list of two runs")
+  @DisplayName("an overlay of two runs is serialized as a list of two runs")
   void overlaysAreTheirRuns() throws IOException {
     ValueOverlay<String> overlay = ValueOverlay.of(0, "a").merge(ValueOverlay.of(4, "b"));
     byte[] bytes = mapper.writeValueAsBytes(overlay);

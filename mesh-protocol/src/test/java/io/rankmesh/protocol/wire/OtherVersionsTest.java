@@ -58,7 +58,7 @@ class OtherVersionsTest {
   }
 
   @Test
-  @DisplayName("SY-2: unknown fields from newer nodes are ignored, even in nested records")
+  @DisplayName("SY-7: unknown fields from newer nodes are ignored, even in nested records")
   void unknownFieldsAreTolerated() {
     ObjectNode tree = wire.tree(MESSAGE);
     tree.put("colour", "blue").putObject("more").put("depth", 2);
@@ -68,7 +68,7 @@ class OtherVersionsTest {
   }
 
   @Test
-  @DisplayName("SY-2: unknown fields in a variant of a union are ignored, before or after its type")
+  @DisplayName("SY-7: unknown fields in a variant of a union are ignored, before or after its type")
   void unknownFieldsInAVariantAreTolerated() {
     IntrospectReply.ActorNode node =
         new IntrospectReply.ActorNode(
@@ -88,7 +88,7 @@ class OtherVersionsTest {
   }
 
   @Test
-  @DisplayName("SY-2: an unknown message class is refused, and the error contains its name")
+  @DisplayName("SY-7: an unknown message class is refused, and the error contains its name")
   void unknownMessagesAreRefused() {
     assertThatThrownBy(() -> wire.read(wire.tree(MESSAGE), "io.rankmesh.protocol.system.Teleport"))
         .isInstanceOf(Exception.class)
@@ -96,7 +96,7 @@ class OtherVersionsTest {
   }
 
   @Test
-  @DisplayName("SY-2: an unknown variant is refused, and the error contains its name")
+  @DisplayName("SY-7: an unknown variant is refused, and the error contains its name")
   void unknownVariantsAreRefused() {
     SystemMessage.Stop stop = (SystemMessage.Stop) wire.samples(SystemMessage.Stop.class).get(0);
     ObjectNode tree = wire.tree(stop);

@@ -16,7 +16,7 @@ class SystemSettingsTest {
   private static final Config REFERENCE = ConfigFactory.load();
 
   @Test
-  @DisplayName("SY-4: the defaults are those of reference.conf")
+  @DisplayName("the defaults are those of reference.conf")
   void theDefaultsAreInReferenceConf() {
     assertThat(SystemSettings.from(REFERENCE))
         .isEqualTo(
@@ -38,7 +38,7 @@ class SystemSettingsTest {
   }
 
   @Test
-  @DisplayName("SY-4: a change may take as long as the start of a proc")
+  @DisplayName("a change may take as long as the start of a proc")
   void theChangeTimeoutFollowsTheStartTimeout() {
     Config slow = ConfigFactory.parseString("mesh.host.proc-start-timeout = 3m");
 
@@ -63,7 +63,7 @@ class SystemSettingsTest {
     "advanced.greeting-interval, -5s",
     "advanced.greeting-interval, []"
   })
-  @DisplayName("SY-4: the error for an invalid value contains its path")
+  @DisplayName("the error for an invalid value contains its path")
   void aBadValueNamesItsPath(String key, String value) {
     String path = "mesh.system." + key;
     Config config = ConfigFactory.parseString(path + " = " + value).withFallback(REFERENCE);
@@ -74,7 +74,7 @@ class SystemSettingsTest {
   }
 
   @Test
-  @DisplayName("SY-4: the error for a missing section contains its path")
+  @DisplayName("the error for a missing section contains its path")
   void aMissingSectionNamesIt() {
     assertThatThrownBy(() -> SystemSettings.from(ConfigFactory.empty()))
         .isInstanceOf(IllegalArgumentException.class)

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OutliersTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 4, 16})
-  @DisplayName("US-14: a slow rank is named within two minutes, also if all ranks wait for a core")
+  @DisplayName("a slow rank is named within two minutes, also if all ranks wait for a core")
   void namesAStraggler(int size) {
     for (double[] waits : new double[][] {{0.05, 0.8}, {0.3, 0.7}, {0.05, 0.4}}) {
       Job job = new Job(size, size);
@@ -42,7 +42,7 @@ class OutliersTest {
   }
 
   @Test
-  @DisplayName("US-14: a straggler's period stays in the timeline, and explains the finished world")
+  @DisplayName("a straggler's period stays in the timeline, and explains the finished world")
   void remembersAStraggler() {
     Job job = new Job(4, 1).run(120, rank -> Map.of(WAIT, rank == 2 ? 0.03 : 0.82));
     job.run(60, rank -> Map.of(WAIT, 0.1));
@@ -71,7 +71,7 @@ class OutliersTest {
   }
 
   @Test
-  @DisplayName("US-16: pauses, noise and ranks that take turns in being slow are no stragglers")
+  @DisplayName("pauses, noise and ranks that take turns in being slow are no stragglers")
   void ignoresShortWaits() {
     Job pauses = new Job(4, 1);
     pauses.run(600, rank -> Map.of(WAIT, rank != 0 && pauses.seconds % 60 < 8 ? 1.0 : 0.05));
@@ -85,7 +85,7 @@ class OutliersTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 4, 16})
-  @DisplayName("US-15: a leak is named within two minutes, also if it begins late")
+  @DisplayName("a leak is named within two minutes, also if it begins late")
   void namesALeak(int size) {
     Job job = new Job(size, size);
     job.run(310, rank -> Map.of(MEMORY, job.about(210 * MB, MB / 4)));
@@ -97,7 +97,7 @@ class OutliersTest {
   }
 
   @Test
-  @DisplayName("US-15: a leak is found over hours, below an early peak, and under a sawtooth")
+  @DisplayName("a leak is found over hours, below an early peak, and under a sawtooth")
   void namesHiddenLeaks() {
     assertThat(oneOfFour(MEMORY, 4 * 3600, t -> 500 + t / 60.0)).containsExactly("1 MEMORY_GROWTH");
     assertThat(oneOfFour(MEMORY, 120, t -> t < 10 ? 2000 : 100 + t))
@@ -109,7 +109,7 @@ class OutliersTest {
   }
 
   @Test
-  @DisplayName("US-15: a leak in a heap that is already committed is named within two minutes")
+  @DisplayName("a leak in a heap that is already committed is named within two minutes")
   void namesAHeapLeak() {
     Job job = new Job(4, 1);
     job.run(
@@ -123,7 +123,7 @@ class OutliersTest {
   }
 
   @Test
-  @DisplayName("US-16: warm-up, a load of data, a sawtooth and noise are no leaks")
+  @DisplayName("warm-up, a load of data, a sawtooth and noise are no leaks")
   void ignoresHealthyGrowth() {
     Job noise = new Job(8, 1);
     noise.run(1800, rank -> Map.of(HEAP, noise.about(300 * MB, 200 * MB)));
@@ -180,7 +180,7 @@ class OutliersTest {
   }
 
   @Test
-  @DisplayName("US-15: a leak in a shared JVM names all its ranks")
+  @DisplayName("a leak in a shared JVM names all its ranks")
   void namesASharedJvm() {
     Job job = new Job(8, 1);
     job.sample(
@@ -195,7 +195,7 @@ class OutliersTest {
   }
 
   @Test
-  @DisplayName("US-17: a rank that was killed keeps its memory and its outlier until it restarts")
+  @DisplayName("a rank that was killed keeps its memory and its outlier until it restarts")
   void explainsADeadRank() {
     Job job = new Job(2, 1);
     job.run(120, rank -> Map.of(CPU, 1.0, MEMORY, (100 + rank * 5 * job.seconds) * MB));
@@ -212,7 +212,7 @@ class OutliersTest {
   }
 
   @Test
-  @DisplayName("US-17: a finished world has the last sample of each rank, and its outliers")
+  @DisplayName("a finished world has the last sample of each rank, and its outliers")
   void explainsAFinishedWorld() {
     Job job = new Job(2, 1);
     job.run(120, rank -> Map.of(CPU, 1.0, MEMORY, (100 + rank * 5 * job.seconds) * MB));

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TimelineTest {
   @Test
-  @DisplayName("US-12: a start is one entry, and a cascade a few, with the cause first")
+  @DisplayName("a start is one entry, and a cascade a few, with the cause first")
   void groupsStartsAndFailures() {
     Job job = new Job(1000, 1);
     job.seconds = 60;
@@ -49,7 +49,7 @@ class TimelineTest {
   }
 
   @Test
-  @DisplayName("US-12: an eviction is recorded with its cause")
+  @DisplayName("an eviction is recorded with its cause")
   void namesTheCauseOfAnEviction() {
     Job job = new Job(1, 1);
     job.record(new WorldEvent.Evicted(WORLD, List.of("its creator at a has terminated")));
@@ -58,7 +58,7 @@ class TimelineTest {
   }
 
   @Test
-  @DisplayName("US-12: restarts, moves and checkpoints are told apart from failures")
+  @DisplayName("restarts, moves and checkpoints are told apart from failures")
   void namesPlannedChanges() {
     Job job = new Job(4, 1);
     job.lose(0, new ProcHealth.Restarting());
@@ -86,7 +86,7 @@ class TimelineTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 60})
-  @DisplayName("US-13: a crash loop with checkpoints is merged, except for the first failure")
+  @DisplayName("a crash loop with checkpoints is merged, except for the first failure")
   void mergesRepetitions(int period) {
     Job job = new Job(2, 1);
     for (int i = 0; i < 300; i++) {
@@ -113,7 +113,7 @@ class TimelineTest {
   }
 
   @Test
-  @DisplayName("US-13: if nothing repeats, entries between the first and the latest are omitted")
+  @DisplayName("if nothing repeats, entries between the first and the latest are omitted")
   void omitsTheMiddle() {
     Job job = new Job(2, 1);
     for (int i = 0; i < 250; i++) {
@@ -133,7 +133,7 @@ class TimelineTest {
   }
 
   @Test
-  @DisplayName("US-12: a state reveals the failures and restarts that were missed, once")
+  @DisplayName("a state reveals the failures and restarts that were missed, once")
   void catchesUpFromAState() {
     RankFailure failure = RankFailure.ofProc(WORLD.proc(0), exit(3), START.plusSeconds(10), "a", 1);
     WorldSnapshot.ProcInfo restarted =

@@ -23,7 +23,7 @@ class UsageSeriesTest {
   private static final Optional<RankSet> ALL = Optional.empty();
 
   @Test
-  @DisplayName("US-10: the zero memory of an exiting process is no sample")
+  @DisplayName("the zero memory of an exiting process is no sample")
   void ignoresTheMemoryOfExitingProcesses() {
     Job job = new Job(1, 1);
     job.run(10, rank -> Map.of(MEMORY, 1e6)).run(5, rank -> Map.of(CPU, 0.1, MEMORY, 0.0));
@@ -34,7 +34,7 @@ class UsageSeriesTest {
   }
 
   @Test
-  @DisplayName("US-10: a long life has few points, with its peaks and its recent samples")
+  @DisplayName("a long life has few points, with its peaks and its recent samples")
   void keepsPeaksAndRecentSamples() {
     Job job = new Job(3, 1);
     job.run(8000, rank -> Map.of(CPU, job.seconds == 1005 ? rank * 4.0 : 1.0));
@@ -53,7 +53,7 @@ class UsageSeriesTest {
   }
 
   @Test
-  @DisplayName("US-10: a shared JVM counts once, and a sample of several ranks once for each")
+  @DisplayName("a shared JVM counts once, and a sample of several ranks once for each")
   void countsASharedJvmOnce() {
     Job job = new Job(8, 1);
     job.sample(
@@ -74,7 +74,7 @@ class UsageSeriesTest {
   }
 
   @Test
-  @DisplayName("US-11: the series of single ranks stay within their budget when a world grows")
+  @DisplayName("the series of single ranks stay within their budget when a world grows")
   void boundsTheSeriesOfRanks() {
     UsageSeries series = new UsageSeries();
     Map<Measure, Double> values = Map.of(CPU, 1.0, MEMORY, 5.0);
@@ -99,7 +99,7 @@ class UsageSeriesTest {
   }
 
   @Test
-  @DisplayName("US-23: a world that reuses the name of a completed one during a gap is sampled")
+  @DisplayName("a world that reuses the name of a completed one during a gap is sampled")
   void samplesAWorldThatIsLiveAgain() {
     Job job = new Job(1, 1);
     job.record(new WorldEvent.Completed(WORLD));
@@ -109,7 +109,7 @@ class UsageSeriesTest {
   }
 
   @Test
-  @DisplayName("US-19: a clock that is set back changes neither the order nor the age of the past")
+  @DisplayName("a clock that is set back changes neither the order nor the age of the past")
   void survivesAClockChange() {
     Job job = new Job(1, 1);
     job.run(50, rank -> Map.of(CPU, 1.0));

@@ -150,7 +150,7 @@ class ActorRuntimeTest {
   }
 
   @Test
-  @DisplayName("PA-26: more tasks than a dispatcher has threads can wait for each other")
+  @DisplayName("more tasks than a dispatcher has threads can wait for each other")
   void tasksWaitForEachOther() {
     CountDownLatch arrived = new CountDownLatch(300);
 
@@ -167,7 +167,7 @@ class ActorRuntimeTest {
   }
 
   @Test
-  @DisplayName("PA-26: the thread belongs to the actor, and has the class loader of its system")
+  @DisplayName("the thread belongs to the actor, and has the class loader of its system")
   void theThreadBelongsToTheActor() {
     CompletableFuture<List<Object>> seen = new CompletableFuture<>();
 
@@ -185,7 +185,7 @@ class ActorRuntimeTest {
   }
 
   @Test
-  @DisplayName("PA-26: an error fails the future and is logged for the actor, which continues")
+  @DisplayName("an error fails the future and is logged for the actor, which continues")
   void anErrorIsLogged() {
     Error error = new NoClassDefFoundError("Model");
 
@@ -205,7 +205,7 @@ class ActorRuntimeTest {
   }
 
   @Test
-  @DisplayName("PA-26: cancelling the future interrupts the task")
+  @DisplayName("cancelling the future interrupts the task")
   void cancellingInterrupts() {
     stubbornTask().cancel(true);
 
@@ -213,7 +213,7 @@ class ActorRuntimeTest {
   }
 
   @Test
-  @DisplayName("PA-26: a task that outlives its actor is logged once, and stays in the stacks")
+  @DisplayName("a task that outlives its actor is logged once, and stays in the stacks")
   void aTaskOutlivesItsActor() {
     Future<?> task = stubbornTask();
 
@@ -242,7 +242,7 @@ class ActorRuntimeTest {
   }
 
   @Test
-  @DisplayName("PA-26: a task is interrupted when its actor is aborted in a handler")
+  @DisplayName("a task is interrupted when its actor is aborted in a handler")
   void abortingInterrupts() {
     stubbornTask();
     CountDownLatch entered = new CountDownLatch(1);
@@ -263,7 +263,7 @@ class ActorRuntimeTest {
   }
 
   @Test
-  @DisplayName("PA-26: a task is interrupted when the agent of its proc terminates")
+  @DisplayName("a task is interrupted when the agent of its proc terminates")
   void theEndOfTheProcInterrupts() {
     stubbornTask();
 
@@ -273,7 +273,7 @@ class ActorRuntimeTest {
   }
 
   @Test
-  @DisplayName("PA-26: no task starts after its actor has terminated or the lease has expired")
+  @DisplayName("no task starts after its actor has terminated or the lease has expired")
   void noTaskStartsTooLate() {
     proc.stopActor(TRAINER, STOP_TIMEOUT).expectMessage(new StopActorResult.Success(TRAINER));
     ActorRuntime withoutLease =
@@ -290,7 +290,7 @@ class ActorRuntimeTest {
   }
 
   @Test
-  @DisplayName("ST-8: an idle actor is shown as waiting until it withdraws its report")
+  @DisplayName("an idle actor is shown as waiting until it withdraws its report")
   void reportsProgress() {
     Duration age = Duration.ofSeconds(61);
     PeerProgress waiting =
@@ -315,7 +315,7 @@ class ActorRuntimeTest {
   }
 
   @Test
-  @DisplayName("US-31: the first checkpoint is reported at once, then the latest of each second")
+  @DisplayName("the first checkpoint is reported at once, then the latest of each second")
   void limitsTheRateOfCheckpoints() {
     proc.fixture.join(TestProc.EPOCH);
     IntStream.rangeClosed(1, 1000).forEach(step -> runtime.reportCheckpoint("step " + step));

@@ -92,7 +92,7 @@ class BlockedActorsTest {
   }
 
   @Test
-  @DisplayName("PA-17: a snapshot counts all actors and lists a limited number of them")
+  @DisplayName("PA-16: a snapshot counts all actors and lists a limited number of them")
   void aSnapshotListsALimitedNumberOfActors() {
     for (int i = 0; i < 300; i++) {
       proc.worker("a" + i);

@@ -67,7 +67,7 @@ class FailureReportsTest {
   }
 
   @Test
-  @DisplayName("FA-22: a proc that stops reports its failures without the delay")
+  @DisplayName("a proc that stops reports its failures without the delay")
   void aStopFlushesTheReport() {
     join();
     fail("a");

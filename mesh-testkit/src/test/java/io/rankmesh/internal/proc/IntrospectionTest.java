@@ -62,7 +62,7 @@ class IntrospectionTest {
   }
 
   @Test
-  @DisplayName("PA-17: a query returns a running actor")
+  @DisplayName("PA-16: a query returns a running actor")
   void aQueryReturnsARunningActor() {
     proc.worker("a");
     ActorInfo idle =
@@ -136,7 +136,7 @@ class IntrospectionTest {
   }
 
   @Test
-  @DisplayName("PA-21: a query for an unknown name returns NotFound with that name")
+  @DisplayName("PA-16: a query for an unknown name returns NotFound with that name")
   void anUnknownNameIsNotFound() {
     ActorId unknown = TestProc.actor("nobody");
     assertThat(query(unknown))
@@ -146,7 +146,7 @@ class IntrospectionTest {
   }
 
   @Test
-  @DisplayName("PA-17, PA-18: the agent is listed among the actors and can be queried")
+  @DisplayName("PA-16, PA-18: the agent is listed among the actors and can be queried")
   void theAgentIsAmongTheChildren() {
     assertThat(query(AGENT))
         .isEqualTo(
@@ -162,7 +162,7 @@ class IntrospectionTest {
   }
 
   @Test
-  @DisplayName("PA-17: a query shows an actor that was started directly on the proc")
+  @DisplayName("PA-16: a query shows an actor that was started directly on the proc")
   void showsAnActorThatWasStartedDirectly() {
     int before = ((ProcNode) query(TestProc.ID)).children().size();
 
@@ -174,7 +174,7 @@ class IntrospectionTest {
   }
 
   @Test
-  @DisplayName("PA-17: queries show the children that an actor spawns itself, until they stop")
+  @DisplayName("PA-16: queries show the children that an actor spawns itself, until they stop")
   void showsTheLiveChildrenOfAnActor() {
     ActorRef<Task> parent = parent("sieve");
     assertThat(info("sieve").children()).isEmpty();
@@ -194,7 +194,7 @@ class IntrospectionTest {
   }
 
   @Test
-  @DisplayName("PA-17: a query shows a child while the handler that has spawned it is blocked")
+  @DisplayName("PA-16: a query shows a child while the handler that has spawned it is blocked")
   void showsTheChildrenOfABlockedActor() {
     CountDownLatch spawned = new CountDownLatch(1);
     CountDownLatch released = new CountDownLatch(1);
@@ -214,7 +214,7 @@ class IntrospectionTest {
   }
 
   @Test
-  @DisplayName("PA-17: replies count all children of an actor, and fit one message")
+  @DisplayName("PA-16: replies count all children of an actor, and fit one message")
   void listsALimitedNumberOfChildren() {
     List<String> names = IntStream.range(0, 25).mapToObj(i -> i + "x".repeat(200)).toList();
     for (int i = 0; i < ProcSnapshot.MAX_ACTORS; i++) {
@@ -233,7 +233,7 @@ class IntrospectionTest {
   }
 
   @Test
-  @DisplayName("PA-20: 200 rounds of spawn and stop complete while another thread queries the proc")
+  @DisplayName("PA-19: 200 rounds of spawn and stop complete while another thread queries the proc")
   void concurrentQueriesDoNotStallSpawnsAndStops() {
     AtomicBoolean done = new AtomicBoolean();
     CountDownLatch querying = new CountDownLatch(1);

@@ -68,7 +68,7 @@ class LogContextTest {
   }
 
   @Test
-  @DisplayName("PA-25: log events of an actor have its world, rank and name in the MDC")
+  @DisplayName("log events of an actor have its world, rank and name in the MDC")
   void logEventsHaveTheNameOfTheActor() {
     TestProbe<String> handled = kit.createTestProbe(String.class);
     Behavior<String> logging =

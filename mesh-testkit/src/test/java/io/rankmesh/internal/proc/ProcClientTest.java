@@ -260,7 +260,7 @@ class ProcClientTest {
   }
 
   @Test
-  @DisplayName("PA-21: a closed client can still be queried, and an unknown client is not found")
+  @DisplayName("PA-16: a closed client can still be queried, and an unknown client is not found")
   void aClosedClientCanStillBeQueried() {
     client.close();
     assertThat(query(client.id())).isInstanceOf(IntrospectReply.ActorNode.class);

@@ -81,7 +81,7 @@ class ProcJoinTest {
   }
 
   @Test
-  @DisplayName("HA-6: a proc repeats its Join with exponential backoff until it gets a reply")
+  @DisplayName("a proc repeats its Join with exponential backoff until it gets a reply")
   void repeatsItsJoinUntilAnswered() {
     Join first = nextJoin();
     for (int pauseMs : List.of(250, 500, 1000, 1000)) {
@@ -99,7 +99,7 @@ class ProcJoinTest {
   }
 
   @Test
-  @DisplayName("HA-6: a proc runs actors before it has joined")
+  @DisplayName("a proc runs actors before it has joined")
   void runsActorsBeforeItHasJoined() {
     nextJoin();
 
@@ -145,7 +145,7 @@ class ProcJoinTest {
   }
 
   @Test
-  @DisplayName("HA-6: a proc that has joined notifies its host until the host acknowledges")
+  @DisplayName("a proc that has joined notifies its host until the host acknowledges")
   void notifiesItsHostWhenItHasJoined() {
     nextJoin().replyTo().tell(JOINED);
     ProcReady first = proc.host.expectMessageClass(ProcReady.class);

@@ -190,7 +190,7 @@ class ProcSpawnTest {
   }
 
   @Test
-  @DisplayName("VA-6: reading parameters delays neither the agent nor other actors")
+  @DisplayName("reading parameters delays neither the agent nor other actors")
   void readingParametersDelaysNoOthers() {
     Payload any = proc.codec.encode(new Waits(true));
     Payload params = new Payload(any.serializerId(), SlowToRead.class.getName(), any.bytes());
@@ -204,7 +204,7 @@ class ProcSpawnTest {
   }
 
   @Test
-  @DisplayName("VA-6: a proc does not keep the serialized parameters of a running actor")
+  @DisplayName("a proc does not keep the serialized parameters of a running actor")
   void serializedParametersAreReleased() {
     Payload params = proc.codec.encode(new Worker.Params("hello"));
     WeakReference<byte[]> bytes = new WeakReference<>(params.bytes());

@@ -14,7 +14,7 @@ class HeartbeatsTest {
   private final Heartbeats heartbeats = new Heartbeats(2, 4);
 
   @Test
-  @DisplayName("HA-12: a proc is unreachable after some unanswered heartbeats, and lost after more")
+  @DisplayName("a proc is unreachable after some unanswered heartbeats, and lost after more")
   void silenceHasTwoStages() {
     heartbeats.add(PROC);
     heartbeats.add(OTHER);
@@ -30,7 +30,7 @@ class HeartbeatsTest {
   }
 
   @Test
-  @DisplayName("HA-12: an answer ends the silence, and is news only if the proc was unreachable")
+  @DisplayName("an answer ends the silence, and is news only if the proc was unreachable")
   void anAnswerEndsTheSilence() {
     heartbeats.add(PROC);
     heartbeats.next();
@@ -43,7 +43,7 @@ class HeartbeatsTest {
   }
 
   @Test
-  @DisplayName("HA-12: a proc that has ended, or was never known, is not reachable and not lost")
+  @DisplayName("a proc that has ended, or was never known, is not reachable and not lost")
   void anEndedProcIsForgotten() {
     heartbeats.add(PROC);
     heartbeats.remove(PROC);

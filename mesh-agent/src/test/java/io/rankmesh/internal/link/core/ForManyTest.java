@@ -68,7 +68,7 @@ class ForManyTest {
   }
 
   @Test
-  @DisplayName("RT-13: only a cast that has reached its port is unknown after the final ack")
+  @DisplayName("PA-27: only a cast that has reached its port is unknown after the final ack")
   void onlyAnUnfinishedCastIsUnknownAfterAnExit() {
     postForMany(1);
     link.post(2, 1);

@@ -36,7 +36,7 @@ class LargeMessagesTest {
   }
 
   @ParameterizedTest
-  @DisplayName("RT-8: a message of any size arrives unchanged, with its attachments")
+  @DisplayName("a message of any size arrives unchanged, with its attachments")
   @ValueSource(ints = {1, FRAME - 9, FRAME - 8, FRAME - 7, FRAME, 2 * FRAME - 16, LARGE})
   void arrivesUnchanged(int size) {
     Payload plain = new Payload(1, "plain", random(size));
@@ -55,7 +55,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  @DisplayName("RT-8: a large message delays its own lane, and no other")
+  @DisplayName("a large message delays its own lane, and no other")
   void delaysOnlyItsOwnLane() {
     link.post(1, ONE, LARGE);
     link.post(2, ONE, 1);
@@ -71,7 +71,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  @DisplayName("RT-8: the link keeps working while a large message is deserialized")
+  @DisplayName("the link keeps working while a large message is deserialized")
   void keepsWorkingDuringASlowRead() {
     List<Runnable> reads = new ArrayList<>();
     link.readers = reads::add;
@@ -94,7 +94,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  @DisplayName("RT-8: a large message that cannot be read is returned, and later ones arrive")
+  @DisplayName("a large message that cannot be read is returned, and later ones arrive")
   void returnsAMessageThatCannotBeRead() {
     link.boxes.clear();
     Receiver.Node node =
@@ -122,7 +122,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  @DisplayName("RT-8: a message that does not fit into the receiver's heap is returned")
+  @DisplayName("a message that does not fit into the receiver's heap is returned")
   void returnsAMessageThatDoesNotFitTheHeap() {
     link.post(1, ONE, LARGEST + 1);
     link.post(2, ONE, 1);
@@ -134,7 +134,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  @DisplayName("RT-8: no fragment is sent until the receiver has memory for the whole message")
+  @DisplayName("no fragment is sent until the receiver has memory for the whole message")
   void waitsForReassemblyMemory() {
     ReassemblyMemory.Reservation ofAnotherLink = link.memory.reserve(LARGE, () -> {});
     link.post(1, ONE, LARGE);
@@ -152,7 +152,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  @DisplayName("RT-8: the reassembly memory of a silent or exited sender is freed")
+  @DisplayName("the reassembly memory of a silent or exited sender is freed")
   void freesTheMemoryOfALostSender() {
     link.post(1, ONE, LARGE);
     link.roundTrip();
@@ -171,7 +171,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  @DisplayName("RT-8: a message that was sent only in part is certainly not delivered")
+  @DisplayName("a message that was sent only in part is certainly not delivered")
   void aPartialMessageIsCertainlyNotDelivered() {
     link.post(1, ONE, LARGE);
     link.roundTrip();
@@ -184,7 +184,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  @DisplayName("RT-8: a transfer may take longer than the delivery timeout while it makes progress")
+  @DisplayName("a transfer may take longer than the delivery timeout while it makes progress")
   void aSlowTransferDoesNotTimeOut() {
     link.post(1, ONE, LARGE);
     long start = link.now;
@@ -204,7 +204,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  @DisplayName("RT-8: a message is returned if pauses interrupt every attempt to transfer it")
+  @DisplayName("a message is returned if pauses interrupt every attempt to transfer it")
   void givesUpAfterManyInterruptions() {
     link.post(1, ONE, LARGE);
     for (int attempt = 0; attempt <= 8; attempt++) {
@@ -219,7 +219,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  @DisplayName("RT-8: the queue admits a message of any size, and small ones behind it")
+  @DisplayName("the queue admits a message of any size, and small ones behind it")
   void admitsAnySize() {
     link.post(1, ONE, 3_000_000);
     link.post(2, ONE, 1);

@@ -100,7 +100,7 @@ class LinkHistoriesTest {
 
   @Test
   @Tag("faults")
-  @DisplayName("RT-13: after a planned stop, each message has begun or is certainly undelivered")
+  @DisplayName("PA-27: after a planned stop, each message has begun or is certainly undelivered")
   void leavesNoOutcomeUnknownAtAnExit() {
     Map<String, Long> counts = Ledger.newCounts();
     for (long seed = SEED; seed < SEED + HISTORIES; seed++) {

@@ -18,7 +18,7 @@ class RepliesTest {
   private final Box replies = link.box(REPLIES);
 
   @Test
-  @DisplayName("RT-10: the first reply on a link is delivered without a round trip")
+  @DisplayName("the first reply on a link is delivered without a round trip")
   void needsNoLease() {
     link.post(1, REPLIES, 1);
     link.frames().forEach(frame -> link.receiver.onFrame(frame, link.now));
@@ -27,7 +27,7 @@ class RepliesTest {
   }
 
   @Test
-  @DisplayName("RT-10: a reply reaches a new process at the address of a link")
+  @DisplayName("a reply reaches a new process at the address of a link")
   void reachesANewProcess() {
     link.box(1);
     link.post(1, 1);
@@ -43,7 +43,7 @@ class RepliesTest {
   }
 
   @Test
-  @DisplayName("RT-10: a link that only carried replies goes quiet when down, and reopens for one")
+  @DisplayName("a link that only carried replies goes quiet when down, and reopens for one")
   void reopensALinkThatIsDown() {
     link.post(1, REPLIES, 1);
     link.silence(10_100);

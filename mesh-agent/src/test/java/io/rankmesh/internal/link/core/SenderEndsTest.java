@@ -169,7 +169,7 @@ class SenderEndsTest {
   }
 
   @Test
-  @DisplayName("RT-13: a message to a node that has had no lease is certainly undelivered")
+  @DisplayName("PA-27: a message to a node that has had no lease is certainly undelivered")
   void aMessageWithoutALeaseIsCertain() {
     link.box(1);
     link.post(1, 1);
@@ -187,7 +187,7 @@ class SenderEndsTest {
   }
 
   @Test
-  @DisplayName("RT-13: a node that exits waits only for the senders that it has heard lately")
+  @DisplayName("PA-27: a node that exits waits only for the senders that it has heard lately")
   void waitsOnlyForRecentSenders() {
     link.box(1);
     link.post(1, 1);

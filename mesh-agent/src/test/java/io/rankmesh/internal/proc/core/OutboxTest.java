@@ -132,7 +132,7 @@ class OutboxTest {
   }
 
   @Test
-  @DisplayName("RT-7: all addresses under a prefix are removed together and requested again")
+  @DisplayName("SA-13: all addresses under a prefix are removed together and requested again")
   void allAddressesUnderAPrefixAreRemoved() {
     outbox.configure(Map.of(KNOWN, ADDRESS, UNKNOWN, ADDRESS, ELSEWHERE, ADDRESS));
 

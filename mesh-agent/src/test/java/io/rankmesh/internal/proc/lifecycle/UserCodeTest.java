@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UserCodeTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 30, 500})
-  @DisplayName("FA-4: the report of an actor's exception has its innermost cause at any depth")
+  @DisplayName("the report of an actor's exception has its innermost cause at any depth")
   void keepsTheInnermostCause(int depth) {
     Throwable root = thrownIn("Disk", depth, new IOException("disk full"));
     Throwable middle = thrownIn("Store", depth, new IllegalStateException("no save", root));

@@ -37,7 +37,7 @@ class JvmCommandTest {
   }
 
   @Test
-  @DisplayName("HA-2: a world can select another garbage collector than the mesh")
+  @DisplayName("HA-1: a world can select another garbage collector than the mesh")
   void aWorldCanSelectAnotherCollector() {
     JvmCommand jvm =
         new JvmCommand(
@@ -53,7 +53,7 @@ class JvmCommandTest {
   }
 
   @Test
-  @DisplayName("HA-7: the jars of a world follow the class path of the host")
+  @DisplayName("the jars of a world follow the class path of the host")
   void theJarsOfAWorldFollowTheHosts() {
     JvmCommand jvm = new JvmCommand(Path.of("/jdk"), "a.jar", "Main", List.of(), Optional.empty());
 

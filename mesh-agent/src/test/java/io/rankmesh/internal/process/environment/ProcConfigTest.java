@@ -40,7 +40,7 @@ class ProcConfigTest {
   }
 
   @Test
-  @DisplayName("SY-4: a proc receives the settings of its host that differ from the defaults")
+  @DisplayName("a proc receives the settings of its host that differ from the defaults")
   void aProcReceivesTheSettingsOfItsHost() throws IOException {
     Config received = ProcConfig.ofHost(Map.of(ProcConfig.FILE, config.file().toString()));
 
@@ -55,7 +55,7 @@ class ProcConfigTest {
   }
 
   @Test
-  @DisplayName("SY-4: only the user can read the settings, which can contain passwords")
+  @DisplayName("only the user can read the settings, which can contain passwords")
   void onlyTheUserCanReadTheFile() throws IOException {
     Path directory = config.file().getParent();
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)))

@@ -26,7 +26,7 @@ class ProgramEnvironmentTest {
   }
 
   @Test
-  @DisplayName("HA-22: a program has the variables by which frameworks detect torchrun")
+  @DisplayName("a program has the variables by which frameworks detect torchrun")
   void looksLikeTorchrun() {
     assertThat(variables(2, Map.of("TORCHELASTIC_USE_AGENT_STORE", "True")))
         .containsEntry("TORCHELASTIC_RUN_ID", "run-7")
@@ -40,7 +40,7 @@ class ProgramEnvironmentTest {
   }
 
   @Test
-  @DisplayName("HA-8: Python prints at once, and ranks that share a host use one thread each")
+  @DisplayName("Python prints at once, and ranks that share a host use one thread each")
   void ranksShareTheirHost() {
     assertThat(variables(0, Map.of()))
         .containsEntry("PYTHONUNBUFFERED", "1")
@@ -49,7 +49,7 @@ class ProgramEnvironmentTest {
   }
 
   @Test
-  @DisplayName("HA-8: a program inherits the number of threads and the buffering of its host")
+  @DisplayName("a program inherits the number of threads and the buffering of its host")
   void theHostsSettingsAreKept() {
     Map<String, String> ofHost = Map.of("PYTHONUNBUFFERED", "", "OMP_NUM_THREADS", "4");
 

@@ -50,7 +50,7 @@ class PySpyTest {
   }
 
   @Test
-  @DisplayName("ST-9: a py-spy of a rank is not run if any user can change it or its directories")
+  @DisplayName("a py-spy of a rank is not run if any user can change it or its directories")
   void skipsWhatOthersCanChange() throws IOException {
     assertThat(found()).isEqualTo(program.toString());
 

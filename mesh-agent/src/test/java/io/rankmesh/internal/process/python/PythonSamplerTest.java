@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("ecosystem")
 class PythonSamplerTest {
   @Test
-  @DisplayName("ST-10: a rank is classified even if a busy host has used up the timeout")
+  @DisplayName("a rank is classified even if a busy host has used up the timeout")
   void samplesBeyondTheTimeout() throws IOException {
     Prerequisites.program("python3", "python3");
     Prerequisites.programFrom("py-spy", "pip install py-spy");

@@ -227,7 +227,7 @@ class EvictionTest {
   }
 
   @Test
-  @DisplayName("SA-18, FA-2: the event for an evicted world names equal failures once")
+  @DisplayName("SA-18: the event for an evicted world names equal failures once")
   void equalCausesAreOne() {
     scene.create(EVAL, 100, 100);
     scene.join(EVAL, 100);

@@ -25,14 +25,14 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 
-/** What the control plane knows about the failures of a world (FA-3). */
+/** What the control plane knows about the failures of a world. */
 class FailureHistoryTest {
   private static final Recovery RESPAWN = new Recovery.Respawn(3, Duration.ofMinutes(5), false);
 
   private final Scene scene = new Scene();
 
   @RepeatedTest(10)
-  @DisplayName("FA-1: a world names the cause first, in whatever order 41 failures are reported")
+  @DisplayName("a world names the cause first, in whatever order 41 failures are reported")
   void theCauseIsFirst(RepetitionInfo repetition) {
     scene.poolHosts("p");
     scene.create(TRAIN, 41, 41);
@@ -68,7 +68,7 @@ class FailureHistoryTest {
   }
 
   @Test
-  @DisplayName("FA-3: the first failure after a recovery replaces the earlier ones")
+  @DisplayName("the first failure after a recovery replaces the earlier ones")
   void aRecoveredWorldStartsAgain() {
     aWorldOfTwo(RESPAWN);
     scene.exits(TRAIN.proc(0), 1);
@@ -85,8 +85,7 @@ class FailureHistoryTest {
   }
 
   @Test
-  @DisplayName(
-      "FA-3: a cause that failed before the world was LIVE, but is reported later, is kept")
+  @DisplayName("a cause that failed before the world was LIVE, but is reported later, is kept")
   void aFailureDuringTheStartIsKept() {
     aWorldOfTwo(new Recovery.Evict());
     Instant before = scene.now.minusMillis(5);
@@ -99,7 +98,7 @@ class FailureHistoryTest {
   }
 
   @Test
-  @DisplayName("SA-19, FA-3: the next control plane knows the failures")
+  @DisplayName("SA-19: the next control plane knows the failures")
   void theFailuresSurviveAMove() {
     aWorldOfTwo(new Recovery.Evict());
     scene.exits(TRAIN.proc(0), exit(scene.now, "java.lang.Error: a"));
@@ -111,7 +110,7 @@ class FailureHistoryTest {
   }
 
   @Test
-  @DisplayName("SA-24, FA-3: a cause that is reported after a joint restart has begun comes first")
+  @DisplayName("SA-24: a cause that is reported after a joint restart has begun comes first")
   void aLateCauseIsKnown() {
     aWorldOfTwo(new Recovery.Respawn(3, Duration.ofMinutes(5), true));
     long before = scene.startOf(TRAIN.proc(1));
@@ -133,7 +132,7 @@ class FailureHistoryTest {
   }
 
   @Test
-  @DisplayName("SA-24, FA-3: the end of a process that its host replaces is no failure")
+  @DisplayName("SA-24: the end of a process that its host replaces is no failure")
   void aReplacedProcessHasNotFailed() {
     aWorldOfTwo(new Recovery.Respawn(3, Duration.ofMinutes(5), true));
     long before = scene.startOf(TRAIN.proc(1));
@@ -148,7 +147,7 @@ class FailureHistoryTest {
   }
 
   @Test
-  @DisplayName("SA-12, FA-3: a rank that does not respond is a problem until it does")
+  @DisplayName("SA-12: a rank that does not respond is a problem until it does")
   void anUnreachableRankIsAProblem() {
     aWorldOfTwo(new Recovery.Evict());
     scene.unreachable(Given.ownNode(TRAIN.proc(1)));
@@ -160,7 +159,7 @@ class FailureHistoryTest {
   }
 
   @Test
-  @DisplayName("FA-3: with too many different failures, errors about peers are discarded first")
+  @DisplayName("with too many different failures, errors about peers are discarded first")
   void theHistoryIsBounded() {
     FailureHistory history = new FailureHistory();
     for (int rank = 100; rank > 0; rank--) {
@@ -175,7 +174,7 @@ class FailureHistoryTest {
   }
 
   @Test
-  @DisplayName("FA-20: a rank that was failing when its failed world was stopped is the cause")
+  @DisplayName("a rank that was failing when its failed world was stopped is the cause")
   void aCauseThatEndsDuringTheStopIsKnown() {
     aWorldOfFourOnTwoHosts();
     scene.exits(TRAIN.proc(0), exit(scene.now, "java.io.IOException: Broken pipe"));
@@ -196,7 +195,7 @@ class FailureHistoryTest {
   }
 
   @Test
-  @DisplayName("FA-20: the stop of a LIVE world causes no failures")
+  @DisplayName("the stop of a LIVE world causes no failures")
   void aLiveWorldDoesNotFailDuringItsStop() {
     aWorldOfFourOnTwoHosts();
     scene.stop(TRAIN);
@@ -206,7 +205,7 @@ class FailureHistoryTest {
   }
 
   @Test
-  @DisplayName("FA-20, FA-21: a host is the cause even if its loss is detected during the stop")
+  @DisplayName("a host is the cause even if its loss is detected during the stop")
   void aLostHostIsOneFailure() {
     aWorldOfFourOnTwoHosts();
     scene.exits(TRAIN.proc(0), exit(scene.now, "java.net.SocketException: Connection reset"));
@@ -224,7 +223,7 @@ class FailureHistoryTest {
   }
 
   @Test
-  @DisplayName("FA-21: each lost host is a failure of its own")
+  @DisplayName("each lost host is a failure of its own")
   void hostsThatDifferInNumbersAreNotMerged() {
     scene.poolHosts("10.0.0.1:1", "10.0.0.2:1");
     scene.create(TRAIN, 4, 2);
@@ -237,7 +236,7 @@ class FailureHistoryTest {
   }
 
   @Test
-  @DisplayName("FA-21: the ranks that a forced drain stops are lost with their host")
+  @DisplayName("the ranks that a forced drain stops are lost with their host")
   void aForcedDrainNamesTheHost() {
     aWorldOfFourOnTwoHosts();
     scene.forceDrain("q");
@@ -249,7 +248,7 @@ class FailureHistoryTest {
   }
 
   @Test
-  @DisplayName("FA-22: the exception of a job is a failure of a world that stays LIVE")
+  @DisplayName("the exception of a job is a failure of a world that stays LIVE")
   void aFailedJobIsKnown() {
     aWorldOfFourOnTwoHosts();
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The drain of hosts (SA-27). */
+/** The drain of hosts (SA-26). */
 class HostDrainTest {
   private static final ProcId THIRD = TRAIN.proc(2);
   private static final ProcId LAST = TRAIN.proc(3);
@@ -43,7 +43,7 @@ class HostDrainTest {
   }
 
   @Test
-  @DisplayName("SA-27: the ranks of a drained host move, then it ends and is not missed")
+  @DisplayName("SA-26: the ranks of a drained host move, then it ends and is not missed")
   void theRanksMove() {
     scene.poolHosts("r");
     ChangeReply drain = scene.drain("q");
@@ -64,7 +64,7 @@ class HostDrainTest {
   }
 
   @Test
-  @DisplayName("SA-27: a drained host gets no new ranks, also after the control plane has moved")
+  @DisplayName("SA-26: a drained host gets no new ranks, also after the control plane has moved")
   void itGetsNoNewRanks() {
     scene.poolHosts("r");
     scene.drain("q");
@@ -79,7 +79,7 @@ class HostDrainTest {
   }
 
   @Test
-  @DisplayName("SA-27: ranks move to hosts of the newest version, which are not drained next")
+  @DisplayName("SA-26: ranks move to hosts of the newest version, which are not drained next")
   void ranksPreferTheNewestVersion() {
     scene.hasVersion("r", "0.9.1");
     scene.hasVersion("s", "0.10.0-SNAPSHOT");
@@ -94,7 +94,7 @@ class HostDrainTest {
   }
 
   @Test
-  @DisplayName("SA-27: a drain completes if its host shuts down with the world it was started for")
+  @DisplayName("SA-26: a drain completes if its host shuts down with the world it was started for")
   void theHostStopsWithItsWorld() {
     scene.arrives(Given.dedicatedHost("d", EVAL, 0));
     scene.create(respawning(EVAL, 1, 1));
@@ -113,7 +113,7 @@ class HostDrainTest {
   }
 
   @Test
-  @DisplayName("SA-27: a drain fails if the mesh is stopped, also if only a world's record says so")
+  @DisplayName("SA-26: a drain fails if the mesh is stopped, also if only a world's record says so")
   void theMeshStops() {
     scene.poolHosts("r");
     ChangeReply drain = scene.drain("q");
@@ -127,7 +127,7 @@ class HostDrainTest {
   }
 
   @Test
-  @DisplayName("SA-27: an idle host ends at once")
+  @DisplayName("SA-26: an idle host ends at once")
   void anIdleHostEnds() {
     scene.poolHosts("r");
     scene.drain("r");
@@ -136,7 +136,7 @@ class HostDrainTest {
   }
 
   @Test
-  @DisplayName("SA-27: a drain is refused with the ranks that can't move")
+  @DisplayName("SA-26: a drain is refused with the ranks that can't move")
   void itIsRefused() {
     scene.poolHosts("r");
     scene.create(spec(EVAL, 1, 1));
@@ -150,7 +150,7 @@ class HostDrainTest {
   }
 
   @Test
-  @DisplayName("SA-27: by force, the host ends after the ranks that can't move")
+  @DisplayName("SA-26: by force, the host ends after the ranks that can't move")
   void byForce() {
     scene.forceDrain("q");
     assertThat(endedHosts()).isEmpty();
@@ -162,7 +162,7 @@ class HostDrainTest {
   }
 
   @Test
-  @DisplayName("SA-27: ranks that were stopped by force wait for a host, and are no loss")
+  @DisplayName("SA-26: ranks that were stopped by force wait for a host, and are no loss")
   void ranksStoppedByForceWaitForAHost() {
     scene.forceDrain("q");
     scene.exits(THIRD, 0);
@@ -179,7 +179,7 @@ class HostDrainTest {
   }
 
   @Test
-  @DisplayName("SA-27: by force, the ranks that can move do so before the others are stopped")
+  @DisplayName("SA-26: by force, the ranks that can move do so before the others are stopped")
   void byForceRanksMoveFirst() {
     scene.create(spec(EVAL, 2, 1));
     scene.join(EVAL, 2);
@@ -197,7 +197,7 @@ class HostDrainTest {
   }
 
   @Test
-  @DisplayName("SA-27: two hosts are drained one after the other")
+  @DisplayName("SA-26: two hosts are drained one after the other")
   void oneAfterTheOther() {
     scene.poolHosts("r", "s");
     scene.drain("p");
@@ -211,7 +211,7 @@ class HostDrainTest {
   }
 
   @Test
-  @DisplayName("SA-27: a host whose drain is cancelled gets ranks again")
+  @DisplayName("SA-26: a host whose drain is cancelled gets ranks again")
   void itIsCancelled() {
     scene.poolHosts("r");
     ChangeReply drain = scene.drain("q");
@@ -229,7 +229,7 @@ class HostDrainTest {
   }
 
   @Test
-  @DisplayName("SA-27: a drain can't be cancelled when the host ends")
+  @DisplayName("SA-26: a drain can't be cancelled when the host ends")
   void tooLateToCancel() {
     scene.forceDrain("q");
 
@@ -239,7 +239,7 @@ class HostDrainTest {
   }
 
   @Test
-  @DisplayName("SA-27: a slow restart in another world does not delay a drain")
+  @DisplayName("SA-26: a slow restart in another world does not delay a drain")
   void otherWorldsDoNotMatter() {
     scene.poolHosts("r");
     scene.create(spec(EVAL, 1, 1));
@@ -253,7 +253,7 @@ class HostDrainTest {
   }
 
   @Test
-  @DisplayName("SA-27: a drain is refused if an earlier one needs the room")
+  @DisplayName("SA-26: a drain is refused if an earlier one needs the room")
   void earlierDrainsComeFirst() {
     scene.poolHosts("r");
     scene.drain("p");
@@ -262,7 +262,7 @@ class HostDrainTest {
   }
 
   @Test
-  @DisplayName("SA-27: a drain that loses its room is cancelled, and its ranks return")
+  @DisplayName("SA-26: a drain that loses its room is cancelled, and its ranks return")
   void itLosesItsRoom() {
     scene.poolHosts("r");
     ChangeReply drain = scene.drain("q");
@@ -279,7 +279,7 @@ class HostDrainTest {
 
   @Test
   @DisplayName(
-      "SA-27, SA-21: a lost rank leaves a draining host only after the host has seen it exit")
+      "SA-26, SA-21: a lost rank leaves a draining host only after the host has seen it exit")
   void aLostRankMayStillRun() {
     scene.poolHosts("r");
     scene.removed(Given.ownNode(LAST));

@@ -198,7 +198,7 @@ class ManagingProcTest {
   }
 
   @Test
-  @DisplayName("OU-5: hosts learn that the owner of a world with an output reader is gone")
+  @DisplayName("hosts learn that the owner of a world with an output reader is gone")
   void theOutputOfALostOwnerIsAbandoned() {
     Labels labels = new OfReader("job").label();
     scene.poolHosts("q");

@@ -131,7 +131,7 @@ class OverlappingChangesTest {
   }
 
   @Test
-  @DisplayName("HA-8: programs get a port from another host if rank 0 is lost for good")
+  @DisplayName("programs get a port from another host if rank 0 is lost for good")
   void programsStartWithoutRankZero() {
     scene.poolHosts(P, Q);
     twoPrograms(new Recovery.Evict());

@@ -56,7 +56,7 @@ class ProgramWorldsTest {
   }
 
   @Test
-  @DisplayName("HA-8: programs start when the host of rank 0 has found a port for them")
+  @DisplayName("programs start when the host of rank 0 has found a port for them")
   void programsWaitForAPort() {
     create(new Recovery.Evict());
 
@@ -69,7 +69,7 @@ class ProgramWorldsTest {
   }
 
   @Test
-  @DisplayName("HA-23: the programs of a world fail if the host of rank 0 has no free port")
+  @DisplayName("the programs of a world fail if the host of rank 0 has no free port")
   void programsFailWithoutAPort() {
     scene.poolHosts(P, Q);
     Environment program = new Environment.Exec("train.py", List.of());
@@ -83,7 +83,7 @@ class ProgramWorldsTest {
   }
 
   @Test
-  @DisplayName("HA-22: all ranks count joint restarts, across a takeover and a change of host")
+  @DisplayName("all ranks count joint restarts, across a takeover and a change of host")
   void jointRestartsAreCounted() {
     create(JOINT);
     assertThat(restartCounts()).isEqualTo(Map.of(0, 0, 1, 0, 2, 0, 3, 0));
@@ -106,7 +106,7 @@ class ProgramWorldsTest {
   }
 
   @Test
-  @DisplayName("HA-22: a rank that restarts alone has its own count, which a takeover keeps")
+  @DisplayName("a rank that restarts alone has its own count, which a takeover keeps")
   void singleRestartsAreCounted() {
     create(new Recovery.Respawn(2, Duration.ofMinutes(1), false));
     join(0, 1, 2, 3);
@@ -165,7 +165,7 @@ class ProgramWorldsTest {
   }
 
   @Test
-  @DisplayName("HA-8: the request for a port is repeated until the host answers")
+  @DisplayName("the request for a port is repeated until the host answers")
   void theRequestForAPortIsRepeated() {
     scene.poolHosts(P, Q);
     Environment program = new Environment.Exec("train.py", List.of());
@@ -178,7 +178,7 @@ class ProgramWorldsTest {
   }
 
   @Test
-  @DisplayName("SA-23: a world is COMPLETED when all programs have exited with code 0")
+  @DisplayName("a world is COMPLETED when all programs have exited with code 0")
   void aWorldCompletes() {
     create(new Recovery.Evict());
     join(0, 1, 2, 3);
@@ -197,7 +197,7 @@ class ProgramWorldsTest {
   }
 
   @Test
-  @DisplayName("SA-23: a program can complete before its agent has joined")
+  @DisplayName("a program can complete before its agent has joined")
   void aShortProgramCompletes() {
     create(new Recovery.Evict());
     join(0, 1, 2);
@@ -210,7 +210,7 @@ class ProgramWorldsTest {
   }
 
   @Test
-  @DisplayName("SA-23: a world is FAILED when all programs have ended and one has failed")
+  @DisplayName("a world is FAILED when all programs have ended and one has failed")
   void aWorldFails() {
     create(new Recovery.Evict());
     join(0, 1, 2, 3);
@@ -225,7 +225,7 @@ class ProgramWorldsTest {
   }
 
   @Test
-  @DisplayName("SA-23: a world whose programs have ended is removed after the retention time")
+  @DisplayName("a world whose programs have ended is removed after the retention time")
   void anEndedWorldIsRemovedLater() {
     create(new Recovery.Evict());
     join(0, 1, 2, 3);
@@ -243,7 +243,7 @@ class ProgramWorldsTest {
   }
 
   @Test
-  @DisplayName("SA-23: the next control plane knows which programs have completed")
+  @DisplayName("the next control plane knows which programs have completed")
   void completionSurvivesAMove() {
     create(new Recovery.Evict());
     join(0, 1, 2, 3);
@@ -264,7 +264,7 @@ class ProgramWorldsTest {
   }
 
   @Test
-  @DisplayName("SA-14, SA-23: a failed program is restarted alone, and a completed one is not")
+  @DisplayName("SA-14: a failed program is restarted alone, and a completed one is not")
   void onlyTheFailedProgramIsRestarted() {
     create(new Recovery.Respawn(2, Duration.ofMinutes(1), false));
     join(0, 1, 2, 3);
@@ -279,7 +279,7 @@ class ProgramWorldsTest {
   }
 
   @Test
-  @DisplayName("HA-10: rank 0 has no input after a restart, because the input can't be repeated")
+  @DisplayName("rank 0 has no input after a restart, because the input can't be repeated")
   void aRestartedRankHasNoInput() {
     scene.poolHosts(P, Q);
     Environment program = new Environment.Exec("train.py", List.of()).hasInput(true);

@@ -234,7 +234,7 @@ class ReportTest {
   }
 
   @Test
-  @DisplayName("FA-22: an actor's failure that is reported during the stop is in the last state")
+  @DisplayName("an actor's failure that is reported during the stop is in the last state")
   void aFailureBeforeTheStopIsKept() {
     scene.stop(TRAIN);
     scene.reports(report(FIRST, ALIVE, failed("on fire"), failed("loader", "Connection reset", 1)));

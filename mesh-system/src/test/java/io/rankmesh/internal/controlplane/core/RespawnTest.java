@@ -91,8 +91,7 @@ class RespawnTest {
   }
 
   @Test
-  @DisplayName(
-      "JV-4: a world is not evicted while a restarted rank may be waiting for its debugger")
+  @DisplayName("a world is not evicted while a restarted rank may be waiting for its debugger")
   void waitsForTheDebugger() {
     Scene debugged = new Scene();
     debugged.poolHosts("p");

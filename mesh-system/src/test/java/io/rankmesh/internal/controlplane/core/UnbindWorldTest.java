@@ -19,13 +19,13 @@ import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Notifications to subscribers when a world ends (RT-7). */
+/** Notifications to subscribers when a world ends (SA-13). */
 class UnbindWorldTest {
   private final TwoWorlds worlds = new TwoWorlds();
   private final Scene scene = worlds.scene;
 
   @Test
-  @DisplayName("RT-7: the end of a stopped world is reported once to each subscriber outside it")
+  @DisplayName("SA-13: the end of a stopped world is reported once to each subscriber outside it")
   void theEndOfAStoppedWorldIsReported() {
     scene.asks(ASKER, FIRST);
     scene.asks(ASKER, SECOND);
@@ -48,7 +48,7 @@ class UnbindWorldTest {
   }
 
   @Test
-  @DisplayName("RT-7: the end of an evicted world contains the processes that ended before")
+  @DisplayName("SA-13: the end of an evicted world contains the processes that ended before")
   void theEndOfAnEvictedWorldIsReported() {
     scene.exits(FIRST, 1);
     scene.asks(ASKER, SECOND);
@@ -61,7 +61,7 @@ class UnbindWorldTest {
 
   @Test
   @DisplayName(
-      "RT-7: a subscriber whose procs were all unbound is not notified of the end of their world")
+      "SA-13: a subscriber whose procs were all unbound is not notified of the end of their world")
   void unboundSubscribersAreNotNotified() {
     scene.asks(ASKER, FIRST);
     scene.exits(FIRST, 1);
@@ -73,7 +73,7 @@ class UnbindWorldTest {
   }
 
   @Test
-  @DisplayName("RT-7: an ended world has neither subscribers nor subscriptions")
+  @DisplayName("SA-13: an ended world has neither subscribers nor subscriptions")
   void anEndedWorldHasNoSubscriptions() {
     scene.asks(ASKER, FIRST);
     scene.asks(FIRST, ASKER);
@@ -90,7 +90,7 @@ class UnbindWorldTest {
 
   @Test
   @DisplayName(
-      "RT-7: a detached proc is unbound with the world of its name, and its node no longer "
+      "SA-13: a detached proc is unbound with the world of its name, and its node no longer "
           + "matters")
   void aDetachedProcIsUnboundWithItsWorld() {
     ProcId proc = EVAL.proc(2);

@@ -21,7 +21,7 @@ class SimulationTest {
   private static final int LINES = 60;
 
   @Test
-  @DisplayName("SA-19, SA-26, SA-27: changes compose with each other and with any fault")
+  @DisplayName("SA-19, SA-26: changes compose with each other and with any fault")
   void changesCompose() {
     if (SEED != null) {
       run(SEED).trace(Integer.MAX_VALUE).forEach(System.out::println);
@@ -32,7 +32,7 @@ class SimulationTest {
 
   @Test
   @Tag("faults")
-  @DisplayName("SA-19, SA-26, SA-27: the same holds in further histories")
+  @DisplayName("SA-19, SA-26: the same holds in further histories")
   void changesComposeInFurtherHistories() {
     assertThat(runSeeds(SCHEDULES, 5_000))
         .contains(
