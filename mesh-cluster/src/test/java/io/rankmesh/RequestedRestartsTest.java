@@ -41,6 +41,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -137,6 +138,7 @@ class RequestedRestartsTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("while a JVM proc moves, each message is handled once or returned as planned")
   void messagesFollowAProcess() {
     assertMessagesFollow(WorldSpec.named("pursued").shape("slot=1").jvm(), 1);
