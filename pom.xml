@@ -52,6 +52,7 @@
 
     <!-- Tests: CONTRIBUTING.md, "Build and test". -->
     <skipTests>false</skipTests>
+    <!-- Small modules use one fork, because two of them are built at a time (.mvn/maven.config). -->
     <mesh.test.forks>2</mesh.test.forks>
     <!-- These JVMs are short-lived, and spend much of their time loading classes. -->
     <mesh.test.jvm>-Dfile.encoding=UTF-8 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xlog:cds*=off

@@ -15,6 +15,7 @@
 
   <properties>
     <mesh.module>io.rankmesh.http</mesh.module>
+    <mesh.test.forks>1</mesh.test.forks>
   </properties>
 
   <dependencies>

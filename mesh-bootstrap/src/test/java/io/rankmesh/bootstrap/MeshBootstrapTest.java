@@ -26,9 +26,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An application whose three nodes find each other with Akka's Cluster Bootstrap. */
+@Tag("ecosystem")
 class MeshBootstrapTest {
   private final List<Integer> ports = Stream.generate(ReservedPorts::next).limit(3).toList();
   private final List<ActorSystem<Void>> nodes = new ArrayList<>();

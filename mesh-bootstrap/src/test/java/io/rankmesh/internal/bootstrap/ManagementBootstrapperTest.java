@@ -44,6 +44,7 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,6 +52,7 @@ import scala.collection.immutable.Set$;
 import scala.jdk.javaapi.FutureConverters;
 
 /** A control plane node and a host that find each other with Cluster Bootstrap, over TLS. */
+@Tag("ecosystem")
 class ManagementBootstrapperTest {
   private static final String SEED_NODES = "/bootstrap/seed-nodes";
   private static final TlsKeys KEYS = TlsKeys.temporary();
