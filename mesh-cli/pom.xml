@@ -15,7 +15,6 @@
 
   <properties>
     <mesh.module>io.rankmesh.cli</mesh.module>
-    <mesh.test.forks>1</mesh.test.forks>
   </properties>
 
   <dependencies>

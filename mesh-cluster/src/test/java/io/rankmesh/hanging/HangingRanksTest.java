@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One rank holds up all others. The stacks name the rank and its source line first. */
+@Tag("faults")
 class HangingRanksTest {
   private static final int CULPRIT = 5;
   private static final RankSet CULPRIT_ONLY = RankSet.range(CULPRIT, CULPRIT + 1);
@@ -266,7 +267,6 @@ class HangingRanksTest {
   }
 
   @Test
-  @Tag("faults")
   @DisplayName("a rank in an endless loop is named, also in a JVM of its own")
   void namesTheRankInALoop() {
     WorldSpec two = WorldSpec.named("loop").shape("slot=2").jvm();
@@ -304,7 +304,6 @@ class HangingRanksTest {
   }
 
   @Test
-  @Tag("faults")
   @DisplayName("a flooded actor has frames, also in a JVM of its own")
   void showsTheFramesOfAFloodedJvm() {
     flood(WorldSpec.named("floodedjvm").shape("slot=1").jvm());

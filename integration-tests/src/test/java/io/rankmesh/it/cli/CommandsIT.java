@@ -333,6 +333,7 @@ class CommandsIT {
   }
 
   @Test
+  @Tag("faults")
   @Order(Integer.MAX_VALUE)
   @DisplayName(
       "HA-4, SA-17: a killed proc is shown with its signal, and a shutdown leaves no process "

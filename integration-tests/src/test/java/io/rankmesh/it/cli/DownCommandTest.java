@@ -20,9 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code mesh down} in a cluster that removes no node by itself. */
+@Tag("faults")
 class DownCommandTest {
   private static final Config SETTINGS =
       ConfigFactory.parseString(

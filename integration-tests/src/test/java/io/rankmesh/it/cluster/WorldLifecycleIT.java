@@ -21,11 +21,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Worlds from creation to removal. The control plane, the host and each proc have their own JVM.
  */
+@Tag("faults")
 class WorldLifecycleIT {
   private static final int CASTS = 100;
 
