@@ -10,7 +10,6 @@ import io.rankmesh.it.program.Program;
 import io.rankmesh.testing.Waiting;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 
 /** A control plane and a host as programs, and commands for them. */
 public final class RunningMesh implements AutoCloseable {
@@ -22,18 +21,21 @@ public final class RunningMesh implements AutoCloseable {
    * @param settings settings of both nodes, such as {@code mesh.host.proc-start-timeout=1s}
    */
   public RunningMesh(String... settings) {
-    this(Installation.current().with(settings)::start);
+    this(Installation.current().with(settings), List.of());
   }
 
   /** A mesh with the actor types of the tests, and these settings. */
   public static RunningMesh withTestTypes(String... settings) {
-    return new RunningMesh(Installation.current().with(settings)::startWithTestTypes);
+    String classPath = "--classpath=" + System.getProperty("mesh.testClasses");
+    return new RunningMesh(Installation.current().with(settings), List.of(classPath));
   }
 
-  private RunningMesh(Function<String[], Program> nodes) {
-    system = nodes.apply(new String[] {"system", "--port=0"});
+  private RunningMesh(Installation installation, List<String> hostOptions) {
+    system = installation.start("system", "--port=0");
     seed = addressOf("system", system);
-    host = nodes.apply(new String[] {"host", "--seed", seed, "--label=gpu=h1"});
+    List<String> arguments = new ArrayList<>(List.of("host", "--seed", seed, "--label=gpu=h1"));
+    arguments.addAll(hostOptions);
+    host = installation.start(arguments.toArray(String[]::new));
     addressOf("host", host);
   }
 
