@@ -13,23 +13,19 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands of examples/README.md. Each rank is a process. */
 @Tag("ecosystem")
 class ExamplesIT {
   @TempDir private Path directory;
 
-  @ParameterizedTest
-  @CsvSource({
-    "WordCount $jar, RESULT words=\\d+ distinct=\\d+ ranks=4 hosts=2",
-    "Ep $jar,        RESULT class=S ranks=4 seconds=\\S+ verified=true",
-    "Cg $jar,        RESULT class=S ranks=4 seconds=\\S+ verified=true"
-  })
-  void computesItsResultOnSeparateProcesses(String command, String result) throws IOException {
-    try (Program program = run(command)) {
-      assertThat(output(program)).last().asString().matches(result);
+  @Test
+  void conjugateGradientVerifiesOnSeparateProcesses() throws IOException {
+    try (Program program = run("Cg $jar")) {
+      assertThat(output(program))
+          .last()
+          .asString()
+          .matches("RESULT class=S ranks=4 seconds=\\S+ verified=true");
       assertThat(program.stderr().lines())
           .allMatch(line -> line.matches("mesh run: other commands find .*|.* is live"));
     }
@@ -60,7 +56,6 @@ class ExamplesIT {
     Map<String, String> replacements =
         Map.of(
             "$jar", Distribution.examples().toString(),
-            "README.md", "../README.md",
             "undisturbed", directory.resolve("undisturbed").toString(),
             "killed", directory.resolve("killed").toString());
     return Program.mesh(

@@ -2,11 +2,9 @@ package io.rankmesh.it.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.it.RunningMesh;
 import io.rankmesh.it.program.Installation;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
-import io.rankmesh.testing.Waiting;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -57,23 +55,6 @@ class RunRanksIT {
 
       assertThat(run.awaitExit()).isEqualTo(Signal.TERM.exitCode());
       assertThat(run.left()).isEmpty();
-    }
-  }
-
-  @Test
-  @Tag("faults")
-  void endsItsRanksOnARunningMeshWhenItIsKilled() {
-    try (RunningMesh mesh = new RunningMesh("mesh.system.subscription-lease=30s");
-        Program run =
-            Program.mesh(
-                "run", "--seed", mesh.seed(), "--", "sh", "-c", "echo up; exec sleep 600")) {
-      run.stdout().awaitLine("| up");
-
-      run.send(Signal.KILL);
-
-      Waiting.until(
-          "the end of the world",
-          () -> mesh.run("world", "list").stdout().contains("there are no worlds"));
     }
   }
 

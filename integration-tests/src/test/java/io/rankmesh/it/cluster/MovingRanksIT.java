@@ -14,20 +14,17 @@ import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Ranks that are restarted and moved on request, between hosts in processes of their own. */
+/** Programs that are restarted and moved between hosts. OperationsIT does so with actors. */
 @Tag("faults")
 class MovingRanksIT {
-  @ParameterizedTest(name = "{0}")
+  @Test
   @DisplayName(
       "SA-26: ranks are restarted, moved, and leave a drained host, which ends; no old"
           + " process is left")
-  @ValueSource(strings = {"--procs=jvm", "--exec=sleep --arg=600"})
-  void ranksMoveBetweenHosts(String kind) {
+  void ranksMoveBetweenHosts() {
     try (RunningMesh mesh = new RunningMesh()) {
-      create(mesh, kind);
+      create(mesh);
       List<Long> first = pids(mesh);
       String firstHost = hosts(mesh).keySet().iterator().next();
       assertThat(hosts(mesh)).isEqualTo(Map.of(firstHost, "0-1"));
@@ -60,7 +57,7 @@ class MovingRanksIT {
   @DisplayName("SA-26: a restart that has to wait for a host says so")
   void namesRanksThatWaitForAHost() {
     try (RunningMesh mesh = new RunningMesh()) {
-      create(mesh, "--exec=sleep --arg=600");
+      create(mesh);
       mesh.host().send(Signal.KILL);
       Waiting.until(
           "the loss of the host",
@@ -81,10 +78,10 @@ class MovingRanksIT {
     }
   }
 
-  private static void create(RunningMesh mesh, String kind) {
+  private static void create(RunningMesh mesh) {
     List<String> arguments = new ArrayList<>(List.of("world", "create", "train", "--shape=slot=2"));
     arguments.addAll(List.of("--procs-per-host=2", "--recovery=respawn"));
-    arguments.addAll(List.of(kind.split(" ")));
+    arguments.addAll(List.of("--exec=sleep", "--arg=600"));
     mesh.run(arguments.toArray(String[]::new)).succeeds();
   }
 

@@ -25,8 +25,6 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** A control plane and hosts that are started manually. */
 @Tag("faults")
@@ -84,22 +82,17 @@ class NodeIT {
     }
   }
 
-  @ParameterizedTest
-  @DisplayName("HA-5: the actors of a host's procs stop before it ends by SIGTERM or Ctrl-C")
-  @EnumSource(names = {"TERM", "INT"})
-  void letsActorsStopBeforeAHostEnds(Signal signal) {
+  @Test
+  @DisplayName("HA-5: the actors of a host's procs stop before it ends by Ctrl-C")
+  void letsActorsStopBeforeAHostEnds() {
     try (RunningMesh mesh = RunningMesh.withTestTypes()) {
       mesh.run("world", "create", "w", "--shape=slot=2", "--procs-per-host=2", "--procs=jvm")
           .succeeds();
       mesh.spawn("w", "a", Misbehaving.SAVES, new Misbehaving.None());
 
-      if (signal == Signal.INT) {
-        mesh.host().pressCtrlC();
-      } else {
-        mesh.host().send(signal);
-      }
+      mesh.host().pressCtrlC();
 
-      assertThat(mesh.host().awaitExit()).isEqualTo(signal.exitCode());
+      assertThat(mesh.host().awaitExit()).isEqualTo(Signal.INT.exitCode());
       assertThat(mesh.host().stdout().lines())
           .contains("w[0] | saved the state of rank 0", "w[1] | saved the state of rank 1");
       mesh.host().awaitNoneLeft();
@@ -110,17 +103,20 @@ class NodeIT {
   @DisplayName(
       "SA-14: the ranks of a host that ends by SIGTERM are restarted on a spare host, once")
   void restartsTheRanksOfAHostThatEndsElsewhere() {
-    try (RunningMesh mesh = new RunningMesh()) {
+    try (RunningMesh mesh = RunningMesh.withTestTypes()) {
       String[] world = {
         "world", "create", "w", "--shape=slot=2", "--procs-per-host=2", "--procs=jvm"
       };
       mesh.run(concat(world, "--recovery=respawn", "--max-restarts=1")).succeeds();
+      mesh.spawn("w", "a", Misbehaving.SAVES, new Misbehaving.None());
       try (Program spare = Program.mesh("host", "--seed", mesh.seed())) {
         String address = mesh.awaitHost(spare);
 
         mesh.host().send(Signal.TERM);
 
         assertThat(mesh.host().awaitExit()).isEqualTo(Signal.TERM.exitCode());
+        assertThat(mesh.host().stdout().lines())
+            .contains("w[0] | saved the state of rank 0", "w[1] | saved the state of rank 1");
         Waiting.until(
             "both ranks on the spare host",
             () -> {

@@ -20,8 +20,10 @@ class DependencyIT {
   @TempDir Path directory;
 
   @Test
-  void aProjectNeedsNoOtherDependency() throws Exception {
-    runs("", dependencies(MESH));
+  void aProjectNeedsNoOtherDependencyAndGetsNoUnusedOne() throws Exception {
+    assertThat(runs("", dependencies(MESH)).classPath())
+        .contains("/at/yawk/lz4/")
+        .doesNotContain("lz4-java-1.8", "/org/lmdbjava/", "/com/github/jnr/", "/org/ow2/asm/");
   }
 
   @Test
@@ -75,13 +77,6 @@ class DependencyIT {
   }
 
   @Test
-  void aProjectGetsTheMaintainedLz4AndNoUnusedLibraries() throws Exception {
-    assertThat(classPath(dependencies(MESH)))
-        .contains("/at/yawk/lz4/")
-        .doesNotContain("lz4-java-1.8", "/org/lmdbjava/", "/com/github/jnr/", "/org/ow2/asm/");
-  }
-
-  @Test
   void meshBomReplacesTheLz4OfAkkasSerializer() throws Exception {
     String serializer = dependency("com.typesafe.akka", "akka-serialization-jackson_2.13", "2.8.5");
     String pom = bom("io.rankmesh", "mesh-bom", "@VERSION@") + dependencies(serializer + MESH);
@@ -92,12 +87,13 @@ class DependencyIT {
     return new ConsumerProject(directory, "", pom).classPath();
   }
 
-  private void runs(String parent, String rest) throws Exception {
+  private ConsumerProject runs(String parent, String rest) throws Exception {
     ConsumerProject project = new ConsumerProject(directory, parent, rest);
     try (Program program = project.run(GreetingProgram.class)) {
       assertThat(program.awaitExit()).isZero();
       assertThat(program.stdout().lines()).contains("Hi Ann from 0", "Hi Ann from 1");
     }
+    return project;
   }
 
   private static String dependencies(String all) {

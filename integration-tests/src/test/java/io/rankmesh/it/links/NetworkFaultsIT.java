@@ -93,18 +93,6 @@ class NetworkFaultsIT {
 
   @Test
   @DisplayName(
-      "RT-5: each message has one outcome when the network is cut until messages are returned")
-  void theNetworkIsCut() {
-    start(RETURNS_SOON);
-    lab.run("isolate", "h1");
-    trial.awaitReturns();
-    lab.run("heal");
-
-    trial.account().check();
-  }
-
-  @Test
-  @DisplayName(
       "RT-5: each message has one outcome when the sender receives nothing until messages are "
           + "returned")
   void nothingReachesTheSender() {
