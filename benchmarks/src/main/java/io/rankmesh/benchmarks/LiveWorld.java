@@ -17,6 +17,7 @@ import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -79,7 +80,7 @@ final class LiveWorld {
 
   private WorldRequest request() {
     return new WorldRequest(
-        "benchmark",
+        WorldUid.random(),
         fleet.world(),
         Shape.of(fleet.size()),
         Fleet.PROCS_PER_HOST,

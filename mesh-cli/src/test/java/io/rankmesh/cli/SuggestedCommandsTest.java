@@ -18,6 +18,7 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -135,6 +136,7 @@ class SuggestedCommandsTest {
         new HostInfo(HostId.of(TRAIN, 0), "akka://mesh@10.0.0.1:1", RankSet.range(0, 4));
     return new WorldSnapshot(
         TRAIN,
+        WorldUid.NONE,
         Shape.of(4),
         status,
         Labels.none(),

@@ -2,18 +2,27 @@ package io.rankmesh.admin;
 
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Selects worlds and procs by name and label.
  *
  * @param worlds the worlds to select; an empty list selects all
+ * @param uid the uid that the world must have. A later world of the same name does not match.
  * @param worldLabels labels that the world must have
  * @param procLabels labels that the proc must have
  */
-public record SnapshotFilter(List<WorldId> worlds, Labels worldLabels, Labels procLabels) {
+public record SnapshotFilter(
+    List<WorldId> worlds, Optional<WorldUid> uid, Labels worldLabels, Labels procLabels) {
   public SnapshotFilter {
     worlds = List.copyOf(worlds);
+  }
+
+  /** Creates a filter for worlds with any uid. */
+  public SnapshotFilter(List<WorldId> worlds, Labels worldLabels, Labels procLabels) {
+    this(worlds, Optional.empty(), worldLabels, procLabels);
   }
 
   /** Returns a filter that selects everything. */
@@ -21,13 +30,24 @@ public record SnapshotFilter(List<WorldId> worlds, Labels worldLabels, Labels pr
     return new SnapshotFilter(List.of(), Labels.none(), Labels.none());
   }
 
-  /** Returns a filter that selects one world and all its procs. */
+  /** Returns a filter that selects whichever world has this name, and all its procs. */
   public static SnapshotFilter world(WorldId world) {
     return new SnapshotFilter(List.of(world), Labels.none(), Labels.none());
   }
 
-  public boolean matchesWorld(WorldId world, Labels labels) {
-    return (worlds.isEmpty() || worlds.contains(world)) && worldLabels.matches(labels);
+  /** Returns a filter that selects one world and all its procs, and no other world of its name. */
+  public static SnapshotFilter world(WorldId world, WorldUid uid) {
+    return new SnapshotFilter(List.of(world), Optional.of(uid), Labels.none(), Labels.none());
+  }
+
+  public boolean matches(WorldSnapshot world) {
+    return matchesWorld(world.world(), world.uid(), world.labels());
+  }
+
+  public boolean matchesWorld(WorldId world, WorldUid worldUid, Labels labels) {
+    return (worlds.isEmpty() || worlds.contains(world))
+        && uid.map(worldUid::equals).orElse(true)
+        && worldLabels.matches(labels);
   }
 
   public boolean matchesProc(Labels labels) {

@@ -6,6 +6,7 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,7 +21,7 @@ public sealed interface WorldEvent extends MeshSerializable {
   record Current(SystemSnapshot snapshot) implements WorldEvent {}
 
   /** A world was created. */
-  record Created(WorldId world, Shape shape) implements Change {
+  record Created(WorldId world, WorldUid uid, Shape shape) implements Change {
     @Override
     public String toString() {
       return "world " + world + ": created, shape " + shape;

@@ -8,6 +8,7 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,8 @@ import java.util.Optional;
 /**
  * The state of one world at the time of the query.
  *
+ * @param uid {@link WorldUid#NONE} until the world is created, and in a state that was derived from
+ *     events
  * @param hosts the hosts of the world, in order
  * @param procs the procs that have joined, in rank order
  * @param pending the ranks that have not joined, in rank order
@@ -25,6 +28,7 @@ import java.util.Optional;
  */
 public record WorldSnapshot(
     WorldId world,
+    WorldUid uid,
     Shape shape,
     WorldStatus status,
     Labels labels,
@@ -50,7 +54,18 @@ public record WorldSnapshot(
       List<ProcInfo> procs,
       List<PendingRanks> pending,
       WorldProblems problems) {
-    this(world, shape, status, labels, hosts, procs, pending, problems, false, Duration.ZERO);
+    this(
+        world,
+        WorldUid.NONE,
+        shape,
+        status,
+        labels,
+        hosts,
+        procs,
+        pending,
+        problems,
+        false,
+        Duration.ZERO);
   }
 
   /** Creates the state of a world without failures. */
@@ -70,6 +85,7 @@ public record WorldSnapshot(
       List<HostInfo> otherHosts, List<ProcInfo> otherProcs, List<PendingRanks> otherPending) {
     return new WorldSnapshot(
         world,
+        uid,
         shape,
         status,
         labels,
@@ -85,6 +101,7 @@ public record WorldSnapshot(
   public WorldSnapshot with(WorldProblems otherProblems) {
     return new WorldSnapshot(
         world,
+        uid,
         shape,
         status,
         labels,

@@ -31,11 +31,11 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
@@ -166,7 +166,7 @@ public final class TestSystemActor {
   public WorldId createWorld(String name, String shape, int procsPerHost) {
     WorldRequest request =
         new WorldRequest(
-            UUID.randomUUID().toString(),
+            WorldUid.random(),
             new WorldId(name),
             Shape.parse(shape),
             procsPerHost,

@@ -54,7 +54,7 @@ class SubscriptionTest {
 
     plane.create(TRAIN, 1);
     plane.proc(TRAIN.proc(0), "n");
-    subscriber.expectMessage(new WorldEvent.Created(TRAIN, Shape.of(1)));
+    expectCreated(TRAIN);
     ProcInfo proc = plane.snapshot().worlds().get(1).procs().get(0);
     subscriber.expectMessage(
         new WorldEvent.ProcJoined(
@@ -71,7 +71,7 @@ class SubscriptionTest {
     plane.create(TRAIN, 1);
 
     assertThat(current().snapshot().worlds()).isEmpty();
-    subscriber.expectMessage(new WorldEvent.Created(TRAIN, Shape.of(1)));
+    expectCreated(TRAIN);
   }
 
   @Test
@@ -84,7 +84,7 @@ class SubscriptionTest {
     plane.stop(TestPlane.worlds(TRAIN, EVAL), true);
 
     assertThat(current().snapshot().worlds()).isEmpty();
-    subscriber.expectMessage(new WorldEvent.Created(EVAL, Shape.of(1)));
+    expectCreated(EVAL);
     subscriber.expectMessage(new WorldEvent.Stopped(EVAL));
     plane.expectNoMessage(subscriber);
   }
@@ -99,7 +99,7 @@ class SubscriptionTest {
 
     current();
     current();
-    subscriber.expectMessage(new WorldEvent.Created(TRAIN, Shape.of(1)));
+    expectCreated(TRAIN);
     plane.expectNoMessage(subscriber);
   }
 
@@ -112,7 +112,7 @@ class SubscriptionTest {
     subscribe(SnapshotFilter.all());
     plane.timePasses(LEASE.minusMillis(1));
     plane.create(TRAIN, 1);
-    subscriber.expectMessage(new WorldEvent.Created(TRAIN, Shape.of(1)));
+    expectCreated(TRAIN);
 
     plane.timePasses(Duration.ofMillis(1));
     plane.create(EVAL, 1);
@@ -222,5 +222,10 @@ class SubscriptionTest {
 
   private WorldEvent.Current current() {
     return subscriber.expectMessageClass(WorldEvent.Current.class);
+  }
+
+  private void expectCreated(WorldId world) {
+    WorldEvent.Created created = subscriber.expectMessageClass(WorldEvent.Created.class);
+    assertThat(created).isEqualTo(new WorldEvent.Created(world, created.uid(), Shape.of(1)));
   }
 }

@@ -33,11 +33,11 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -178,7 +178,7 @@ final class TestPlane {
     return caller ->
         new SystemMessage.UpsertWorld(
             new WorldRequest(
-                UUID.randomUUID().toString(),
+                WorldUid.random(),
                 world,
                 Shape.of(size),
                 size,
@@ -199,7 +199,7 @@ final class TestPlane {
         caller ->
             new SystemMessage.UpsertWorld(
                 new WorldRequest(
-                    UUID.randomUUID().toString(),
+                    WorldUid.random(),
                     world,
                     Shape.of(1),
                     1,

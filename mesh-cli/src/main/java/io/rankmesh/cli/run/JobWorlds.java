@@ -73,9 +73,7 @@ record JobWorlds(String id, Duration gracePeriod) {
         .thenAccept(
             all -> {
               List<FinishedWorld> own =
-                  all.stream()
-                      .filter(one -> filter().matchesWorld(one.world(), one.last().labels()))
-                      .toList();
+                  all.stream().filter(one -> filter().matches(one.last())).toList();
               own.stream()
                   .filter(one -> stoppedTogether(one.finishedAt(), own.get(0).finishedAt()))
                   .forEach(one -> mesh.admin().markFailed(one, cause));

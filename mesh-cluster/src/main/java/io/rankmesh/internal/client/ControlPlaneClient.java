@@ -39,6 +39,7 @@ import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
@@ -240,8 +241,8 @@ public final class ControlPlaneClient {
    * @param owner subscriber whose subscription keeps the world running
    */
   public CompletableFuture<UpsertWorldReply> upsert(
-      WorldSpec spec, Optional<ActorRef<WorldEvent>> owner) {
-    WorldRequest world = worldRequest(spec, owner);
+      WorldSpec spec, WorldUid uid, Optional<ActorRef<WorldEvent>> owner) {
+    WorldRequest world = worldRequest(spec, uid, owner);
     forgetStop(spec.id());
     return request(
         new Request<>(
@@ -255,7 +256,7 @@ public final class ControlPlaneClient {
   CompletableFuture<WorldComparison> compare(WorldSpec spec) {
     Optional<ActorRef<WorldEvent>> anyOwner =
         spec.stopsWithCreator() ? Optional.of(system.ignoreRef()) : Optional.empty();
-    WorldRequest world = worldRequest(spec, anyOwner);
+    WorldRequest world = worldRequest(spec, WorldUid.random(), anyOwner);
     return request(
         new Request<>(
             "the request to look up a world",
@@ -264,9 +265,10 @@ public final class ControlPlaneClient {
             replyTo -> new SystemMessage.CompareWorld(world, replyTo)));
   }
 
-  private WorldRequest worldRequest(WorldSpec spec, Optional<ActorRef<WorldEvent>> owner) {
+  private WorldRequest worldRequest(
+      WorldSpec spec, WorldUid uid, Optional<ActorRef<WorldEvent>> owner) {
     return new WorldRequest(
-        newId(),
+        uid,
         spec.id(),
         spec.shape(),
         spec.procsPerHost(),

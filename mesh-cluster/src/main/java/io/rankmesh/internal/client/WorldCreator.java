@@ -11,6 +11,7 @@ import io.rankmesh.internal.client.Verdict.Reached;
 import io.rankmesh.internal.client.WorldWaiter.Wait;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldComparison;
+import io.rankmesh.topology.WorldUid;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +44,7 @@ public record WorldCreator(ControlPlaneClient client) {
     Wait<Optional<WorldSnapshot>, WorldSnapshot> wait =
         new Wait<>(client, goal, () -> client.snapshot(spec.id()), new CompletableFuture<>());
     CompletableFuture<Done> accepted = new CompletableFuture<>();
+    WorldUid uid = WorldUid.random();
     wait.result()
         .whenComplete(
             (world, failure) -> {
@@ -57,7 +59,7 @@ public record WorldCreator(ControlPlaneClient client) {
                 result.completeExceptionally(failure); // the stop may never get a reply
               }
             });
-    return WorldWaiter.ofNewWorld(spec, owner -> upsert(spec, owner, accepted), wait);
+    return WorldWaiter.ofNewWorld(spec, uid, owner -> upsert(spec, uid, owner, accepted), wait);
   }
 
   /** Completes when the control plane has accepted the world. */
@@ -65,17 +67,22 @@ public record WorldCreator(ControlPlaneClient client) {
     Acceptance goal = new Acceptance(Deadlines.ofCreation(spec, client.settings()));
     Wait<Done, Done> wait = new Wait<>(client, goal, client::ping);
     CompletableFuture<Done> accepted = new CompletableFuture<>();
+    WorldUid uid = WorldUid.random();
     wait.result().exceptionallyCompose(failure -> stopIfAccepted(spec, accepted));
     client.start(
-        WorldWaiter.ofNewWorld(spec, owner -> upsert(spec, owner, accepted), wait), "create");
+        WorldWaiter.ofNewWorld(spec, uid, owner -> upsert(spec, uid, owner, accepted), wait),
+        "create");
     return wait.result().copy();
   }
 
   /** Completes {@code accepted} only if the world is accepted, and before the returned future. */
   private CompletableFuture<?> upsert(
-      WorldSpec spec, Optional<ActorRef<WorldEvent>> owner, CompletableFuture<Done> accepted) {
+      WorldSpec spec,
+      WorldUid uid,
+      Optional<ActorRef<WorldEvent>> owner,
+      CompletableFuture<Done> accepted) {
     return client
-        .upsert(spec, owner)
+        .upsert(spec, uid, owner)
         .thenAccept(
             reply -> {
               if (reply instanceof UpsertWorldReply.Refused refused) {

@@ -133,7 +133,7 @@ final class WorldView {
     void apply(WorldSnapshot now, List<Change> missed) {
       if (!isCreated && !(now.status() instanceof WorldStatus.AwaitingCreation)) {
         isCreated = true;
-        missed.add(new WorldEvent.Created(id, now.shape()));
+        missed.add(new WorldEvent.Created(id, now.uid(), now.shape()));
       }
       Map<Integer, String> hosts = new HashMap<>();
       now.hosts().forEach(host -> host.ranks().stream().forEach(r -> hosts.put(r, host.node())));

@@ -19,6 +19,7 @@ import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -142,9 +143,10 @@ final class WorldWaiter<S, T> {
    */
   static <S, T> Behavior<?> ofNewWorld(
       WorldSpec spec,
+      WorldUid uid,
       Function<Optional<ActorRef<WorldEvent>>, CompletableFuture<?>> request,
       Wait<S, T> wait) {
-    return create(wait, waiter -> waiter.requesting(spec, request));
+    return create(wait, waiter -> waiter.requesting(spec, uid, request));
   }
 
   private static <S, T> CompletableFuture<T> start(
@@ -204,7 +206,9 @@ final class WorldWaiter<S, T> {
   // The request for a new world
 
   private Behavior<Command> requesting(
-      WorldSpec spec, Function<Optional<ActorRef<WorldEvent>>, CompletableFuture<?>> request) {
+      WorldSpec spec,
+      WorldUid uid,
+      Function<Optional<ActorRef<WorldEvent>>, CompletableFuture<?>> request) {
     ActorRef<WorldEvent> subscriber = subscribe(spec.id());
     worldToOwn = Optional.of(spec.id()).filter(any -> spec.stopsWithCreator());
     Instant sentAt = WallClock.now();
@@ -213,7 +217,7 @@ final class WorldWaiter<S, T> {
     List<WorldEvent.Change> early = new ArrayList<>();
     return Behaviors.receive(Command.class)
         .onMessage(Received.class, received -> onEarlyChanges(changes(received), early))
-        .onMessage(Requested.class, requested -> onRequested(requested, spec, early))
+        .onMessage(Requested.class, requested -> onRequested(requested, spec, uid, early))
         .onMessage(Expired.class, over -> onNoReply(spec.id(), sentAt, over.timeout()))
         .onMessage(ResultCompleted.class, completed -> Behaviors.stopped())
         .build();
@@ -233,11 +237,11 @@ final class WorldWaiter<S, T> {
 
   /** The reply may overtake the event, so it tells the goal of the creation. */
   private Behavior<Command> onRequested(
-      Requested requested, WorldSpec spec, List<WorldEvent.Change> early) {
+      Requested requested, WorldSpec spec, WorldUid uid, List<WorldEvent.Change> early) {
     if (requested.failure() != null) {
       return fail(message(requested.failure()));
     }
-    early.add(0, new WorldEvent.Created(spec.id(), spec.shape()));
+    early.add(0, new WorldEvent.Created(spec.id(), uid, spec.shape()));
     scheduleRead();
     return onChanges(early).orElseGet(this::waiting);
   }

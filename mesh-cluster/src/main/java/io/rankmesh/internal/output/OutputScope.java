@@ -57,9 +57,7 @@ record OutputScope(OutputSelection selection, Optional<FinishedWorld> finished) 
 
   List<WorldSnapshot> worlds(SystemSnapshot state) {
     SnapshotFilter filter = filter();
-    return state.worlds().stream()
-        .filter(world -> filter.matchesWorld(world.world(), world.labels()))
-        .toList();
+    return state.worlds().stream().filter(world -> filter.matches(world)).toList();
   }
 
   /** Returns the error for a world that does not exist, and of which no host has output. */

@@ -29,6 +29,7 @@ record JobFailure(String text, Optional<RankFailure> thrown) {
   WorldSnapshot addTo(WorldSnapshot world) {
     return new WorldSnapshot(
         world.world(),
+        world.uid(),
         world.shape(),
         new WorldStatus.Failed(),
         world.labels(),

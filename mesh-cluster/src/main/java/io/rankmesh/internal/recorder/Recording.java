@@ -137,7 +137,8 @@ final class Recording {
           case FAILED -> causes;
           case EVICTED -> evictedFor.orElseThrow();
         };
-    int unique = last.map(known -> known.id().hashCode()).orElseGet(createdAt::hashCode);
+    int unique =
+        last.map(known -> known.state().uid().value().hashCode()).orElseGet(createdAt::hashCode);
     String id = HexFormat.of().toHexDigits(unique);
     return new FinishedWorld(id, state, outcome, exits(state), why, createdAt, overAt.orElse(at));
   }

@@ -35,6 +35,7 @@ import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -113,7 +114,7 @@ class RepeatedRequestsTest {
       "SA-19: the creation of a world is repeated with the same request id, and the first "
           + "reply counts")
   void aCreationIsRepeatedWithItsId() {
-    var accepted = calls.upsert(WorldSpec.named("train"), Optional.empty());
+    var accepted = calls.upsert(WorldSpec.named("train"), WorldUid.random(), Optional.empty());
     var first = system.expectMessageClass(SystemMessage.UpsertWorld.class);
     passRetryInterval();
     var second = system.expectMessageClass(SystemMessage.UpsertWorld.class);
@@ -123,7 +124,7 @@ class RepeatedRequestsTest {
     assertThat(second.request()).isEqualTo(first.request());
     TestProbe<SystemMessage> other = kit.createTestProbe(SystemMessage.class);
     new ControlPlaneClient(kit.system(), other.ref())
-        .upsert(WorldSpec.named("train"), Optional.empty());
+        .upsert(WorldSpec.named("train"), WorldUid.random(), Optional.empty());
     assertThat(other.expectMessageClass(SystemMessage.UpsertWorld.class).request())
         .isNotEqualTo(first.request());
   }

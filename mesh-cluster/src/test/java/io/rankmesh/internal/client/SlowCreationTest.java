@@ -25,6 +25,7 @@ import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -60,7 +61,7 @@ class SlowCreationTest {
         .expectMessageClass(SystemMessage.UpsertWorld.class)
         .replyTo()
         .tell(new UpsertWorldReply.Accepted(TRAIN));
-    events.tell(new WorldEvent.Created(TRAIN, Shape.of(3)));
+    events.tell(new WorldEvent.Created(TRAIN, new WorldUid("1"), Shape.of(3)));
 
     for (int rank = 0; rank < 3; rank++) {
       events.tell(Events.joined(rank, 1));

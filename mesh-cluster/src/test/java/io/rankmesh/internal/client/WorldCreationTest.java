@@ -32,6 +32,7 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -213,7 +214,7 @@ class WorldCreationTest {
   @DisplayName("SA-5: events of an earlier world with the same name do not abort the creation")
   void anEarlierWorldIsAnother() {
     subscription.subscriber().tell(new WorldEvent.Evicted(TRAIN, List.of("no gpus")));
-    subscription.subscriber().tell(new WorldEvent.Created(TRAIN, Shape.of(1)));
+    subscription.subscriber().tell(new WorldEvent.Created(TRAIN, new WorldUid("1"), Shape.of(1)));
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
     subscription.subscriber().tell(new WorldEvent.Live(TRAIN));
     answerSnapshot(world(new WorldStatus.Live()));

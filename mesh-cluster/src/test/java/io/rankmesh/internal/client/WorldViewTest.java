@@ -21,6 +21,7 @@ import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldUid;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -45,7 +46,7 @@ class WorldViewTest {
     assertThat(known.isNewRun(first)).isTrue();
     assertThat(known.apply(first))
         .containsExactly(
-            new WorldEvent.Created(TRAIN, Shape.of(8)),
+            new WorldEvent.Created(TRAIN, WorldUid.NONE, Shape.of(8)),
             Events.joined(0, 1),
             Events.joined(1, 1),
             new WorldEvent.Live(TRAIN));
@@ -150,7 +151,9 @@ class WorldViewTest {
     assertThat(known.apply(none)).isEmpty();
     assertThat(known.apply(state(LIVE, proc(1, 2, ALIVE))))
         .containsExactly(
-            new WorldEvent.Created(TRAIN, Shape.of(8)), joined(1), new WorldEvent.Live(TRAIN));
+            new WorldEvent.Created(TRAIN, WorldUid.NONE, Shape.of(8)),
+            joined(1),
+            new WorldEvent.Live(TRAIN));
     learn(new WorldEvent.Evicted(TRAIN, List.of()));
     assertThat(known.apply(none)).isEmpty();
   }

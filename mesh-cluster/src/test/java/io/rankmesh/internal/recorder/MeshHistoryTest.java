@@ -18,6 +18,7 @@ import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,7 +49,7 @@ class MeshHistoryTest {
   private void run(String name, boolean fails) {
     WorldId world = new WorldId(name);
     record(
-        new WorldEvent.Created(world, Shape.parse("slot=2")),
+        new WorldEvent.Created(world, new WorldUid("1"), Shape.parse("slot=2")),
         fails ? new WorldEvent.Failed(world, List.of("why")) : new WorldEvent.Completed(world),
         new WorldEvent.Stopped(world));
   }
@@ -81,7 +82,7 @@ class MeshHistoryTest {
     Map<WorldId, List<Usage>> worlds = new HashMap<>();
     for (int i = 0; i < 200 && discarded.isEmpty(); i++) {
       WorldId world = new WorldId("w" + i);
-      record(new WorldEvent.Created(world, Shape.parse("slot=500")));
+      record(new WorldEvent.Created(world, new WorldUid("1"), Shape.parse("slot=500")));
       worlds.put(world, ranks);
       history.sample(now, worlds);
     }
@@ -102,7 +103,7 @@ class MeshHistoryTest {
         new ProcHealth.Exited(
             new ProcExit(new ProcExit.Outcome.Exited(1), List.of("x".repeat((int) MAX_BYTES))));
     WorldSnapshot state = ((WorldEvent.Current) Events.current(health)).snapshot().worlds().get(0);
-    history.recordLastState(now, new LastState("id", state));
+    history.recordLastState(now, new LastState(state));
 
     record(new WorldEvent.Evicted(state.world(), List.of("why")));
 
@@ -115,7 +116,9 @@ class MeshHistoryTest {
   @Test
   @DisplayName("a world whose programs have exited keeps their end time and outcome")
   void keepsTheOutcomeOfPrograms() {
-    record(new WorldEvent.Created(TRAIN, Shape.parse("slot=2")), new WorldEvent.Completed(TRAIN));
+    record(
+        new WorldEvent.Created(TRAIN, new WorldUid("1"), Shape.parse("slot=2")),
+        new WorldEvent.Completed(TRAIN));
     now = now.plusSeconds(3600);
     record(new WorldEvent.Evicted(TRAIN, List.of("its creator has terminated")));
 
@@ -127,7 +130,7 @@ class MeshHistoryTest {
   @DisplayName("a world that disappears during a gap finishes with its last known causes")
   void finishesAWorldAfterAGap() {
     record(
-        new WorldEvent.Created(TRAIN, Shape.parse("slot=2")),
+        new WorldEvent.Created(TRAIN, new WorldUid("1"), Shape.parse("slot=2")),
         new WorldEvent.Unhealthy(TRAIN, List.of("proc train[1] was killed by signal 9")));
 
     history.observe(now, List.of());

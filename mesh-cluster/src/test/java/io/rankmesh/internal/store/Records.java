@@ -27,6 +27,7 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -48,7 +49,7 @@ final class Records {
     return new WorldRecord.Created(
         VERSION,
         new WorldRequest(
-            "request-7",
+            new WorldUid("request-7"),
             world,
             Shape.parse("host=" + hosts + ",slot=4"),
             4,

@@ -60,11 +60,7 @@ public final class OverviewReader {
   private CompletableFuture<List<FinishedWorld>> requestFinished() {
     return mesh.admin()
         .finishedWorlds()
-        .thenApply(
-            all ->
-                all.stream()
-                    .filter(one -> filter.matchesWorld(one.world(), one.last().labels()))
-                    .toList());
+        .thenApply(all -> all.stream().filter(one -> filter.matches(one.last())).toList());
   }
 
   /** Returns how long a command waits for the recorder. */

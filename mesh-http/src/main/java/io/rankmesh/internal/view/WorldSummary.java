@@ -12,6 +12,7 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.Optional;
  */
 public record WorldSummary(
     WorldId name,
+    WorldUid uid,
     String status,
     Optional<Instant> since,
     Shape shape,
@@ -97,6 +99,7 @@ public record WorldSummary(
     boolean isAbridged = finished.isPresent() && world.procs().isEmpty() && world.hosts().isEmpty();
     return new WorldSummary(
         world.world(),
+        world.uid(),
         finished.map(one -> one.outcome().name()).orElse(world.status().toString()),
         world.status() instanceof WorldStatus.Unhealthy unhealthy
             ? Optional.of(unhealthy.since())

@@ -13,6 +13,7 @@ import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldUid;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -106,7 +107,7 @@ class EventViewTest {
   @Test
   @DisplayName("SA-18: every event has its own keys")
   void showsEveryOtherEvent() {
-    assertThat(keys(new WorldEvent.Created(Scenes.TRAIN, Shape.of(2))))
+    assertThat(keys(new WorldEvent.Created(Scenes.TRAIN, new WorldUid("1"), Shape.of(2))))
         .endsWith("\"world\":\"train\",\"shape\":\"d0=2\",\"size\":2}");
     assertThat(
             keys(

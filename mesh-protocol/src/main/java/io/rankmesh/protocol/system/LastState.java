@@ -8,7 +8,6 @@ import io.rankmesh.admin.WorldSnapshot;
  * of its subscription, just before the event that the world was stopped or evicted. If it is lost,
  * the recorder derives the state from the events.
  *
- * @param id the id of the request that has created the world
  * @param state the world when its stop began, with all failures that are known
  */
-public record LastState(String id, WorldSnapshot state) implements MeshSerializable {}
+public record LastState(WorldSnapshot state) implements MeshSerializable {}

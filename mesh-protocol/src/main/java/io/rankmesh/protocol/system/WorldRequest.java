@@ -9,6 +9,7 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +19,8 @@ import java.util.stream.IntStream;
 /**
  * A user's request for a world.
  *
- * @param id unique id of the request. A repetition keeps it, and gets the original reply instead of
- *     a refusal.
+ * @param uid identifies the new world. A repetition keeps it, and gets the original reply instead
+ *     of a refusal.
  * @param procsPerHost number of ranks on each host, at least 1
  * @param labels labels of the world
  * @param procLabels labels of every proc, in addition to those that a proc brings when it joins
@@ -30,7 +31,7 @@ import java.util.stream.IntStream;
  *     world runs until it is stopped
  */
 public record WorldRequest(
-    String id,
+    WorldUid uid,
     WorldId world,
     Shape shape,
     int procsPerHost,
@@ -49,7 +50,7 @@ public record WorldRequest(
   public WorldRequest withoutInput() {
     return environment instanceof Environment.Exec program && program.hasInput()
         ? new WorldRequest(
-            id,
+            uid,
             world,
             shape,
             procsPerHost,

@@ -144,13 +144,13 @@ final class Subscriptions {
   void publish(Effect.Publish publish) {
     filters.forEach(
         (subscriber, filter) -> {
-          if (filter.matchesWorld(publish.event().world(), publish.worldLabels())) {
+          if (publish.matches(filter)) {
             deliver(subscriber, publish.event());
           }
         });
     if (publish.event() instanceof WorldEvent.Evicted evicted) {
       interrupted.values().stream()
-          .filter(one -> one.filter().matchesWorld(evicted.world(), publish.worldLabels()))
+          .filter(one -> publish.matches(one.filter()))
           .filter(one -> one.missed().size() < MAX_MISSED)
           .forEach(one -> one.missed().add(evicted));
     }

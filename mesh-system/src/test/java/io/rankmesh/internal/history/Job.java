@@ -13,6 +13,7 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,7 +46,7 @@ final class Job {
   Job(int size, long seed) {
     this.size = size;
     this.random = new Random(seed);
-    record(new WorldEvent.Created(WORLD, Shape.of(size)));
+    record(new WorldEvent.Created(WORLD, new WorldUid("1"), Shape.of(size)));
     IntStream.range(0, size).forEach(rank -> join(rank, "a"));
     record(new WorldEvent.Live(WORLD));
   }

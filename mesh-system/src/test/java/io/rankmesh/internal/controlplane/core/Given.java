@@ -17,6 +17,7 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +63,7 @@ final class Given {
       WorldId world, Shape shape, int procsPerHost, Environment environment, Labels labels) {
     String request = "request " + REQUESTS.incrementAndGet();
     return new WorldRequest(
-        request,
+        new WorldUid(request),
         world,
         shape,
         procsPerHost,
@@ -96,7 +97,7 @@ final class Given {
   private static WorldRequest with(
       WorldRequest spec, Recovery recovery, Labels procLabels, ProcLifecycle lifecycle) {
     return new WorldRequest(
-        spec.id(),
+        spec.uid(),
         spec.world(),
         spec.shape(),
         spec.procsPerHost(),
@@ -112,7 +113,7 @@ final class Given {
   /** Returns the request of a client whose subscription keeps the world running. */
   static WorldRequest withGracePeriod(WorldRequest spec, Duration gracePeriod) {
     return new WorldRequest(
-        spec.id(),
+        spec.uid(),
         spec.world(),
         spec.shape(),
         spec.procsPerHost(),
@@ -127,7 +128,7 @@ final class Given {
 
   static WorldRequest ownedBy(ProcAddress owner, WorldRequest spec) {
     return new WorldRequest(
-        spec.id(),
+        spec.uid(),
         spec.world(),
         spec.shape(),
         spec.procsPerHost(),

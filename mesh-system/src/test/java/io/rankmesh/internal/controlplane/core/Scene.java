@@ -38,6 +38,7 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -75,6 +76,7 @@ final class Scene {
   final Set<Transition> transitions = new HashSet<>();
   Worlds worlds = new Worlds(EPOCH, LIMITS, transitions::add);
   Instant now = Instant.parse("2026-11-21T12:00:00Z");
+  private final Map<WorldId, WorldUid> uids = new HashMap<>();
   private final List<Effect> effects = new ArrayList<>();
   private final Map<ProcId, Long> starts = new HashMap<>();
   private final Map<WorldId, WorldRecord> records = new TreeMap<>();
@@ -174,7 +176,16 @@ final class Scene {
   // Users
 
   UpsertWorldReply create(WorldRequest spec) {
-    return keep(worlds.upsert(spec, now));
+    UpsertWorldReply reply = keep(worlds.upsert(spec, now));
+    if (reply instanceof UpsertWorldReply.Accepted) {
+      uids.put(spec.world(), spec.uid());
+    }
+    return reply;
+  }
+
+  /** Returns the uid of the last world that was created with this name. */
+  WorldUid uid(WorldId world) {
+    return uids.getOrDefault(world, WorldUid.NONE);
   }
 
   void create(WorldId world, int size, int procsPerHost) {

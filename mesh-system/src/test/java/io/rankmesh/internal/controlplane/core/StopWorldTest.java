@@ -91,7 +91,7 @@ class StopWorldTest {
         .containsExactly(
             new Effect.CancelDeadline(new Deadline.StopTimeout(TRAIN)),
             scene.all(Effect.Archive.class).get(0),
-            new Effect.Publish(new WorldEvent.Stopped(TRAIN), Labels.none()));
+            new Effect.Publish(new WorldEvent.Stopped(TRAIN), scene.uid(TRAIN), Labels.none()));
     assertThat(scene.snapshots()).isEmpty();
     assertThat(scene.worlds.lookup(FIRST)).isEmpty();
     assertThat(scene.worlds.supervision(TRAIN))

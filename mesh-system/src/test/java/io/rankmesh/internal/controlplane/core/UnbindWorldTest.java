@@ -44,7 +44,8 @@ class UnbindWorldTest {
     List<Effect> effects = scene.effects();
     assertThat(effects.indexOf(scene.notifications().get(0)))
         .isLessThan(
-            effects.indexOf(new Effect.Publish(new WorldEvent.Stopped(EVAL), Labels.none())));
+            effects.indexOf(
+                new Effect.Publish(new WorldEvent.Stopped(EVAL), scene.uid(EVAL), Labels.none())));
   }
 
   @Test

@@ -40,7 +40,7 @@ class WorldEventsTest {
 
     assertThat(scene.events())
         .containsExactly(
-            new WorldEvent.Created(TRAIN, Shape.of(2)),
+            new WorldEvent.Created(TRAIN, scene.uid(TRAIN), Shape.of(2)),
             joined(FIRST, start, Optional.of("p")),
             joined(SECOND, start, Optional.of("p")),
             new WorldEvent.Live(TRAIN),
@@ -58,7 +58,7 @@ class WorldEventsTest {
     assertThat(scene.events())
         .containsExactly(
             joined(FIRST, 5),
-            new WorldEvent.Created(TRAIN, Shape.of(1)),
+            new WorldEvent.Created(TRAIN, scene.uid(TRAIN), Shape.of(1)),
             new WorldEvent.Live(TRAIN));
   }
 

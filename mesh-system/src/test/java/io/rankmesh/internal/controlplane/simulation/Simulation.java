@@ -9,6 +9,7 @@ import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -188,7 +189,7 @@ final class Simulation {
             : new Recovery.Evict();
     String id = "request " + requests++;
     return new WorldRequest(
-        id,
+        new WorldUid(id),
         world,
         Shape.of(size),
         perHost,

@@ -27,7 +27,7 @@ final class User {
   void create(WorldRequest spec) {
     mesh.checker.worlds.wanted(spec);
     mesh.clock.say("%s", spec);
-    ask("create " + spec.id(), (plane, question) -> createBy(plane, spec, question));
+    ask("create " + spec.uid().value(), (plane, question) -> createBy(plane, spec, question));
   }
 
   /** A creator follows the events of its world, and gives up when it is evicted. */
@@ -43,7 +43,7 @@ final class User {
                 plane,
                 question,
                 () -> {
-                  mesh.clock.say("user hears %s of %s", reply, spec.id());
+                  mesh.clock.say("user hears %s of %s", reply, spec.uid().value());
                   if (reply instanceof UpsertWorldReply.Accepted) {
                     mesh.checker.worlds.acknowledged(spec);
                   }

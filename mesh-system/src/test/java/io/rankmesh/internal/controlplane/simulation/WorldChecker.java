@@ -55,12 +55,12 @@ final class WorldChecker {
 
   void wanted(WorldRequest spec) {
     WorldHistory history = new WorldHistory(mesh, spec);
-    histories.put(spec.id(), history);
+    histories.put(spec.uid().value(), history);
     byLabels.put(spec.labels(), history);
   }
 
   void acknowledged(WorldRequest spec) {
-    WorldHistory history = histories.get(spec.id());
+    WorldHistory history = histories.get(spec.uid().value());
     check(history.kept.isPresent(), "%s is acknowledged and not kept", history);
     history.isAcknowledged = true;
   }
@@ -102,7 +102,7 @@ final class WorldChecker {
   }
 
   private void created(WorldRecord.Created record) {
-    WorldHistory history = histories.get(record.request().id());
+    WorldHistory history = histories.get(record.request().uid().value());
     WorldRequest spec = history.spec;
     WorldHistory before = newest.put(record.world(), history);
     if (before != null && before != history) {

@@ -189,6 +189,6 @@ final class WorldHistory {
 
   @Override
   public String toString() {
-    return "world " + spec.world() + " of " + spec.id();
+    return "world " + spec.world() + " of " + spec.uid().value();
   }
 }

@@ -28,7 +28,7 @@ public record Snapshots(MeshState state) {
 
   public List<WorldSnapshot> matching(SnapshotFilter filter) {
     return state.worlds().stream()
-        .filter(world -> filter.matchesWorld(world.id(), world.labels()))
+        .filter(world -> filter.matchesWorld(world.id(), world.uid(), world.labels()))
         .map(world -> snapshot(world, filter))
         .toList();
   }
@@ -51,6 +51,7 @@ public record Snapshots(MeshState state) {
     }
     return new WorldSnapshot(
         world.id(),
+        world.uid(),
         world.shape(),
         world.status(),
         world.labels(),

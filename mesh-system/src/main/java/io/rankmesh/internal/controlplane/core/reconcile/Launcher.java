@@ -84,7 +84,8 @@ public record Launcher(MeshState state) {
     int limit = world.respawn().map(Respawn::maxRestarts).orElse(0);
     Optional<ProcessGroup> group =
         rendezvous.map(
-            at -> new ProcessGroup(at, request.id(), limit, world.group().restartCounts()));
+            at ->
+                new ProcessGroup(at, request.uid().value(), limit, world.group().restartCounts()));
     state.emitToHosts(
         slots,
         (host, starts) ->

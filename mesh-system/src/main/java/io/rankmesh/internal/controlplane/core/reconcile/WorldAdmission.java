@@ -26,7 +26,7 @@ public record WorldAdmission(MeshState state) {
 
   public UpsertWorldReply upsert(WorldRequest request, Instant now) {
     Optional<WorldRequest> known = state.converging(request.world()).flatMap(WorldState::request);
-    if (known.filter(its -> its.id().equals(request.id())).isPresent()) {
+    if (known.filter(its -> its.uid().equals(request.uid())).isPresent()) {
       return new UpsertWorldReply.Accepted(request.world()); // the reply was lost
     }
     Optional<Refusal> refusal = refusal(request);
@@ -37,7 +37,7 @@ public record WorldAdmission(MeshState state) {
     world.request(request);
     world.status(new WorldStatus.Unhealthy(now));
     request.owner().ifPresent(owner -> state.emit(new Effect.AwaitOwner(owner)));
-    world.publish(new WorldEvent.Created(world.id(), request.shape()));
+    world.publish(new WorldEvent.Created(world.id(), request.uid(), request.shape()));
     // These hosts have served an evicted world of this name, or their rank was taken.
     for (HostNode host : state.hosts().dedicatedTo(world.id())) {
       int hostRank = host.dedicated().orElseThrow().rank().value();

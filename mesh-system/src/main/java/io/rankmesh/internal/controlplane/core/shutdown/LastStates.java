@@ -36,6 +36,7 @@ final class LastStates {
             () -> after.with(after.hosts(), List.of(), List.of()).with(after.problems()));
     return new WorldSnapshot(
         state.world(),
+        state.uid(),
         state.shape(),
         status(state, after),
         state.labels(),

@@ -19,7 +19,6 @@ import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.system.LastState;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.WorldRecord.Ending;
-import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -359,9 +358,9 @@ public final class Shutdowns {
 
   /** The hosts that have stopped with the world are forgotten, unless a drain still awaits them. */
   private void remove(WorldState world, WorldShutdown shutdown) {
-    for (WorldRequest request : world.request().stream().toList()) {
+    if (world.request().isPresent()) {
       WorldSnapshot last = LastStates.of(shutdown.before(), snapshots.apply(world));
-      state.emit(new Effect.Archive(new LastState(request.id(), last)));
+      state.emit(new Effect.Archive(new LastState(last)));
     }
     routing.worldRemoved(world);
     state.remove(world);

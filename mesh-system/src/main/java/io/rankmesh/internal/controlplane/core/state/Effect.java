@@ -2,6 +2,7 @@ package io.rankmesh.internal.controlplane.core.state;
 
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ShutdownReport;
+import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.ClusterNode;
@@ -18,6 +19,7 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -110,7 +112,11 @@ public sealed interface Effect {
   record Reply(Consumer<ShutdownReport> caller, ShutdownReport report) implements Effect {}
 
   /** Sends the event to the subscribers whose filter matches the labels of its world. */
-  record Publish(WorldEvent.Change event, Labels worldLabels) implements Effect {}
+  record Publish(WorldEvent.Change event, WorldUid uid, Labels worldLabels) implements Effect {
+    public boolean matches(SnapshotFilter filter) {
+      return filter.matchesWorld(event.world(), uid, worldLabels);
+    }
+  }
 
   /** Sends the state in which a world has ended to the recorders. */
   record Archive(LastState last) implements Effect {}

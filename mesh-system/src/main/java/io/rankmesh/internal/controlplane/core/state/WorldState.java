@@ -15,6 +15,7 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -60,7 +61,7 @@ public final class WorldState {
   }
 
   public void publish(WorldEvent.Change event) {
-    mesh.emit(new Effect.Publish(event, labels()));
+    mesh.emit(new Effect.Publish(event, uid(), labels()));
   }
 
   public boolean isStopping() {
@@ -154,6 +155,10 @@ public final class WorldState {
     request = Optional.of(next);
     queue.retryPlacement();
     changed();
+  }
+
+  public WorldUid uid() {
+    return request.map(WorldRequest::uid).orElse(WorldUid.NONE);
   }
 
   public Shape shape() {
