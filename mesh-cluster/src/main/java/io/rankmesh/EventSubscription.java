@@ -31,12 +31,11 @@ public final class EventSubscription implements AutoCloseable {
   }
 
   /**
-   * Completes when the subscription is closed or has delivered everything, or when the ActorSystem
-   * terminates.
+   * Completes when the subscription is closed or has delivered everything, when the mesh was shut
+   * down, or when the ActorSystem terminates.
    *
-   * @return fails with {@link MeshException} if the control plane does not respond for six times
-   *     {@code mesh.client.advanced.subscription-renewal}, and with any exception that the consumer
-   *     throws
+   * @return fails with {@link MeshException} if the control plane does not respond for {@code
+   *     mesh.host.control-plane-grace}, and with any exception that the consumer throws
    */
   public CompletableFuture<Done> whenTerminated() {
     return terminated.copy();

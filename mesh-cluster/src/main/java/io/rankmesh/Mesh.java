@@ -48,7 +48,8 @@ import java.util.function.Consumer;
  *
  * <p>Thread-safe. Only {@link #connect} and {@link #close} block. Operations that need the control
  * plane fail with {@link MeshException} if it does not reply within {@code
- * mesh.client.control-plane-timeout}.
+ * mesh.client.control-plane-timeout}. Subscriptions, stops of worlds and waits for their ranks last
+ * for {@code mesh.host.control-plane-grace} instead, as the ranks do.
  */
 public final class Mesh implements Extension, AutoCloseable {
   private static final Id ID = new Id();
@@ -274,8 +275,9 @@ public final class Mesh implements Extension, AutoCloseable {
    *
    * @param consumer called sequentially, on an actor's thread; must not block. If it throws, the
    *     subscription is cancelled.
-   * @return the subscription, once the consumer has received the state; fails for the same reasons
-   *     as {@link EventSubscription#whenTerminated}
+   * @return the subscription, once the consumer has received the state; fails with {@link
+   *     MeshException} if the state does not arrive, and with any exception that the consumer
+   *     throws
    */
   public CompletableFuture<EventSubscription> events(
       SnapshotFilter filter, Consumer<WorldEvent> consumer) {
@@ -283,9 +285,10 @@ public final class Mesh implements Extension, AutoCloseable {
     CompletableFuture<Done> end = new CompletableFuture<>();
     end.whenComplete(
         (done, failure) -> {
-          if (failure != null) {
-            established.completeExceptionally(failure);
-          }
+          established.completeExceptionally(
+              failure != null
+                  ? failure
+                  : new MeshException("system: the mesh or this client has stopped"));
         });
     ActorRef<EventStream.Command> stream =
         client.events(

@@ -299,6 +299,14 @@ public final class MeshAdmin {
     return new Rollouts(client).cancelDrain(node);
   }
 
+  /** Stops the matching worlds like {@link Mesh#stop(WorldId...)}. */
+  public CompletableFuture<ShutdownReport> stop(SnapshotFilter worlds) {
+    return client
+        .awaitSnapshot(worlds)
+        .thenApply(state -> state.worlds().stream().map(WorldSnapshot::world).toList())
+        .thenCompose(found -> client.stop(new StopScope.Worlds(found)));
+  }
+
   /**
    * Stops every world, every host and the control plane.
    *

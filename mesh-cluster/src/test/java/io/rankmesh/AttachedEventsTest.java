@@ -19,7 +19,6 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** World events received by an application outside the cluster. */
@@ -96,23 +95,18 @@ class AttachedEventsTest {
   }
 
   @Test
-  @Tag("faults")
-  @DisplayName("a subscription fails when the control plane no longer replies")
-  void failsWhenTheMeshNoLongerAnswers() {
+  @DisplayName("SA-17: a subscription completes when the mesh is shut down")
+  void completesWhenTheMeshIsShutDown() {
     LocalMesh shortLived = LocalMesh.start();
-    ActorSystem<Void> client =
-        outside.client("remote", "mesh.client.advanced.subscription-renewal = 100ms");
+    ActorSystem<Void> client = outside.client("remote");
     Mesh mesh = get(Mesh.attach(client, List.of(shortLived.mesh().address())));
     var subscription = mesh.events(SnapshotFilter.all(), event -> {});
     Waiting.until("the subscription", subscription::isDone);
 
     assertThat(get(mesh.admin().shutdown()).unresponsive()).isEmpty();
-    shortLived.system().terminate();
-    get(shortLived.system().getWhenTerminated());
+    shortLived.close();
 
-    assertThatThrownBy(() -> get(subscription.thenCompose(EventSubscription::whenTerminated)))
-        .isInstanceOf(MeshException.class)
-        .hasMessageStartingWith("system: the control plane did not reply");
+    get(subscription.thenCompose(EventSubscription::whenTerminated));
   }
 
   private static List<WorldEvent> changesUntilStopped(ConcurrentLinkedQueue<WorldEvent> events) {

@@ -40,16 +40,12 @@ class NodeIT {
   @Test
   void endsAWatchWhenTheMeshHasEnded() {
     try (RunningMesh mesh = new RunningMesh();
-        Program watch =
-            Installation.current()
-                .with("mesh.client.advanced.subscription-renewal=1s")
-                .start("watch", "--seed", mesh.seed())) {
+        Program watch = Installation.current().start("watch", "--seed", mesh.seed())) {
       watch.stdout().awaitLine("there are no worlds");
       mesh.run("shutdown").succeeds();
 
       assertThat(watch.awaitExit()).isZero();
-      assertThat(watch.stderr().lines())
-          .containsExactly("mesh watch: the mesh has stopped or is unreachable");
+      assertThat(watch.stderr().lines()).containsExactly("mesh watch: the mesh has stopped");
     }
   }
 

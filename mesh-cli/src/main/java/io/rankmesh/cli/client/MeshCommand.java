@@ -78,8 +78,6 @@ public abstract class MeshCommand implements Callable<Integer> {
   /** Returns the configuration of the client. */
   final Config settings() {
     Map<String, Object> defaults = new HashMap<>(NodeOptions.defaults(0, Arguments.DEFAULT_SEED));
-    // The mesh counts as lost after six intervals, which must outlast a takeover.
-    defaults.put("mesh.client.advanced.subscription-renewal", "3s");
     // A new JVM must first connect to each node, which is slow on a busy machine.
     defaults.put("mesh.client.inspect-timeout", "5s");
     return options.loadClient(ConfigFactory.empty(), defaults);

@@ -3,7 +3,6 @@ package io.rankmesh.cli.inspect;
 import akka.Done;
 import io.rankmesh.EventSubscription;
 import io.rankmesh.Mesh;
-import io.rankmesh.MeshException;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.cli.client.Await;
@@ -12,7 +11,6 @@ import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.client.OutputWatch;
 import io.rankmesh.internal.view.EventView;
 import io.rankmesh.internal.view.TextRenderer;
-import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.WorldId;
@@ -59,34 +57,19 @@ public final class WatchCommand extends MeshCommand {
 
   @Override
   protected int run(Connection connection) {
-    Optional<Mesh> mesh = Optional.of(connection.attach());
+    Mesh mesh = connection.attach();
     time.ifPresent(
         limit ->
             done.completeOnTimeout(Done.getInstance(), limit.toMillis(), TimeUnit.MILLISECONDS));
-    try (OutputWatch stdout = new OutputWatch()) {
+    try (OutputWatch stdout = new OutputWatch();
+        EventSubscription events = Await.value(mesh.events(filter(), this::onEvent))) {
       stdout.whenPipeBroken().thenAccept(done::complete);
-      while (mesh.isPresent() && !watch(mesh.get())) {
-        mesh = reattach(connection);
-      }
+      Await.value(CompletableFuture.anyOf(done, events.whenTerminated()));
     }
-    if (mesh.isEmpty()) {
-      log("mesh watch: the mesh has stopped or is unreachable");
+    if (!done.isDone()) {
+      log("mesh watch: the mesh has stopped");
     }
     return ExitCode.OK;
-  }
-
-  /**
-   * Prints events. Returns true when the command is complete, and false when the connection to the
-   * control plane is lost.
-   */
-  private boolean watch(Mesh mesh) {
-    try (EventSubscription events = Await.value(mesh.events(filter(), this::onEvent))) {
-      Await.value(
-          CompletableFuture.anyOf(done.copy(), events.whenTerminated().toCompletableFuture()));
-      return true;
-    } catch (MeshException lost) {
-      return done.isDone();
-    }
   }
 
   private void onEvent(WorldEvent event) {
@@ -96,22 +79,5 @@ public final class WatchCommand extends MeshCommand {
     if (out().checkError()) {
       done.complete(Done.getInstance());
     }
-  }
-
-  /**
-   * Reattaches, because the control plane may be moving to another node. Gives up after a timeout,
-   * or when no seed accepts connections.
-   */
-  private static Optional<Mesh> reattach(Connection connection) {
-    long deadline =
-        AwakeClock.nanos() + connection.settings().getDuration("control-plane-timeout").toNanos();
-    while (connection.isAnySeedListening() && AwakeClock.nanos() - deadline < 0) {
-      try {
-        return Optional.of(connection.attach());
-      } catch (MeshException noReply) {
-        // Each attempt has its own timeout.
-      }
-    }
-    return Optional.empty();
   }
 }

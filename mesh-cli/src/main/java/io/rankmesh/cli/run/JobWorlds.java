@@ -59,8 +59,8 @@ record JobWorlds(String id, Duration gracePeriod) {
         "on");
   }
 
-  CompletableFuture<Done> stop(Mesh mesh) {
-    return forEach(mesh, mesh::stop);
+  CompletableFuture<?> stop(Mesh mesh) {
+    return mesh.admin().stop(filter());
   }
 
   /**

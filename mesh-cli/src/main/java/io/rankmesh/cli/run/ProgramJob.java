@@ -4,10 +4,12 @@ import akka.Done;
 import com.typesafe.config.Config;
 import io.rankmesh.EventSubscription;
 import io.rankmesh.Mesh;
+import io.rankmesh.MeshException;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.cli.client.PendingRanks;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
@@ -67,11 +69,11 @@ final class ProgramJob implements Job {
     if (isTerminated) {
       return CompletableFuture.completedFuture(StopRequest.TERMINATION.exitCode());
     }
-    return mesh.events(SnapshotFilter.world(spec.id()), failures::onEvent)
+    return mesh.events(SnapshotFilter.world(spec.id()), this::onEvent)
         .thenCompose(
             subscription -> {
               events.complete(subscription);
-              subscription.whenTerminated().whenComplete((done, lost) -> failures.onMeshLost(lost));
+              subscription.whenTerminated().whenComplete((done, lost) -> onMeshLost(lost));
               return mesh.requestWorld(spec);
             })
         .thenCompose(
@@ -79,6 +81,21 @@ final class ProgramJob implements Job {
               onAccepted(mesh);
               return failures.exitCode().whenComplete((code, failure) -> warnAboutUnreadInput());
             });
+  }
+
+  /** Only a mesh that was restarted without its worlds sends a second state. */
+  private void onEvent(WorldEvent event) {
+    if (event instanceof WorldEvent.Current && accepted.isDone()) {
+      onMeshLost(new MeshException("world " + spec.id() + ": the mesh was restarted without it"));
+    }
+    failures.onEvent(event);
+  }
+
+  private void onMeshLost(Throwable reason) {
+    failures
+        .exitCode()
+        .completeExceptionally(
+            reason != null ? reason : new MeshException("system: the mesh was shut down"));
   }
 
   private void onAccepted(Mesh mesh) {

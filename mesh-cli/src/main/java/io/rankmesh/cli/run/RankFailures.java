@@ -1,7 +1,6 @@
 package io.rankmesh.cli.run;
 
 import akka.Done;
-import io.rankmesh.MeshException;
 import io.rankmesh.Restarts;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.ProcExit;
@@ -146,11 +145,6 @@ final class RankFailures {
           "%s[%s] had not exited after SIGTERM, and got SIGKILL; see --grace"
               .formatted(spec.id(), killed));
     }
-  }
-
-  void onMeshLost(Throwable reason) {
-    String why = reason == null ? "the connection was closed" : reason.getMessage();
-    exitCode.completeExceptionally(new MeshException("lost the connection to the mesh: " + why));
   }
 
   synchronized void onEvent(WorldEvent event) {

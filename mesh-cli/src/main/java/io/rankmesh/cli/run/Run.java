@@ -19,8 +19,10 @@ import io.rankmesh.internal.view.Words;
 import io.rankmesh.protocol.time.AwakeClock;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -54,7 +56,12 @@ final class Run {
   private final OutputPrinter printer;
   private final Messages messages;
   private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+  private final Set<String> saidReasons = new HashSet<>();
   private volatile Mesh mesh;
+
+  /** Completes when the mesh was shut down, and fails when its control plane is gone. */
+  private CompletableFuture<Done> meshEnd;
+
   private Optional<StopRequest> stopRequest = Optional.empty();
   private Optional<Long> interruptedAtNanos = Optional.empty();
   private Optional<Integer> jobExitCode = Optional.empty();
@@ -87,6 +94,7 @@ final class Run {
       EventSubscription warnings = Await.value(worlds.warnings(mesh, messages::say));
       try (OutputSubscription output =
           Await.value(mesh.admin().receiveOutput(worlds.id(), this::onOutput))) {
+        meshEnd = warnings.whenTerminated();
         supervise(output, timeLimit);
       } finally {
         warnings.close();
@@ -263,20 +271,24 @@ final class Run {
   /** Stops the worlds that are left, and waits for the rest of the output. */
   private void onJobExit(Integer code, Throwable failure, OutputSubscription output) {
     if (failure != null) {
-      messages.say(reason(failure));
+      sayOnce("", failure);
     }
     jobExitCode = Optional.of(failure == null ? code : ExitCode.SOFTWARE);
     Optional<String> ofDriver =
         jobExitCode
             .filter(its -> its != ExitCode.OK && job.driver().isPresent() && stopRequest.isEmpty())
             .map(its -> "its driver " + ProcExit.Outcome.of(its));
-    worlds
-        .stop(mesh)
-        .thenCompose(
-            done ->
-                ofDriver
-                    .map(cause -> worlds.markFailed(mesh, cause).exceptionally(unrecorded -> null))
-                    .orElse(CompletableFuture.completedFuture(null)))
+    CompletableFuture<?> stopped =
+        worlds
+            .stop(mesh)
+            .thenCompose(
+                done ->
+                    ofDriver
+                        .map(
+                            cause ->
+                                worlds.markFailed(mesh, cause).exceptionally(unrecorded -> null))
+                        .orElse(CompletableFuture.completedFuture(null)));
+    CompletableFuture.anyOf(stopped, meshEnd)
         .whenCompleteAsync((done, error) -> onStopped(error, output), tasks::add);
   }
 
@@ -284,7 +296,7 @@ final class Run {
     if (failure == null) {
       mayHaveProcesses = false;
     } else {
-      messages.say("the mesh will stop the job's worlds when it can: " + reason(failure));
+      sayOnce("can't stop the job's worlds: ", failure);
       after(worlds.gracePeriod(), this::abandon);
     }
     output.drain().whenCompleteAsync((drained, error) -> onDrained(error), tasks::add);
@@ -293,7 +305,7 @@ final class Run {
   private void onOutputLost(Throwable failure) {
     if (!isOutputMissing) {
       isOutputMissing = true;
-      messages.say("output may be missing: " + reason(failure));
+      sayOnce("output may be missing: ", failure);
       stop(StopRequest.OUTPUT_FAILURE);
     }
   }
@@ -331,6 +343,13 @@ final class Run {
           messages.say(problem + ": " + reason(failure));
           return Done.getInstance();
         });
+  }
+
+  /** The loss of the control plane fails the job, its output and its stop for the same reason. */
+  private void sayOnce(String effect, Throwable failure) {
+    if (saidReasons.add(reason(failure))) {
+      messages.say(effect + reason(failure));
+    }
   }
 
   private static String reason(Throwable failure) {

@@ -46,8 +46,7 @@ public final class TopCommand extends MeshCommand {
       Optional<FullScreen> terminal = FullScreen.open();
       if (terminal.isPresent()) {
         try (FullScreen screen = terminal.get()) {
-          new TopSession(connection, screen, worlds, command -> runOther(connection, command))
-              .run(mesh, order);
+          new TopSession(screen, worlds, command -> runOther(connection, command)).run(mesh, order);
         }
         return ExitCode.OK;
       }

@@ -8,7 +8,6 @@ import io.rankmesh.MeshException;
 import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.cli.client.Await;
-import io.rankmesh.cli.client.Connection;
 import io.rankmesh.internal.view.MeshReading;
 import io.rankmesh.internal.view.Overview;
 import io.rankmesh.internal.view.OverviewReader;
@@ -27,7 +26,7 @@ import java.util.function.ToIntFunction;
 
 /**
  * Refreshes the screen every 2 s and after events, and runs the commands that the user selects.
- * Reattaches when the mesh stops replying.
+ * Shows why the mesh does not reply, and continues when it does.
  */
 final class TopSession {
   private static final long INTERVAL_MS = 2000;
@@ -35,20 +34,15 @@ final class TopSession {
   /** Minimum time between two requests, for worlds with thousands of events. */
   private static final long PAUSE_MS = 200;
 
-  private final Connection connection;
   private final FullScreen screen;
   private final SnapshotFilter worlds;
   private final ToIntFunction<List<String>> commands;
   private final Semaphore changes = new Semaphore(0);
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  TopSession(
-      Connection connection,
-      FullScreen screen,
-      SnapshotFilter worlds,
-      ToIntFunction<List<String>> commands) {
+  TopSession(FullScreen screen, SnapshotFilter worlds, ToIntFunction<List<String>> commands) {
     this.commands = commands;
-    this.connection = connection;
+
     this.screen = screen;
     this.worlds = worlds;
   }
@@ -93,38 +87,31 @@ final class TopSession {
         });
   }
 
-  private void update(Mesh first, TopView view) {
-    Mesh mesh = first;
+  private void update(Mesh mesh, TopView view) {
     while (!isClosedWithin(PAUSE_MS)) {
       try {
         watch(mesh, view);
-        if (connection.isAnySeedListening()) {
-          mesh = connection.attach(); // the mesh may have been restarted
-        }
       } catch (RuntimeException noReply) {
         screen.post(() -> view.showNoReply(String.valueOf(noReply.getMessage())));
       }
     }
   }
 
-  /** Shows the state until the user quits, or until the connection to the control plane is lost. */
+  /** Shows the state until the user quits. Throws if the mesh does not reply. */
   private void watch(Mesh mesh, TopView view) {
     OverviewReader reader = new OverviewReader(mesh, worlds);
     try (EventSubscription events = Await.value(mesh.events(worlds, event -> changes.release()))) {
-      CompletableFuture<?> terminated = events.whenTerminated().toCompletableFuture();
+      CompletableFuture<?> terminated = events.whenTerminated();
       while (!isClosedWithin(PAUSE_MS)) {
         changes.drainPermits();
-        Object next = Await.value(CompletableFuture.anyOf(reader.read(), terminated));
-        if (next instanceof MeshReading state) {
-          Overview overview = Overview.of(state, Measure.CPU);
-          screen.post(() -> view.show(overview));
-        } else {
-          return;
+        if (!(Await.value(CompletableFuture.anyOf(reader.read(), terminated))
+            instanceof MeshReading state)) {
+          throw new MeshException("the mesh has stopped");
         }
+        Overview overview = Overview.of(state, Measure.CPU);
+        screen.post(() -> view.show(overview));
         awaitChange();
       }
-    } catch (MeshException noReply) {
-      screen.post(() -> view.showNoReply(String.valueOf(noReply.getMessage())));
     }
   }
 

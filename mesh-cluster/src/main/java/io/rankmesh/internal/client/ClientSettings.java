@@ -29,6 +29,7 @@ import java.util.Map;
  * @param lateReportTimeout how long to wait for reports that may still be in transit
  * @param subscriptionRenewal interval at which a subscription to events is renewed
  * @param controlPlaneTimeout how long to wait for the control plane
+ * @param controlPlaneGrace how long hosts keep their ranks without a control plane
  * @param retryInterval interval at which unanswered requests to the control plane are retried
  * @param maxRestarts maximum number of restarts of a lost rank or failed member within {@code
  *     restartWindow}
@@ -53,6 +54,7 @@ public record ClientSettings(
     Duration lateReportTimeout,
     Duration subscriptionRenewal,
     Duration controlPlaneTimeout,
+    Duration controlPlaneGrace,
     Duration retryInterval,
     int maxRestarts,
     Duration restartWindow,
@@ -101,6 +103,7 @@ public record ClientSettings(
         in.positiveDuration("advanced.late-report-timeout"),
         in.positiveDurationOrAuto("advanced.subscription-renewal", derivedRenewal(root)),
         in.positiveDuration("control-plane-timeout"),
+        Settings.at(root, "mesh.host").positiveDuration("control-plane-grace"),
         in.positiveDuration("advanced.retry-interval"),
         in.integer("max-restarts", 1, 1_000_000),
         in.positiveDuration("restart-window"),

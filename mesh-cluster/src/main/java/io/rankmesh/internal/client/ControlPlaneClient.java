@@ -79,6 +79,7 @@ public final class ControlPlaneClient {
   private final ActorRef<SystemMessage> controlPlane;
   private final Supplier<String> contact;
   private final ClientSettings settings;
+  private final Outage outage;
   private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
   private final Set<WorldId> stopped = new LinkedHashSet<>(); // guarded by itself
   private boolean hasStoppedAll; // guarded by "stopped"
@@ -95,6 +96,7 @@ public final class ControlPlaneClient {
     this.controlPlane = controlPlane;
     this.contact = contact;
     this.settings = ClientSettings.from(system.settings().config());
+    this.outage = new Outage(settings);
     start(untilTermination(), "client");
   }
 
@@ -150,6 +152,10 @@ public final class ControlPlaneClient {
     return settings;
   }
 
+  Outage outage() {
+    return outage;
+  }
+
   public PayloadCodec codec() {
     return new PayloadCodec(system);
   }
@@ -191,6 +197,11 @@ public final class ControlPlaneClient {
 
   public CompletableFuture<SystemSnapshot> snapshot(SnapshotFilter filter) {
     return request(snapshotRequest(filter, settings.controlPlaneTimeout()));
+  }
+
+  /** Returns a snapshot, and waits for it during an {@link Outage}. */
+  public CompletableFuture<SystemSnapshot> awaitSnapshot(SnapshotFilter filter) {
+    return request(snapshotRequest(filter, settings.controlPlaneTimeout()).outlasting(outage));
   }
 
   /** Returns the state of one world; empty if it does not exist. */
@@ -314,19 +325,21 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * Waits for as long as the control plane confirms that the stop is in progress.
+   * Waits for as long as the control plane confirms that the stop is in progress. A stop of worlds
+   * also waits during an {@link Outage}, because their ranks keep running.
    *
    * @param gracePeriod replaces the grace periods of the worlds
    */
   public CompletableFuture<ShutdownReport> stop(StopScope scope, Optional<Duration> gracePeriod) {
     gracePeriod.ifPresent(Timeouts::check);
     rememberStop(scope);
-    return request(
-            new Request<>(
-                "the stop request",
-                StopReply.class,
-                settings.controlPlaneTimeout(),
-                replyTo -> new SystemMessage.Stop(scope, gracePeriod, true, replyTo)))
+    Request<StopReply> stop =
+        new Request<>(
+            "the stop request",
+            StopReply.class,
+            settings.controlPlaneTimeout(),
+            replyTo -> new SystemMessage.Stop(scope, gracePeriod, true, replyTo));
+    return request(scope instanceof StopScope.Everything ? stop : stop.outlasting(outage))
         .thenApply(reply -> ((StopReply.Stopped) reply).report());
   }
 

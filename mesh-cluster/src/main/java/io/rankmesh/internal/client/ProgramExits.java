@@ -6,7 +6,6 @@ import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.internal.client.Deadlines.Timeout;
 import io.rankmesh.internal.client.Verdict.Failed;
 import io.rankmesh.internal.client.Verdict.Failing;
 import io.rankmesh.internal.client.Verdict.Ignored;
@@ -79,12 +78,6 @@ final class ProgramExits implements Goal<Optional<WorldSnapshot>, ValueMesh<Proc
       return new Failed<>(error("was evicted" + TerminationCause.lines(evicted.causes())));
     }
     return new Ignored<>();
-  }
-
-  @Override
-  public Verdict<ValueMesh<ProcExit>> onReadFailure(
-      String cause, Optional<Timeout> expired, Instant now) {
-    return new Failed<>(error("can no longer be observed: " + cause));
   }
 
   private void record(ProcId proc, ProcHealth health) {

@@ -12,6 +12,7 @@ import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.protocol.time.WallClock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -35,6 +36,7 @@ final class RetriedRequest<T> {
   private final SystemMessage message;
   private final CompletableFuture<T> result;
   private final Instant sentAt = WallClock.now();
+  private Duration silence = Duration.ZERO;
   private int returned;
 
   /**
@@ -43,12 +45,27 @@ final class RetriedRequest<T> {
    * @param what name of the request for error messages, such as {@code the snapshot request}
    * @param timeout how long to wait for the reply. It restarts while a large reply is in transit,
    *     or a stop is in progress.
+   * @param outage decides whether the wait continues after the timeout; if empty, it does not
    */
   record Request<T>(
       String what,
       Class<T> replyType,
       Duration timeout,
-      Function<ActorRef<T>, SystemMessage> message) {}
+      Function<ActorRef<T>, SystemMessage> message,
+      Optional<Outage> outage) {
+
+    Request(
+        String what,
+        Class<T> replyType,
+        Duration timeout,
+        Function<ActorRef<T>, SystemMessage> message) {
+      this(what, replyType, timeout, message, Optional.empty());
+    }
+
+    Request<T> outlasting(Outage shared) {
+      return new Request<>(what, replyType, timeout, message, Optional.of(shared));
+    }
+  }
 
   private record Retry() {}
 
@@ -91,9 +108,9 @@ final class RetriedRequest<T> {
     timers.startTimerWithFixedDelay(new Retry(), retry);
     send();
     return Behaviors.receive(Object.class)
-        .onMessage(StopReply.Stopping.class, progress -> startTimeout())
+        .onMessage(StopReply.Stopping.class, progress -> onProgress())
         .onMessage(request.replyType(), this::onReply)
-        .onMessage(ReplyInTransit.class, progress -> startTimeout())
+        .onMessage(ReplyInTransit.class, progress -> onProgress())
         .onMessage(ReplyReturned.class, this::onReturned)
         .onMessage(Retry.class, again -> result.isDone() ? Behaviors.stopped() : send())
         .onMessage(TimedOut.class, over -> onTimedOut())
@@ -110,7 +127,14 @@ final class RetriedRequest<T> {
     return Behaviors.same();
   }
 
+  private Behavior<Object> onProgress() {
+    request.outage().ifPresent(Outage::onContact);
+    silence = Duration.ZERO;
+    return startTimeout();
+  }
+
   private Behavior<Object> onReply(T reply) {
+    request.outage().ifPresent(Outage::onContact);
     result.complete(reply);
     return Behaviors.stopped();
   }
@@ -127,8 +151,12 @@ final class RetriedRequest<T> {
   }
 
   private Behavior<Object> onTimedOut() {
-    result.completeExceptionally(
-        ControlPlaneClient.silent(request.what(), sentAt, request.timeout()));
-    return Behaviors.stopped();
+    silence = silence.plus(request.timeout());
+    Optional<MeshException> error =
+        request.outage().isPresent()
+            ? request.outage().get().onSilence(silence)
+            : Optional.of(ControlPlaneClient.silent(request.what(), sentAt, silence));
+    error.ifPresent(result::completeExceptionally);
+    return error.isPresent() ? Behaviors.stopped() : startTimeout();
   }
 }

@@ -3,7 +3,6 @@ package io.rankmesh.internal.client;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
-import io.rankmesh.internal.client.Deadlines.Timeout;
 import io.rankmesh.internal.client.Verdict.Failed;
 import io.rankmesh.internal.client.Verdict.Ignored;
 import io.rankmesh.internal.client.Verdict.Outdated;
@@ -80,13 +79,6 @@ final class RunningRanks implements Goal<Optional<WorldSnapshot>, WorldSnapshot>
         change instanceof WorldEvent.ProcJoined joined && isAwaited(joined.proc())
             || change instanceof WorldEvent.ProcLost lost && isAwaited(lost.proc());
     return isRelevant ? new Outdated<>() : new Ignored<>();
-  }
-
-  /** The ranks outlive an outage of the control plane, so the wait does too. */
-  @Override
-  public Verdict<WorldSnapshot> onReadFailure(
-      String cause, Optional<Timeout> expired, Instant now) {
-    return await(List.of(cause), now);
   }
 
   /** Returns why a rank can't return, if that is the case. */

@@ -4,6 +4,7 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
@@ -156,7 +157,13 @@ public final class WorldClient {
 
   private <T> WorldWaiter.Wait<Optional<WorldSnapshot>, T> waitFor(
       Goal<Optional<WorldSnapshot>, T> goal) {
-    return new WorldWaiter.Wait<>(controlPlane, goal, () -> controlPlane.snapshot(id));
+    return new WorldWaiter.Wait<>(
+        controlPlane,
+        goal,
+        () ->
+            controlPlane
+                .awaitSnapshot(SnapshotFilter.world(id))
+                .thenApply(all -> all.worlds().stream().findFirst()));
   }
 
   /** Returns a reference to the actor with this name on a rank, whether or not it is running. */

@@ -1,14 +1,17 @@
 package io.rankmesh.internal.client;
 
+import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.MeshException;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.protocol.system.MeshShutDown;
 import io.rankmesh.protocol.system.ReplyInTransit;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.time.Timers;
@@ -16,6 +19,8 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
@@ -28,16 +33,21 @@ import java.util.function.Function;
  * shorter interval: the control plane may have failed over to a node that does not know the
  * subscription.
  *
+ * <p>The subscription is renewed for as long as the actor runs. An actor that waits for something
+ * gives up {@linkplain #whenEnded when the control plane is gone}.
+ *
  * @param <C> messages of the actor, which passes each {@link Message} to {@link #on}
  */
 public final class WorldSubscription<C> {
   private final Timers<C> timers;
   private final ActorRef<SystemMessage> controlPlane;
   private final ClientSettings settings;
-  private final C renew;
+  private final Outage outage;
+  private final Function<Message, C> wrap;
   private final SystemMessage.Subscribe subscribe;
   private final SystemMessage isAlive;
   private final WorldView view = new WorldView();
+  private final CompletableFuture<Done> ended = new CompletableFuture<>();
   private boolean isAwaitingReply;
 
   /** A message for the subscription. */
@@ -47,10 +57,14 @@ public final class WorldSubscription<C> {
 
   private record Replied() implements Message {}
 
+  private record ShutDown() implements Message {}
+
+  private record Silence(Duration length) implements Message {}
+
   /** The control plane is still sending the state or events. */
   record Progressed() implements Message {}
 
-  /** The next renewal is due. All other messages come from the control plane. */
+  /** The next renewal is due. */
   public record Renew() implements Message {}
 
   /**
@@ -61,10 +75,16 @@ public final class WorldSubscription<C> {
    * @param changes the event itself, or the changes between the known state and {@code state}
    */
   public record Update(
-      Optional<SystemSnapshot> state, boolean isNewRun, List<WorldEvent.Change> changes) {}
+      Optional<SystemSnapshot> state, boolean isNewRun, List<WorldEvent.Change> changes) {
+
+    /** Returns the first state of a run, or else the changes. */
+    public List<? extends WorldEvent> events() {
+      return isNewRun ? List.of(new WorldEvent.Current(state.orElseThrow())) : changes;
+    }
+  }
 
   /** Subscribes. The control plane replies with its state. */
-  WorldSubscription(
+  public WorldSubscription(
       ActorContext<C> context,
       Timers<C> timers,
       ControlPlaneClient client,
@@ -92,7 +112,8 @@ public final class WorldSubscription<C> {
     this.timers = timers;
     this.controlPlane = client.controlPlane();
     this.settings = client.settings();
-    this.renew = wrap.apply(new Renew());
+    this.outage = client.outage();
+    this.wrap = wrap;
     this.subscribe =
         new SystemMessage.Subscribe(
             filter,
@@ -103,6 +124,7 @@ public final class WorldSubscription<C> {
             SnapshotFilter.world(WorldId.SYSTEM),
             context.messageAdapter(SystemSnapshot.class, nothing -> wrap.apply(new Replied())));
     context.messageAdapter(ReplyInTransit.class, progress -> wrap.apply(new Progressed()));
+    context.messageAdapter(MeshShutDown.class, notice -> wrap.apply(new ShutDown()));
     context.spawnAnonymous(unsubscribeOnStop(), DispatcherSelector.sameAsParent());
     controlPlane.tell(subscribe);
     awaitReply();
@@ -126,19 +148,40 @@ public final class WorldSubscription<C> {
       controlPlane.tell(isAlive);
       controlPlane.tell(subscribe);
       awaitReply();
-      return Optional.empty();
+    } else if (message instanceof Silence silence) {
+      outage.onSilence(silence.length()).ifPresent(ended::completeExceptionally);
+      timeSilence(silence.length());
+    } else if (message instanceof ShutDown) {
+      outage.onShutdown();
+      ended.complete(Done.getInstance());
+    } else {
+      onContact();
     }
+    return message instanceof Happened happened ? onEvent(happened.event()) : Optional.empty();
+  }
+
+  /**
+   * Completes on the actor's thread when the mesh was shut down, after all events. Fails with
+   * {@link MeshException} when the {@link Outage} of the control plane has lasted too long.
+   */
+  public CompletionStage<Done> whenEnded() {
+    return ended;
+  }
+
+  private void onContact() {
     if (isAwaitingReply) {
       isAwaitingReply = false;
+      timers.cancel(Silence.class);
+      outage.onContact();
       renewAfter(settings.subscriptionRenewal());
     }
-    if (!(message instanceof Happened happened)) {
-      return Optional.empty();
-    }
-    if (happened.event() instanceof WorldEvent.Current current) {
+  }
+
+  private Optional<Update> onEvent(WorldEvent event) {
+    if (event instanceof WorldEvent.Current current) {
       return onState(current.snapshot());
     }
-    WorldEvent.Change change = (WorldEvent.Change) happened.event();
+    WorldEvent.Change change = (WorldEvent.Change) event;
     List<WorldEvent.Change> changes = view.apply(change) ? List.of(change) : List.of();
     return Optional.of(new Update(Optional.empty(), false, changes));
   }
@@ -158,13 +201,21 @@ public final class WorldSubscription<C> {
   }
 
   private void awaitReply() {
-    isAwaitingReply = true;
+    if (!isAwaitingReply) {
+      isAwaitingReply = true;
+      timeSilence(Duration.ZERO);
+    }
     Duration renewal = settings.subscriptionRenewal();
     Duration retry = settings.retryInterval();
     renewAfter(retry.compareTo(renewal) < 0 ? retry : renewal);
   }
 
   private void renewAfter(Duration time) {
-    timers.startSingleTimer(Renew.class, renew, time);
+    timers.startSingleTimer(Renew.class, wrap.apply(new Renew()), time);
+  }
+
+  private void timeSilence(Duration soFar) {
+    Duration step = settings.controlPlaneTimeout();
+    timers.startSingleTimer(Silence.class, wrap.apply(new Silence(soFar.plus(step))), step);
   }
 }

@@ -32,8 +32,8 @@ import java.util.concurrent.CompletableFuture;
  * all, so that a request puts no load on the control plane. Reports lost procs as soon as the
  * control plane does, which is long before Akka removes the node of a killed process.
  *
- * <p>The actor stops when the world terminates. Actors that watch it find the reason in {@link
- * Handle#termination}.
+ * <p>The actor stops when the world terminates, or the control plane is gone. Actors that watch it
+ * find the reason in {@link Handle#termination}.
  */
 public final class WorldWatch {
   private final ActorContext<Command> context;
@@ -78,6 +78,8 @@ public final class WorldWatch {
 
   private record Received(WorldSubscription.Message message) implements Command {}
 
+  private record Ended(Throwable failure) implements Command {}
+
   private record ExitsOverdue(Set<ProcId> procs) implements Command {}
 
   /**
@@ -105,6 +107,7 @@ public final class WorldWatch {
             world.controlPlaneClient(),
             SnapshotFilter.world(world.id()),
             Received::new);
+    context.pipeToSelf(subscription.whenEnded(), (done, failure) -> new Ended(failure));
   }
 
   /** Starts the watch of a world. */
@@ -145,6 +148,7 @@ public final class WorldWatch {
             Received.class,
             received ->
                 subscription.on(received.message()).map(this::onUpdate).orElse(Behaviors.same()))
+        .onMessage(Ended.class, this::onEnded)
         .onMessage(ExitsOverdue.class, overdue -> onExitsOverdue(overdue.procs()))
         .build();
   }
@@ -232,9 +236,22 @@ public final class WorldWatch {
     if (termination.isEmpty()) {
       return Behaviors.same();
     }
-    handle.termination().complete(termination.get());
-    handle.losses().terminate(termination.get());
+    Behavior<Command> stopped = terminate(termination.get());
     nodes.onTerminated(termination.get());
+    return stopped;
+  }
+
+  /** Keeps the links open: if only this client is cut off, it can look the world up again. */
+  private Behavior<Command> onEnded(Ended ended) {
+    return terminate(
+        ended.failure() == null
+            ? TerminationCause.STOPPED
+            : new TerminationCause("can't be observed: " + ended.failure().getMessage()));
+  }
+
+  private Behavior<Command> terminate(TerminationCause cause) {
+    handle.termination().complete(cause);
+    handle.losses().terminate(cause);
     handle.state().complete(Done.getInstance());
     return Behaviors.stopped();
   }

@@ -15,7 +15,7 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.internal.client.ControlPlaneClient;
-import io.rankmesh.internal.client.EventStream;
+import io.rankmesh.internal.client.WorldSubscription;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.output.HostPoll.Health;
 import io.rankmesh.internal.output.HostPoll.State;
@@ -39,7 +39,7 @@ import java.util.function.Consumer;
 
 /**
  * Long-polls hosts for output, with one request per host at a time, and passes it to a consumer.
- * The control plane only tells it which hosts exist, so output keeps arriving during a failover.
+ * The control plane only tells it which hosts exist, so output keeps arriving during an outage.
  */
 final class OutputReceiver {
   /** Number of batches that wait for the consumer before a host that replies is paused. */
@@ -58,14 +58,13 @@ final class OutputReceiver {
   private final Map<Long, HostPoll> subscriptions = new HashMap<>();
   private final Set<String> silentHosts = new TreeSet<>();
   private final Map<ProcId, RankOutput> unreported = new TreeMap<>();
-  private Optional<ActorRef<EventStream.Command>> events = Optional.empty();
+  private Optional<WorldSubscription<Command>> events = Optional.empty();
   private Optional<MeshException> unknownWorld = Optional.empty();
   private int backlog;
   private int searches;
   private int retriesForLastSearch;
   private boolean mustSearch;
   private boolean isDraining;
-  private boolean isControlPlaneSilent;
 
   sealed interface Command {}
 
@@ -82,9 +81,9 @@ final class OutputReceiver {
 
   private record Found(Optional<SystemSnapshot> state) implements Command {}
 
-  private record Happened(WorldEvent event) implements Command {}
+  private record Received(WorldSubscription.Message message) implements Command {}
 
-  private record EventsFailed(Throwable failure) implements Command {}
+  private record EventsEnded(Throwable failure) implements Command {}
 
   private OutputReceiver(
       ActorContext<Command> context,
@@ -122,18 +121,18 @@ final class OutputReceiver {
                 timers -> {
                   timers.startTimerWithFixedDelay(new Retry(), client.settings().retryInterval());
                   return new OutputReceiver(context, client, scope, consumer, established, ended)
-                      .start(state);
+                      .start(state, timers);
                 }));
   }
 
-  private Behavior<Command> start(SystemSnapshot state) {
+  private Behavior<Command> start(SystemSnapshot state, Timers<Command> timers) {
     if (scope.worlds(state).isEmpty()) {
       unknownWorld = scope.world().map(world -> scope.noOutput(world, state, client.commands()));
     }
     unreported.putAll(scope.lostUnlessReported(state));
     isDraining = !scope.follows() || unknownWorld.isPresent();
     if (!isDraining) {
-      subscribe();
+      subscribe(timers);
     }
     searches++;
     context.getSelf().tell(new Found(Optional.of(state)));
@@ -142,8 +141,10 @@ final class OutputReceiver {
         .onMessage(Consumed.class, this::onConsumed)
         .onMessage(Retry.class, retry -> onRetry())
         .onMessage(Found.class, this::onFound)
-        .onMessage(Happened.class, happened -> onEvent(happened.event()))
-        .onMessage(EventsFailed.class, this::onEventsFailed)
+        .onMessage(Received.class, this::onReceived)
+        .onMessage(
+            EventsEnded.class,
+            end -> end.failure() == null ? Behaviors.same() : fail(end.failure()))
         .onMessage(Drain.class, drain -> onDrain())
         .onMessage(Close.class, close -> Behaviors.stopped())
         .onSignal(PostStop.class, stopped -> onStopped())
@@ -313,20 +314,22 @@ final class OutputReceiver {
     }
   }
 
-  private void subscribe() {
-    ActorRef<Command> self = context.getSelf();
-    CompletableFuture<Done> end = new CompletableFuture<>();
-    end.exceptionally(
-        failure -> {
-          self.tell(new EventsFailed(failure));
-          return Done.getInstance();
-        });
+  private void subscribe(Timers<Command> timers) {
     events =
-        Optional.of(client.events(scope.filter(), event -> self.tell(new Happened(event)), end));
+        Optional.of(
+            new WorldSubscription<>(context, timers, client, scope.filter(), Received::new));
+    context.pipeToSelf(events.get().whenEnded(), (done, failure) -> new EventsEnded(failure));
   }
 
-  private Behavior<Command> onEvent(WorldEvent event) {
-    isControlPlaneSilent = false;
+  private Behavior<Command> onReceived(Received received) {
+    events
+        .orElseThrow()
+        .on(received.message())
+        .ifPresent(update -> update.events().forEach(this::onEvent));
+    return Behaviors.same();
+  }
+
+  private void onEvent(WorldEvent event) {
     if (event instanceof WorldEvent.ProcJoined joined) {
       onJoined(joined);
     } else if (event instanceof WorldEvent.ProcLost lost
@@ -337,7 +340,9 @@ final class OutputReceiver {
               host -> host.health(expired.isPermanent() ? Health.REMOVED : Health.UNREACHABLE));
     }
     mustSearch |= !(event instanceof WorldEvent.ActorFailed);
-    return scope.world().isPresent() && isEndOfWorld(event) ? onDrain() : Behaviors.same();
+    if (scope.world().isPresent() && isEndOfWorld(event)) {
+      onDrain();
+    }
   }
 
   /** A JVM proc has an address of its own, so its host is only known from a search. */
@@ -354,29 +359,6 @@ final class OutputReceiver {
             || event instanceof WorldEvent.Failed
             || event instanceof WorldEvent.Stopped
             || event instanceof WorldEvent.Evicted;
-  }
-
-  /**
-   * Resubscribes, because hosts and ranks keep running without a control plane. Gives up waiting
-   * for the end of a world only if no host replies either.
-   */
-  private Behavior<Command> onEventsFailed(EventsFailed failed) {
-    if (scope.world().isPresent()) {
-      if (hosts.values().stream().allMatch(host -> host.isLost(true, patience))) {
-        return fail(failed.failure());
-      }
-      if (!isControlPlaneSilent) {
-        context
-            .getLog()
-            .warn(
-                "world {}: the control plane does not respond; waiting for it while still reading"
-                    + " from the hosts",
-                scope.world().get());
-      }
-    }
-    isControlPlaneSilent = true;
-    subscribe();
-    return Behaviors.same();
   }
 
   // Ending
@@ -433,7 +415,7 @@ final class OutputReceiver {
   private Behavior<Command> onStopped() {
     consumer.close();
     unfinishedHosts().forEach(host -> send(host, Mode.CLOSE));
-    events.ifPresent(stream -> stream.tell(new EventStream.Close()));
+
     established.complete(Done.getInstance());
     ended.complete(false);
     return Behaviors.same();

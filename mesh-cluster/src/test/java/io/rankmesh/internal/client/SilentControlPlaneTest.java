@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.Done;
-import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
@@ -110,16 +109,8 @@ class SilentControlPlaneTest {
             .whenTerminated();
     Waiting.until("the first line", () -> lines.contains("up"));
 
-    LoggingTestKit.warn("world quiet: the control plane does not respond")
-        .withLoggerName(OutputFeed.class.getName())
-        .withCheckExcess(false)
-        .expect(
-            LOCAL.system(),
-            () -> {
-              isSilent.set(true);
-              Waiting.until("silence", () -> ended.isDone() || unanswered.get() > MANY);
-              return null;
-            });
+    isSilent.set(true);
+    Waiting.until("silence", () -> ended.isDone() || unanswered.get() > MANY);
     assertThat(ended).isNotDone();
     Files.createFile(directory.resolve("go"));
     Waiting.until("the output of the host", () -> lines.contains("down"));

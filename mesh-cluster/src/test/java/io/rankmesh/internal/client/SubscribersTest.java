@@ -101,18 +101,6 @@ class SubscribersTest {
   }
 
   @Test
-  @DisplayName("SA-18: a subscription fails if its renewals get no reply")
-  void failsWhenTheControlPlaneIsSilent() {
-    subscribe();
-    system.expectMessageClass(SystemMessage.Subscribe.class).subscriber().tell(state("a"));
-
-    ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(30));
-
-    assertThatThrownBy(() -> get(ended))
-        .hasMessageStartingWith("system: the control plane did not reply to the renewal");
-  }
-
-  @Test
   @DisplayName("SA-18: a subscription ends with its subscriber")
   void unsubscribes() {
     ActorRef<EventStream.Command> stream = subscribe();

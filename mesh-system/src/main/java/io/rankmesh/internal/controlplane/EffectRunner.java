@@ -153,6 +153,7 @@ final class EffectRunner {
       setup.membership().down(down.node());
     } else if (effect instanceof Effect.TerminateSystem) {
       context.getLog().info("system: everything has stopped; the control plane is shutting down");
+      subscriptions.onShutdown();
       hasTerminated = true;
     }
   }

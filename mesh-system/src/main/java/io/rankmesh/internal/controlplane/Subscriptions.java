@@ -10,6 +10,7 @@ import io.rankmesh.internal.controlplane.Command.EventReturned;
 import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.ControlTransport;
+import io.rankmesh.protocol.system.MeshShutDown;
 import io.rankmesh.protocol.system.SystemMessage.ReadHistory;
 import io.rankmesh.protocol.system.SystemMessage.Subscribe;
 import io.rankmesh.protocol.time.Timers;
@@ -154,6 +155,10 @@ final class Subscriptions {
           .filter(one -> one.missed().size() < MAX_MISSED)
           .forEach(one -> one.missed().add(evicted));
     }
+  }
+
+  void onShutdown() {
+    filters.keySet().forEach(subscriber -> deliver(subscriber, new MeshShutDown()));
   }
 
   void tellRecorders(MeshSerializable message) {

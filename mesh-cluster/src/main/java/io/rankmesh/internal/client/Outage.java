@@ -1,0 +1,68 @@
+package io.rankmesh.internal.client;
+
+import io.rankmesh.MeshException;
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides how long a client waits for a silent control plane. Hosts keep their ranks for {@code
+ * mesh.host.control-plane-grace}, so subscriptions and the requests of running jobs wait as long.
+ * They share one instance, which warns once per outage. Thread-safe.
+ */
+final class Outage {
+  private static final Logger LOG = LoggerFactory.getLogger(Outage.class);
+
+  private final Duration grace;
+
+  /** A control plane that returns at the end of the grace still has to take over. */
+  private final Duration limit;
+
+  private boolean hasWarned;
+  private Optional<String> verdict = Optional.empty();
+
+  Outage(ClientSettings settings) {
+    this.grace = settings.controlPlaneGrace();
+    this.limit = grace.plus(settings.controlPlaneTimeout());
+  }
+
+  /**
+   * Judges the silence of the control plane. A caller reports it each time that {@code
+   * mesh.client.control-plane-timeout} has passed. Once one caller has given up, all do.
+   *
+   * @return the error with which the wait ends; empty if it continues
+   */
+  synchronized Optional<MeshException> onSilence(Duration silence) {
+    if (verdict.isEmpty() && silence.compareTo(limit) >= 0) {
+      verdict =
+          Optional.of(
+              ("the control plane has not responded for more than %s s, so the hosts that can't"
+                      + " reach it have stopped their ranks; restart it sooner, or raise"
+                      + " mesh.host.control-plane-grace")
+                  .formatted(grace.toSeconds()));
+    }
+    if (verdict.isEmpty() && !hasWarned) {
+      hasWarned = true;
+      LOG.warn(
+          "system: the control plane does not respond; ranks keep running, and this client waits"
+              + " for up to {} s (mesh.host.control-plane-grace)",
+          grace.toSeconds());
+    }
+    return verdict.map(why -> new MeshException("system: " + why));
+  }
+
+  /** Records that the control plane has responded, which ends an outage. */
+  synchronized void onContact() {
+    if (hasWarned) {
+      LOG.warn("system: the control plane responds again");
+    }
+    hasWarned = false;
+    verdict = Optional.empty();
+  }
+
+  /** Records that no control plane will return. */
+  synchronized void onShutdown() {
+    verdict = Optional.of("the mesh was shut down");
+  }
+}

@@ -1,0 +1,126 @@
+package io.rankmesh.internal.client;
+
+import static io.rankmesh.internal.client.Events.ALIVE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.Done;
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.LoggingTestKit;
+import akka.actor.testkit.typed.javadsl.ManualTime;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.SynchronousKits;
+import io.rankmesh.protocol.system.SystemMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** A client of a running world whose control plane falls silent, with a manual clock. */
+class OutageTest {
+  private static final Duration GRACE = Duration.ofMinutes(10);
+  private static final Duration STEP = Duration.ofSeconds(5);
+  private static final WorldSnapshot TRAIN = Events.world(List.of(Events.proc(0, 1, ALIVE)));
+  private static final SystemSnapshot STATE =
+      new SystemSnapshot(List.of(TRAIN), List.of(), "run", 1);
+
+  @AutoClose("shutdownTestKit")
+  private final ActorTestKit kit = SynchronousKits.create();
+
+  private final ActorRef<SystemMessage> controlPlane =
+      kit.spawn(
+          Behaviors.receiveMessage(
+              message -> {
+                answer(message);
+                return Behaviors.same();
+              }));
+  private final ControlPlaneClient client = new ControlPlaneClient(kit.system(), controlPlane);
+  private final WorldClient world = new WorldClient(client, TRAIN);
+  private final List<WorldEvent> events = new ArrayList<>();
+  private boolean isSilent;
+
+  private void answer(SystemMessage message) {
+    if (!isSilent && message instanceof SystemMessage.Subscribe subscribe) {
+      subscribe.subscriber().tell(new WorldEvent.Current(STATE));
+    } else if (!isSilent && message instanceof SystemMessage.Snapshot snapshot) {
+      snapshot.replyTo().tell(STATE);
+    }
+  }
+
+  /** Starts all that a job waits for, and then the outage. */
+  private List<CompletableFuture<?>> waitsOfAJob() {
+    CompletableFuture<Done> subscription = new CompletableFuture<>();
+    client.events(SnapshotFilter.all(), events::add, subscription);
+    CompletableFuture<?> exits = world.exits();
+    CompletableFuture<?> running = world.whenRunning(new Ranks(List.of(0)));
+    assertThat(running).isCompleted();
+    isSilent = true;
+    return List.of(subscription, exits, world.whenRunning(Ranks.ALL), client.stop(TRAIN.world()));
+  }
+
+  private void passes(Duration time) {
+    for (long i = 0; i < time.dividedBy(STEP); i++) {
+      ManualTime.get(kit.system()).timePasses(STEP);
+    }
+  }
+
+  @Test
+  @DisplayName("SA-18: a client waits for as long as the hosts keep their ranks, and warns once")
+  void waitsOutlastTheGrace() {
+    List<CompletableFuture<?>> waits = waitsOfAJob();
+
+    LoggingTestKit.warn("the control plane does not respond; ranks keep running")
+        .expect(
+            kit.system(),
+            () -> {
+              passes(GRACE);
+              return null;
+            });
+
+    assertThat(waits).noneMatch(CompletableFuture::isDone);
+    assertThat(world.watch().termination()).isNotDone();
+  }
+
+  @Test
+  @DisplayName("SA-18: each outage has the whole grace")
+  void theNextOutageStartsAnew() {
+    CompletableFuture<Done> subscription = new CompletableFuture<>();
+    client.events(SnapshotFilter.all(), events::add, subscription);
+
+    for (int outage = 0; outage < 2; outage++) {
+      isSilent = true;
+      passes(GRACE);
+      isSilent = false;
+      passes(STEP);
+    }
+
+    assertThat(subscription).isNotDone();
+    assertThat(events).containsExactly(new WorldEvent.Current(STATE));
+  }
+
+  @Test
+  @DisplayName("SA-18: after the grace, all waits fail with the cause, and later ones fail soon")
+  void waitsEndAfterTheGrace() {
+    List<CompletableFuture<?>> waits = new ArrayList<>(waitsOfAJob());
+
+    passes(GRACE.plusMinutes(1));
+    waits.add(client.stop(TRAIN.world()));
+    passes(client.settings().controlPlaneTimeout().plus(STEP));
+
+    assertThat(waits)
+        .allSatisfy(
+            wait ->
+                assertThatThrownBy(() -> wait.getNow(null))
+                    .hasMessageContaining("the control plane has not responded for more than 600 s")
+                    .hasMessageContaining("mesh.host.control-plane-grace"));
+    assertThat(world.watch().termination()).as("ends the asks of the world").isDone();
+  }
+}
