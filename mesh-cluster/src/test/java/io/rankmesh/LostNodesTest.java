@@ -49,7 +49,7 @@ class LostNodesTest {
 
     WorldEvent.ProcLost lost = next(WorldEvent.ProcLost.class);
     assertThat(lost.health())
-        .isEqualTo(new ProcHealth.Expired(false, Optional.of(Nodes.address(crashing))));
+        .isEqualTo(new ProcHealth.Unreachable(Optional.of(Nodes.address(crashing))));
     assertThat(torn.procs())
         .filteredOn(proc -> proc.node().equals(Nodes.address(crashing)))
         .extracting(ProcInfo::proc)

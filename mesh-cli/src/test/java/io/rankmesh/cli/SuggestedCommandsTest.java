@@ -154,7 +154,7 @@ class SuggestedCommandsTest {
         LIVE,
         FinishedWorld.Outcome.STOPPED,
         List.of(),
-        List.of(),
+        WorldProblems.none(),
         Instant.EPOCH,
         Instant.EPOCH);
   }

@@ -316,6 +316,6 @@ class ComputeTest {
         .extracting(FinishedWorld::outcome)
         .containsExactly(FinishedWorld.Outcome.STOPPED, FinishedWorld.Outcome.FAILED);
     assertThat(finished.get(1).last().problems().first().orElseThrow().rank()).isEqualTo(1);
-    assertThat(finished.get(1).causes().get(0)).contains("last[1]", "ArithmeticException");
+    assertThat(finished.get(1).causes().lines().get(0)).contains("last[1]", "ArithmeticException");
   }
 }

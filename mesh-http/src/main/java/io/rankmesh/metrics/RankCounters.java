@@ -100,9 +100,7 @@ final class RankCounters {
     if (health instanceof ProcHealth.Exited exited) {
       return Optional.of(Words.constant(exited.exit().outcome()));
     }
-    return health instanceof ProcHealth.Expired expired && expired.isPermanent()
-        ? Optional.of(NODE_REMOVED)
-        : Optional.empty();
+    return health instanceof ProcHealth.Expired ? Optional.of(NODE_REMOVED) : Optional.empty();
   }
 
   /** Returns the counters of the most recently active worlds. */

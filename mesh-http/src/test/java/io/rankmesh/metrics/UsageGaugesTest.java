@@ -64,7 +64,7 @@ class UsageGaugesTest {
             1,
             new ProcAddress("akka://mesh@127.0.0.1:1/user/proc"),
             Labels.none(),
-            new ProcHealth.Expired(true, Optional.empty()),
+            new ProcHealth.Expired(Optional.empty()),
             Optional.empty(),
             List.of());
     WorldSnapshot world = world(name).with(List.of(), List.of(ended), List.of());

@@ -56,9 +56,9 @@ public record FailureGroup(RankFailure first, RankSet ranks, Instant last) {
       return first.cause();
     }
     String how =
-        first.health() instanceof ProcHealth.Expired expired
-            ? expired.isPermanent() ? "was lost" : "is unreachable"
-            : "was shut down";
+        first.isUnreachable()
+            ? "is unreachable"
+            : first.health() instanceof ProcHealth.Expired ? "was lost" : "was shut down";
     return "host %s %s with %s %s"
         .formatted(first.lostHost().get(), how, ranks.size() == 1 ? "rank" : "ranks", ranks);
   }

@@ -20,13 +20,12 @@ public record FinishedWorld(
     WorldSnapshot last,
     Outcome outcome,
     List<Exit> exits,
-    List<String> causes,
+    WorldProblems causes,
     Instant createdAt,
     Instant finishedAt) {
 
   public FinishedWorld {
     exits = List.copyOf(exits);
-    causes = List.copyOf(causes);
   }
 
   public WorldId world() {
@@ -35,7 +34,8 @@ public record FinishedWorld(
 
   /** Returns the error of an operation that needs the world to exist. */
   public String noLongerExists(MeshCommands commands) {
-    String cause = causes.stream().flatMap(String::lines).findFirst().map(": "::concat).orElse("");
+    String cause =
+        causes.lines().stream().flatMap(String::lines).findFirst().map(": "::concat).orElse("");
     return "world %s: there is no such world any more; `%s` has its history. It %s%s"
         .formatted(
             world(),

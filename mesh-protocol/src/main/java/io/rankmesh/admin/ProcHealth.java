@@ -21,6 +21,9 @@ public sealed interface ProcHealth {
         && exited.exit().outcome() instanceof Outcome.HostShutDown shutDown) {
       return Optional.of(shutDown.host());
     }
+    if (this instanceof Unreachable unreachable) {
+      return unreachable.host();
+    }
     return this instanceof Expired expired ? expired.host() : Optional.empty();
   }
 
@@ -58,24 +61,41 @@ public sealed interface ProcHealth {
   }
 
   /**
-   * The node of the proc is unreachable or was removed.
+   * The proc does not respond. It may still be running, and may become {@link Alive} again.
    *
-   * @param isPermanent true when the node was downed or removed and cannot return
    * @param host the node of the proc's host, if that is the cause; empty if it is the proc alone
    */
-  record Expired(boolean isPermanent, Optional<String> host) implements ProcHealth {
+  record Unreachable(Optional<String> host) implements ProcHealth {
     /** Creates the health of a proc whose host is not the cause. */
-    public Expired(boolean isPermanent) {
-      this(isPermanent, Optional.empty());
+    public Unreachable() {
+      this(Optional.empty());
     }
 
     @Override
     public String toString() {
-      String node = host.map(its -> "host " + RankFailure.address(its)).orElse("node");
-      return isPermanent
-          ? "is lost: its " + node + " was removed from the cluster"
-          : "is unreachable: its " + node + " does not respond";
+      return "is unreachable: its " + nodeOrHost(host) + " does not respond";
     }
+  }
+
+  /**
+   * The node of the proc was downed or removed, and cannot return.
+   *
+   * @param host the node of the proc's host, if that is the cause; empty if it is the proc alone
+   */
+  record Expired(Optional<String> host) implements ProcHealth {
+    /** Creates the health of a proc whose host is not the cause. */
+    public Expired() {
+      this(Optional.empty());
+    }
+
+    @Override
+    public String toString() {
+      return "is lost: its " + nodeOrHost(host) + " was removed from the cluster";
+    }
+  }
+
+  private static String nodeOrHost(Optional<String> host) {
+    return host.map(its -> "host " + RankFailure.address(its)).orElse("node");
   }
 
   /** The proc is not responding, for the given reason. */

@@ -194,6 +194,11 @@ public record RankFailure(
         + thrown.flatMap(StackTrace::frame).filter(frame -> !isAboutPeer()).orElse("");
   }
 
+  /** Returns whether the rank only does not respond, and may return. */
+  public boolean isUnreachable() {
+    return health instanceof ProcHealth.Unreachable;
+  }
+
   /** Returns whether a program was stopped after it had printed its exception. */
   public boolean isAboutToExit() {
     return health instanceof ProcHealth.Exited exited

@@ -7,7 +7,6 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldUid;
-import java.util.List;
 import java.util.Optional;
 
 /** An event in the lifecycle of a world. */
@@ -15,6 +14,12 @@ public sealed interface WorldEvent extends MeshSerializable {
   /** A change of one world. The text form is a message for logs. */
   sealed interface Change extends WorldEvent {
     WorldId world();
+  }
+
+  /** A change that carries the control plane's verdict on the failures of the world. */
+  sealed interface WithCauses extends Change {
+    /** Returns what {@link WorldSnapshot#causes} returns at the time of the event. */
+    WorldProblems causes();
   }
 
   /** The state at the time of the subscription; always the first event. */
@@ -53,7 +58,36 @@ public sealed interface WorldEvent extends MeshSerializable {
     }
   }
 
-  /** A rank was lost, or exited before it joined. */
+  /**
+   * A rank does not respond. This is not a loss: it may still be running, and {@link
+   * ProcReachable}, {@link ProcLost} or {@link ProcCompleted} follows.
+   */
+  record ProcUnreachable(ProcId proc, ProcHealth health) implements Change {
+    @Override
+    public WorldId world() {
+      return proc.world();
+    }
+
+    @Override
+    public String toString() {
+      return "proc " + proc + " " + health;
+    }
+  }
+
+  /** A rank that was unreachable responds again. */
+  record ProcReachable(ProcId proc) implements Change {
+    @Override
+    public WorldId world() {
+      return proc.world();
+    }
+
+    @Override
+    public String toString() {
+      return "proc " + proc + " is reachable again";
+    }
+  }
+
+  /** The process of a rank is gone for good. Only a restart brings the rank back. */
   record ProcLost(ProcId proc, ProcHealth health) implements Change {
     @Override
     public WorldId world() {
@@ -145,18 +179,21 @@ public sealed interface WorldEvent extends MeshSerializable {
   }
 
   /**
-   * A rank or an actor has failed in a world that was LIVE or UPDATING.
-   *
-   * @param causes one line per affected rank
+   * A rank is unreachable, or a rank or an actor has failed, in a world that was LIVE or UPDATING.
    */
-  record Unhealthy(WorldId world, List<String> causes) implements Change {
-    public Unhealthy {
-      causes = List.copyOf(causes);
-    }
+  record Unhealthy(WorldId world, WorldProblems causes) implements WithCauses {
 
     @Override
     public String toString() {
-      return "world " + world + ": UNHEALTHY\n  " + String.join("\n  ", causes);
+      return "world " + world + ": UNHEALTHY\n  " + causes;
+    }
+  }
+
+  /** A world stays UNHEALTHY, but its failures have changed, and perhaps their first cause. */
+  record CausesChanged(WorldId world, WorldProblems causes) implements WithCauses {
+    @Override
+    public String toString() {
+      return "world " + world + ": still UNHEALTHY\n  " + causes;
     }
   }
 
@@ -168,24 +205,22 @@ public sealed interface WorldEvent extends MeshSerializable {
     }
   }
 
-  /**
-   * The programs of all ranks have exited, at least one of them with a failure.
-   *
-   * @param causes one line per failed rank
-   */
-  record Failed(WorldId world, List<String> causes) implements Change {
-    public Failed {
-      causes = List.copyOf(causes);
-    }
+  /** The programs of all ranks have exited, at least one of them with a failure. */
+  record Failed(WorldId world, WorldProblems causes) implements WithCauses {
 
     @Override
     public String toString() {
-      return "world " + world + ": FAILED\n  " + String.join("\n  ", causes);
+      return "world " + world + ": FAILED\n  " + causes;
     }
   }
 
   /** The world was stopped and removed. */
-  record Stopped(WorldId world) implements Change {
+  record Stopped(WorldId world, WorldProblems causes) implements WithCauses {
+    /** Creates the event for a world without known failures. */
+    public Stopped(WorldId world) {
+      this(world, WorldProblems.none());
+    }
+
     @Override
     public String toString() {
       return "world " + world + ": stopped";
@@ -196,14 +231,11 @@ public sealed interface WorldEvent extends MeshSerializable {
    * The world was removed: it did not recover in time, exceeded its restart limit, or lost its
    * creator.
    */
-  record Evicted(WorldId world, List<String> causes) implements Change {
-    public Evicted {
-      causes = List.copyOf(causes);
-    }
+  record Evicted(WorldId world, WorldProblems causes) implements WithCauses {
 
     @Override
     public String toString() {
-      return "world " + world + ": evicted\n  " + String.join("\n  ", causes);
+      return "world " + world + ": evicted\n  " + causes;
     }
   }
 }

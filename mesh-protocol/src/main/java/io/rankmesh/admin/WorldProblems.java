@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The failures of a world since it was last LIVE, with the probable cause first. {@code
- * io.rankmesh.rootcause.RootCauses} describes how the cause is found. If the world is LIVE again,
- * these are the failures from which it has recovered.
+ * The failures of a world since it was last LIVE, with the probable cause first. Only the control
+ * plane decides that order, and it publishes the same value in events, snapshots and finished
+ * worlds. If the world is LIVE again, these are the failures from which it has recovered.
  *
  * @param problems the causes, each with the failures that follow from it
  * @param omitted number of additional failed ranks whose failures were discarded because there were
@@ -19,27 +19,30 @@ import java.util.Optional;
  *     together; empty if ranks are not restarted
  * @param keptUntil time at which the world is evicted or, if its programs have exited, removed
  * @param abandoned the ranks that are not restarted because they have exceeded the restart limit
+ * @param others the causes that are not failures of ranks
  */
 public record WorldProblems(
     List<Problem> problems,
     int omitted,
     Optional<Restarts> restarts,
     Optional<Instant> keptUntil,
-    RankSet abandoned) {
+    RankSet abandoned,
+    List<WorldCause> others) {
   private static final WorldProblems NONE =
       new WorldProblems(List.of(), 0, Optional.empty(), Optional.empty());
 
   public WorldProblems {
     problems = List.copyOf(problems);
+    others = List.copyOf(others);
   }
 
-  /** Creates the problems of a world in which no rank has exceeded the restart limit. */
+  /** Creates problems that consist only of failures of ranks. */
   public WorldProblems(
       List<Problem> problems,
       int omitted,
       Optional<Restarts> restarts,
       Optional<Instant> keptUntil) {
-    this(problems, omitted, restarts, keptUntil, RankSet.none());
+    this(problems, omitted, restarts, keptUntil, RankSet.none(), List.of());
   }
 
   /**
@@ -54,8 +57,24 @@ public record WorldProblems(
     return NONE;
   }
 
+  /** Returns the problems of a world in which one rank has failed. */
+  public static WorldProblems of(RankFailure failure) {
+    Problem only = new Problem(FailureGroup.of(List.of(failure)).get(0), List.of());
+    return new WorldProblems(List.of(only), 0, Optional.empty(), Optional.empty());
+  }
+
+  /** Returns the problems of a world in which no rank has failed. */
+  public static WorldProblems of(WorldCause cause) {
+    return NONE.with(List.of(cause));
+  }
+
+  /** Returns the same failures of ranks with these other causes. */
+  public WorldProblems with(List<WorldCause> causes) {
+    return new WorldProblems(problems, omitted, restarts, keptUntil, abandoned, causes);
+  }
+
   public boolean isEmpty() {
-    return problems.isEmpty();
+    return problems.isEmpty() && others.isEmpty();
   }
 
   /** Returns the failure that probably caused the others. */
@@ -69,8 +88,8 @@ public record WorldProblems(
   }
 
   /**
-   * Returns a text for each group of failures, for an error message. The cause is first, with the
-   * last lines of its output.
+   * Returns a text for each group of failures and each other cause, for an error message. The cause
+   * is first, with the last lines of its output.
    */
   public List<String> lines() {
     List<String> lines = new ArrayList<>();
@@ -81,6 +100,7 @@ public record WorldProblems(
     if (omitted > 0) {
       lines.add("and " + omitted + " more failed ranks");
     }
+    others.forEach(cause -> lines.add(cause.toString()));
     return lines;
   }
 

@@ -80,6 +80,12 @@ public record WorldSnapshot(
     this(world, shape, status, labels, hosts, procs, pending, WorldProblems.none());
   }
 
+  /** Returns the problems from which the world has not recovered. */
+  public WorldProblems causes() {
+    boolean hasRecovered = status.isUp() || status instanceof WorldStatus.Completed;
+    return hasRecovered ? WorldProblems.none().with(problems.others()) : problems;
+  }
+
   /** Returns a part of the same world, with these hosts and ranks and without its problems. */
   public WorldSnapshot with(
       List<HostInfo> otherHosts, List<ProcInfo> otherProcs, List<PendingRanks> otherPending) {

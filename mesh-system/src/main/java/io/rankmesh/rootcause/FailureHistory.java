@@ -26,6 +26,7 @@ public final class FailureHistory {
   private Instant recoveredAt = Instant.MIN;
   private boolean hasRecovered;
   private int omitted;
+  private boolean hasChanged;
 
   private static final class Entry {
     private final BitSet ranks = new BitSet();
@@ -79,6 +80,7 @@ public final class FailureHistory {
    * peers.
    */
   private void store(RankFailure failure) {
+    hasChanged = true;
     unreachable.remove(failure.rank());
     kinds.computeIfAbsent(failure.kind(), kind -> new Entry(failure)).add(failure);
     if (kinds.size() > MOST_KINDS) {
@@ -94,12 +96,21 @@ public final class FailureHistory {
 
   /** Adds a rank that does not respond. It may respond again. */
   public void unreachable(RankFailure failure) {
-    unreachable.putIfAbsent(failure.rank(), failure);
+    hasChanged |= unreachable.putIfAbsent(failure.rank(), failure) == null;
   }
 
-  /** Removes a rank that responds again. */
-  public void reachable(int rank) {
-    unreachable.remove(rank);
+  /** Forgets that a rank was unreachable, and returns whether it was. */
+  public boolean reachable(int rank) {
+    boolean wasUnreachable = unreachable.remove(rank) != null;
+    hasChanged |= wasUnreachable;
+    return wasUnreachable;
+  }
+
+  /** Returns whether the failures have changed since the last call. */
+  public boolean takeChanged() {
+    boolean hadChanged = hasChanged;
+    hasChanged = false;
+    return hadChanged;
   }
 
   /** Returns when the rank became unresponsive. */

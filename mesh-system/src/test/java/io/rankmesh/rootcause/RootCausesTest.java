@@ -73,8 +73,8 @@ class RootCausesTest {
             List.of(
                 exited(0, 0, "java.lang.Error: no more input"),
                 exited(1, 10, "java.io.IOException: Broken pipe"),
-                lost(4, new ProcHealth.Expired(true), 20_000),
-                lost(5, new ProcHealth.Expired(true), 20_000)));
+                lost(4, new ProcHealth.Expired(), 20_000),
+                lost(5, new ProcHealth.Expired(), 20_000)));
 
     assertThat(problems.lines())
         .first()

@@ -189,7 +189,7 @@ class SubscriptionTest {
 
     subscribe(SnapshotFilter.world(TRAIN));
 
-    assertThat(subscriber.expectMessageClass(WorldEvent.Evicted.class).causes())
+    assertThat(subscriber.expectMessageClass(WorldEvent.Evicted.class).causes().lines())
         .singleElement()
         .asString()
         .contains("was paused, asleep or unreachable for 18000 s", "silent-creator-timeout");

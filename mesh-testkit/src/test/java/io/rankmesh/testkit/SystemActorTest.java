@@ -128,7 +128,7 @@ class SystemActorTest {
     plane.membership.publish(new MembershipEvent.NodeUnreachable(TestPlane.node("n")));
     assertThat(((WorldSupervisionReply.Supervised) supervision()).unhealthy())
         .singleElement()
-        .satisfies(state -> assertThat(state.health()).isEqualTo(new ProcHealth.Expired(false)));
+        .satisfies(state -> assertThat(state.health()).isEqualTo(new ProcHealth.Unreachable()));
 
     plane.membership.publish(new MembershipEvent.NodeReachable(TestPlane.node("n")));
     assertThat(supervision()).isEqualTo(new WorldSupervisionReply.Supervised(TRAIN, List.of()));

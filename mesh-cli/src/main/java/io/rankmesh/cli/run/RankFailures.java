@@ -163,9 +163,9 @@ final class RankFailures {
     } else if (event instanceof WorldEvent.Stopped) {
       onStopped();
     } else if (event instanceof WorldEvent.Failed failed) {
-      complete(restartsRanks() ? failed.causes() : List.of());
+      complete(restartsRanks() ? failed.causes().lines() : List.of());
     } else if (event instanceof WorldEvent.Evicted evicted) {
-      complete(evicted.causes());
+      complete(evicted.causes().lines());
     }
   }
 

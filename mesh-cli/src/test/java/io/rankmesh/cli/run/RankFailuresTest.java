@@ -9,6 +9,7 @@ import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.WorldId;
@@ -50,7 +51,7 @@ class RankFailuresTest {
       failures.onEvent(lost(rank, new Outcome.NotStarted("no such program: train.sh")));
     }
     later.forEach(Runnable::run);
-    failures.onEvent(new WorldEvent.Failed(TRAIN, List.of()));
+    failures.onEvent(new WorldEvent.Failed(TRAIN, WorldProblems.none()));
 
     assertThat(lines())
         .startsWith(

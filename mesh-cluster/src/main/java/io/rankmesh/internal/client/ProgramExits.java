@@ -75,7 +75,7 @@ final class ProgramExits implements Goal<Optional<WorldSnapshot>, ValueMesh<Proc
     } else if (change instanceof WorldEvent.Stopped) {
       return new Failed<>(error(TerminationCause.STOPPED.how()));
     } else if (change instanceof WorldEvent.Evicted evicted) {
-      return new Failed<>(error("was evicted" + TerminationCause.lines(evicted.causes())));
+      return new Failed<>(error("was evicted" + TerminationCause.lines(evicted.causes().lines())));
     }
     return new Ignored<>();
   }

@@ -42,7 +42,7 @@ public record TerminationCause(String how) {
         || health instanceof ProcHealth.Completed
         || health.isStoppedOnRequest()
         || health instanceof ProcHealth.ConnectionFailure
-        || health instanceof ProcHealth.Expired expired && expired.isPermanent();
+        || health instanceof ProcHealth.Expired;
   }
 
   /** Returns whether a proc in this state is lost, and was not stopped on request. */

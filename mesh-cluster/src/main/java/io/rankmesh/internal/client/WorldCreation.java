@@ -81,12 +81,12 @@ final class WorldCreation implements Goal<Optional<WorldSnapshot>, WorldSnapshot
     } else if (change instanceof WorldEvent.ProcLost lost && endsCreation(lost)) {
       return onLoss(RankFailure.ofProc(lost.proc(), lost.health(), now, "", 0));
     } else if (change instanceof WorldEvent.Failed failed && !haveProgramsStarted()) {
-      String causes = TerminationCause.lines(failed.causes());
+      String causes = TerminationCause.lines(failed.causes().lines());
       return new Failed<>(error("its programs failed before it was live:" + causes));
     } else if (change instanceof WorldEvent.Stopped) {
       return new Failed<>(error("it was stopped before it was live"));
     } else if (change instanceof WorldEvent.Evicted evicted) {
-      String causes = TerminationCause.lines(evicted.causes());
+      String causes = TerminationCause.lines(evicted.causes().lines());
       return new Failed<>(error("it was evicted before it was live" + causes));
     }
     return new Ignored<>();

@@ -7,6 +7,7 @@ import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldEvent.Change;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
@@ -31,9 +32,6 @@ import java.util.TreeSet;
 final class WorldView {
   /** Limits the memory for a long-lived world whose actors fail under ever-changing names. */
   static final int MAX_FAILURES = 10_000;
-
-  /** Limits the size of the event for a large world. */
-  private static final int MAX_CAUSES = 20;
 
   private final Map<WorldId, Known> worlds = new LinkedHashMap<>();
   private String executionId = "";
@@ -97,12 +95,16 @@ final class WorldView {
     private boolean isCreated;
     private Optional<Change> upSince = Optional.empty(); // Live or Updating, unless it has failed
     private boolean isOver;
+    private WorldProblems causes = WorldProblems.none();
 
     Known(WorldId id) {
       this.id = id;
     }
 
     boolean apply(Change change) {
+      if (change instanceof WorldEvent.WithCauses verdict) {
+        causes = verdict.causes();
+      }
       if (change instanceof WorldEvent.Created) {
         isCreated = true;
       } else if (change instanceof WorldEvent.ProcJoined joined) {
@@ -110,6 +112,12 @@ final class WorldView {
       } else if (change instanceof WorldEvent.ProcLost lost) {
         procs.computeIfPresent(
             lost.proc(), (id, proc) -> new Proc(proc.incarnation(), lost.health()));
+      } else if (change instanceof WorldEvent.ProcUnreachable silent) {
+        procs.computeIfPresent(
+            silent.proc(), (id, proc) -> new Proc(proc.incarnation(), silent.health()));
+      } else if (change instanceof WorldEvent.ProcReachable back) {
+        procs.computeIfPresent(
+            back.proc(), (id, proc) -> new Proc(proc.incarnation(), new ProcHealth.Alive()));
       } else if (change instanceof WorldEvent.ProcCompleted completed) {
         ProcHealth health = new ProcHealth.Completed();
         procs.computeIfPresent(
@@ -118,6 +126,7 @@ final class WorldView {
         return isNew(failed);
       } else if (change instanceof WorldEvent.Live) {
         upSince = Optional.of(change);
+        causes = WorldProblems.none();
         procs.replaceAll((id, proc) -> new Proc(proc.incarnation(), new ProcHealth.Alive()));
       } else if (change instanceof WorldEvent.Updating) {
         upSince = Optional.of(change);
@@ -151,23 +160,21 @@ final class WorldView {
           missed.add(
               now.status() instanceof WorldStatus.Completed
                   ? new WorldEvent.Completed(id)
-                  : new WorldEvent.Failed(id, causes(now)));
+                  : new WorldEvent.Failed(id, now.causes()));
         }
         isOver = true;
       } else if (!upSince.equals(before)) {
-        missed.add(upSince.orElseGet(() -> new WorldEvent.Unhealthy(id, causes(now))));
+        missed.add(upSince.orElseGet(() -> new WorldEvent.Unhealthy(id, now.causes())));
+      } else if (!now.causes().problems().equals(causes.problems())) {
+        missed.add(new WorldEvent.CausesChanged(id, now.causes()));
       }
-    }
-
-    private static List<String> causes(WorldSnapshot world) {
-      List<String> causes = Ranks.ALL.missing(world);
-      return causes.subList(0, Math.min(MAX_CAUSES, causes.size()));
+      causes = now.causes();
     }
 
     private void apply(ProcInfo proc, Optional<String> host, List<Change> missed) {
       Proc known = procs.get(proc.proc());
       if (known == null || proc.incarnation().isNewerThan(known.incarnation())) {
-        if (known != null && known.health() instanceof ProcHealth.Alive) {
+        if (known != null && !TerminationCause.isLoss(known.health())) {
           missed.add(replaced(known.incarnation(), proc));
         }
         missed.add(
@@ -185,7 +192,13 @@ final class WorldView {
         missed.add(
             proc.health() instanceof ProcHealth.Completed
                 ? new WorldEvent.ProcCompleted(proc.proc())
-                : new WorldEvent.ProcLost(proc.proc(), proc.health()));
+                : proc.health() instanceof ProcHealth.Unreachable
+                    ? new WorldEvent.ProcUnreachable(proc.proc(), proc.health())
+                    : new WorldEvent.ProcLost(proc.proc(), proc.health()));
+      } else if (isSame
+          && known.health() instanceof ProcHealth.Unreachable
+          && proc.health() instanceof ProcHealth.Alive) {
+        missed.add(new WorldEvent.ProcReachable(proc.proc()));
       }
       procs.put(proc.proc(), new Proc(proc.incarnation(), proc.health()));
       proc.failedActors().stream()

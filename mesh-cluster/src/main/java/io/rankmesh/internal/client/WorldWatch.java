@@ -310,7 +310,8 @@ public final class WorldWatch {
       return Optional.of(TerminationCause.STOPPED);
     }
     return change instanceof WorldEvent.Evicted evicted
-        ? Optional.of(new TerminationCause("was evicted: " + String.join("; ", evicted.causes())))
+        ? Optional.of(
+            new TerminationCause("was evicted: " + String.join("; ", evicted.causes().lines())))
         : Optional.empty();
   }
 

@@ -332,17 +332,22 @@ final class OutputReceiver {
   private void onEvent(WorldEvent event) {
     if (event instanceof WorldEvent.ProcJoined joined) {
       onJoined(joined);
+    } else if (event instanceof WorldEvent.ProcUnreachable silent) {
+      onSilent(silent.proc(), Health.UNREACHABLE);
     } else if (event instanceof WorldEvent.ProcLost lost
-        && lost.health() instanceof ProcHealth.Expired expired) {
-      hosts.values().stream()
-          .filter(host -> host.silence() > 0 && host.unfinished().contains(lost.proc()))
-          .forEach(
-              host -> host.health(expired.isPermanent() ? Health.REMOVED : Health.UNREACHABLE));
+        && lost.health() instanceof ProcHealth.Expired) {
+      onSilent(lost.proc(), Health.REMOVED);
     }
     mustSearch |= !(event instanceof WorldEvent.ActorFailed);
     if (scope.world().isPresent() && isEndOfWorld(event)) {
       onDrain();
     }
+  }
+
+  private void onSilent(ProcId proc, Health health) {
+    hosts.values().stream()
+        .filter(host -> host.silence() > 0 && host.unfinished().contains(proc))
+        .forEach(host -> host.health(health));
   }
 
   /** A JVM proc has an address of its own, so its host is only known from a search. */

@@ -4,6 +4,8 @@ import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.FinishedWorld.Outcome;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldCause;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.history.WorldHistory;
@@ -65,7 +67,7 @@ final class Archive {
                   world.last(),
                   Outcome.FAILED,
                   world.exits(),
-                  List.of(cause),
+                  WorldProblems.of(new WorldCause.JobFailed(cause)),
                   world.createdAt(),
                   world.finishedAt());
           return new Entry(failed, entry.history(), entry.bytes());

@@ -1,12 +1,12 @@
 package io.rankmesh.internal.recorder;
 
 import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.WorldCause;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.rootcause.RootCauses;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -21,10 +21,6 @@ record JobFailure(String text, Optional<RankFailure> thrown) {
     return new JobFailure(report.lines().findFirst().orElse(""), RankFailure.ofReport(report, at));
   }
 
-  List<String> causes() {
-    return List.of(thrown.map(RankFailure::toString).orElse(text));
-  }
-
   /** Returns the snapshot with this failure in place of its earlier, recovered ones. */
   WorldSnapshot addTo(WorldSnapshot world) {
     return new WorldSnapshot(
@@ -36,7 +32,9 @@ record JobFailure(String text, Optional<RankFailure> thrown) {
         world.hosts(),
         world.procs(),
         world.pending(),
-        RootCauses.of(thrown.map(failure -> located(failure, world)).stream().toList()),
+        thrown
+            .map(failure -> WorldProblems.of(located(failure, world)))
+            .orElseGet(() -> WorldProblems.of(new WorldCause.JobFailed(text))),
         world.restartsLostRanks(),
         world.gracePeriod());
   }

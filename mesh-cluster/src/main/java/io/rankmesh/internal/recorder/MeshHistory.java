@@ -3,6 +3,7 @@ package io.rankmesh.internal.recorder;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.Usage;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.history.WorldHistory;
 import io.rankmesh.protocol.system.HistoryQuery;
@@ -53,7 +54,7 @@ final class MeshHistory {
   void record(Instant at, WorldEvent.Change event) {
     Recording recording = recording(at, event.world());
     recording.record(at, event);
-    Optional<List<String>> evictedFor =
+    Optional<WorldProblems> evictedFor =
         event instanceof WorldEvent.Evicted evicted
             ? Optional.of(evicted.causes())
             : Optional.empty();

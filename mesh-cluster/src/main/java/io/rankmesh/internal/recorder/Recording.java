@@ -8,6 +8,7 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
@@ -35,7 +36,7 @@ final class Recording {
   private Labels labels = Labels.none();
   private List<HostInfo> hosts = List.of();
   private WorldStatus status = new WorldStatus.AwaitingCreation();
-  private List<String> causes = List.of(); // since it was last up
+  private WorldProblems causes = WorldProblems.none(); // since it was last up
   private Optional<Instant> overAt = Optional.empty();
   private Optional<JobFailure> jobFailure = Optional.empty();
   private Optional<LastState> last = Optional.empty();
@@ -69,7 +70,7 @@ final class Recording {
     shape = state.shape();
     labels = state.labels();
     hosts = state.hosts();
-    transition(at, state.status(), state.status().isUp() ? List.of() : state.problems().lines());
+    transition(at, state.status(), state.causes());
   }
 
   void record(Instant at, WorldEvent.Change event) {
@@ -77,17 +78,19 @@ final class Recording {
     if (event instanceof WorldEvent.Created created) {
       shape = created.shape();
     } else if (event instanceof WorldEvent.Live) {
-      transition(at, new WorldStatus.Live(), List.of());
+      transition(at, new WorldStatus.Live(), WorldProblems.none());
     } else if (event instanceof WorldEvent.Unhealthy unhealthy) {
       transition(at, new WorldStatus.Unhealthy(at), unhealthy.causes());
+    } else if (event instanceof WorldEvent.CausesChanged changed) {
+      causes = changed.causes();
     } else if (event instanceof WorldEvent.Completed) {
-      transition(at, new WorldStatus.Completed(), List.of());
+      transition(at, new WorldStatus.Completed(), WorldProblems.none());
     } else if (event instanceof WorldEvent.Failed failed) {
       transition(at, new WorldStatus.Failed(), failed.causes());
     }
   }
 
-  private void transition(Instant at, WorldStatus next, List<String> why) {
+  private void transition(Instant at, WorldStatus next, WorldProblems why) {
     status = next;
     causes = why;
     overAt = next.isOver() ? overAt.or(() -> Optional.of(at)) : Optional.empty();
@@ -112,7 +115,7 @@ final class Recording {
     last = Optional.of(state);
     WorldSnapshot end = state.state();
     status = end.status();
-    causes = status.isUp() ? List.of() : end.problems().lines();
+    causes = end.causes();
   }
 
   /**
@@ -120,20 +123,20 @@ final class Recording {
    *
    * @param evictedFor the causes, if it was evicted
    */
-  FinishedWorld finish(Instant at, Optional<List<String>> evictedFor) {
+  FinishedWorld finish(Instant at, Optional<WorldProblems> evictedFor) {
     WorldSnapshot state =
         last.map(LastState::state)
             .orElseGet(
                 () -> new WorldSnapshot(world, shape, status, labels, hosts, List.of(), List.of()));
     Outcome outcome = outcome(evictedFor.isPresent());
-    if (jobFailure.isPresent() && causes.isEmpty() && !status.isOver()) {
+    if (jobFailure.isPresent() && causes.first().isEmpty() && !status.isOver()) {
       outcome = Outcome.FAILED;
       state = jobFailure.get().addTo(state);
-      causes = jobFailure.get().causes();
+      causes = state.causes();
     }
-    List<String> why =
+    WorldProblems why =
         switch (outcome) {
-          case COMPLETED, STOPPED -> List.of();
+          case COMPLETED, STOPPED -> WorldProblems.none();
           case FAILED -> causes;
           case EVICTED -> evictedFor.orElseThrow();
         };
@@ -150,7 +153,9 @@ final class Recording {
     if (status.isOver()) {
       return status instanceof WorldStatus.Completed ? Outcome.COMPLETED : Outcome.FAILED;
     }
-    return isEvicted ? Outcome.EVICTED : causes.isEmpty() ? Outcome.STOPPED : Outcome.FAILED;
+    return isEvicted
+        ? Outcome.EVICTED
+        : causes.first().isEmpty() ? Outcome.STOPPED : Outcome.FAILED;
   }
 
   private static List<Exit> exits(WorldSnapshot state) {

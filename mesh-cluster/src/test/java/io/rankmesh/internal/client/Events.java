@@ -3,8 +3,11 @@ package io.rankmesh.internal.client;
 import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
@@ -18,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Sample events and snapshots of the world train. */
 public final class Events {
@@ -25,8 +29,8 @@ public final class Events {
   public static final ProcHealth ALIVE = new ProcHealth.Alive();
   public static final ProcHealth KILLED =
       new ProcHealth.Exited(new ProcExit(new ProcExit.Outcome.Signaled(9), List.of()));
-  public static final ProcHealth UNREACHABLE = new ProcHealth.Expired(false);
-  public static final ProcHealth REMOVED = new ProcHealth.Expired(true);
+  public static final ProcHealth UNREACHABLE = new ProcHealth.Unreachable();
+  public static final ProcHealth REMOVED = new ProcHealth.Expired();
 
   private static final ProcAddress AGENT =
       new ProcAddress("akka://mesh@127.0.0.1:1/system/mesh-proc");
@@ -111,5 +115,16 @@ public final class Events {
   /** A snapshot that does not contain the world. */
   public static WorldEvent nothing(String executionId) {
     return new WorldEvent.Current(new SystemSnapshot(List.of(), List.of(), executionId, 1));
+  }
+
+  /** Returns the causes of a world in which one rank has ended. */
+  public static WorldProblems causes(int rank, ProcHealth health) {
+    return WorldProblems.of(RankFailure.ofProc(TRAIN.proc(rank), health, Instant.EPOCH, "", 0));
+  }
+
+  /** Returns causes with these texts. */
+  public static WorldProblems causes(String... texts) {
+    return WorldProblems.none()
+        .with(Stream.of(texts).<WorldCause>map(WorldCause.JobFailed::new).toList());
   }
 }

@@ -116,7 +116,9 @@ class WorldCreationTest {
   @DisplayName("SA-12: a creation waits for an unreachable proc, and fails when a proc has exited")
   void onlyALostProcEndsIt() {
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
-    subscription.subscriber().tell(new WorldEvent.ProcLost(FIRST, new ProcHealth.Expired(false)));
+    subscription
+        .subscriber()
+        .tell(new WorldEvent.ProcUnreachable(FIRST, new ProcHealth.Unreachable()));
     subscription.subscriber().tell(LOST);
     answerStop();
     assertThatThrownBy(() -> get(result))
@@ -213,7 +215,7 @@ class WorldCreationTest {
   @Test
   @DisplayName("SA-5: events of an earlier world with the same name do not abort the creation")
   void anEarlierWorldIsAnother() {
-    subscription.subscriber().tell(new WorldEvent.Evicted(TRAIN, List.of("no gpus")));
+    subscription.subscriber().tell(new WorldEvent.Evicted(TRAIN, Events.causes("no gpus")));
     subscription.subscriber().tell(new WorldEvent.Created(TRAIN, new WorldUid("1"), Shape.of(1)));
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
     subscription.subscriber().tell(new WorldEvent.Live(TRAIN));
@@ -232,7 +234,9 @@ class WorldCreationTest {
     subscription.subscriber().tell(LOST);
     subscription.subscriber().tell(LOST);
 
-    subscription.subscriber().tell(new WorldEvent.Evicted(TRAIN, List.of("proc train[0] is out")));
+    subscription
+        .subscriber()
+        .tell(new WorldEvent.Evicted(TRAIN, Events.causes("proc train[0] is out")));
     answerStop();
     assertThatThrownBy(() -> get(result))
         .hasMessage(
@@ -302,7 +306,7 @@ class WorldCreationTest {
             LOST,
             Events.joined(1),
             Events.lost(1, Events.KILLED),
-            new WorldEvent.Failed(TRAIN, List.of("proc train[0] exited with code 1")))
+            new WorldEvent.Failed(TRAIN, Events.causes("proc train[0] exited with code 1")))
         .forEach(subscription.subscriber()::tell);
     answerSnapshot(world(new WorldStatus.Failed()));
 

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
@@ -58,7 +59,7 @@ class WorldViewTest {
   void knownChangesAreNotRepeated() {
     assertThat(known.apply(state(LIVE, proc(0, 1, ALIVE), proc(1, 1, ALIVE)))).isEmpty();
     learn(lost(1, KILLED));
-    learn(new WorldEvent.Unhealthy(TRAIN, List.of()));
+    learn(new WorldEvent.Unhealthy(TRAIN, WorldProblems.none()));
     learn(joined(1));
     learn(failed(failure(0, "a", "boom", 1)));
     assertThat(
@@ -125,7 +126,7 @@ class WorldViewTest {
             failed(failure(0, "a", "boom", 1)),
             lost(1, KILLED),
             Events.joined(2, 1),
-            new WorldEvent.Unhealthy(TRAIN, List.of("proc train[1] was killed by signal 9")));
+            new WorldEvent.Unhealthy(TRAIN, now.worlds().get(0).causes()));
     assertThat(known.apply(now)).isEmpty();
     assertThat(known.apply(state(LIVE, proc(0, 1, ALIVE), proc(1, 2, ALIVE), proc(2, 1, ALIVE))))
         .containsExactly(joined(1), new WorldEvent.Live(TRAIN));
@@ -154,7 +155,7 @@ class WorldViewTest {
             new WorldEvent.Created(TRAIN, WorldUid.NONE, Shape.of(8)),
             joined(1),
             new WorldEvent.Live(TRAIN));
-    learn(new WorldEvent.Evicted(TRAIN, List.of()));
+    learn(new WorldEvent.Evicted(TRAIN, WorldProblems.none()));
     assertThat(known.apply(none)).isEmpty();
   }
 

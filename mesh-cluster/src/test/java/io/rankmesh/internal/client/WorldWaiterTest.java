@@ -9,6 +9,7 @@ import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.Deadlines.Timeout;
 import io.rankmesh.protocol.system.SystemMessage;
@@ -85,7 +86,7 @@ class WorldWaiterTest {
 
   @Test
   void changesDuringAReadOutdateItAndCauseOneMore() {
-    events.tell(new WorldEvent.Unhealthy(TRAIN, List.of()));
+    events.tell(new WorldEvent.Unhealthy(TRAIN, WorldProblems.none()));
     events.tell(new WorldEvent.Live(TRAIN));
 
     reply("done");

@@ -315,7 +315,7 @@ class WorldWatchTest {
   @Test
   @DisplayName("SA-13: the termination of an evicted world is reported with its causes")
   void theEndOfAnEvictedWorldHasItsCauses() {
-    events.tell(new WorldEvent.Evicted(TRAIN, List.of("train[0] is gone", "train[1] too")));
+    events.tell(new WorldEvent.Evicted(TRAIN, Events.causes("train[0] is gone", "train[1] too")));
 
     controlPlane.expectTerminated(watch);
     assertThat(end.join().of(rank(2)))

@@ -7,6 +7,7 @@ import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.RankOutput.Lost;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
@@ -48,7 +49,7 @@ class OutputScopeTest {
                 WORLD,
                 FinishedWorld.Outcome.STOPPED,
                 List.of(),
-                List.of(),
+                WorldProblems.none(),
                 Instant.EPOCH,
                 Instant.EPOCH));
     String left = "its output is missing, because host b is no longer in the mesh";
@@ -63,7 +64,7 @@ class OutputScopeTest {
   @Test
   @DisplayName("the output of a lost host is reported, although the world no longer has it")
   void explainsTheOutputOfALostHost() {
-    ProcHealth health = new ProcHealth.Expired(true, Optional.of("b"));
+    ProcHealth health = new ProcHealth.Expired(Optional.of("b"));
     WorldSnapshot world =
         WORLD
             .with(List.of(host(0, "a")), List.of(proc(0)), List.of())

@@ -50,7 +50,9 @@ class MeshHistoryTest {
     WorldId world = new WorldId(name);
     record(
         new WorldEvent.Created(world, new WorldUid("1"), Shape.parse("slot=2")),
-        fails ? new WorldEvent.Failed(world, List.of("why")) : new WorldEvent.Completed(world),
+        fails
+            ? new WorldEvent.Failed(world, Events.causes("why"))
+            : new WorldEvent.Completed(world),
         new WorldEvent.Stopped(world));
   }
 
@@ -105,10 +107,10 @@ class MeshHistoryTest {
     WorldSnapshot state = ((WorldEvent.Current) Events.current(health)).snapshot().worlds().get(0);
     history.recordLastState(now, new LastState(state));
 
-    record(new WorldEvent.Evicted(state.world(), List.of("why")));
+    record(new WorldEvent.Evicted(state.world(), Events.causes("why")));
 
     assertThat(finished())
-        .extracting(FinishedWorld::causes)
+        .extracting(world -> world.causes().lines())
         .hasSize(2)
         .containsOnly(List.of("why"));
   }
@@ -120,7 +122,7 @@ class MeshHistoryTest {
         new WorldEvent.Created(TRAIN, new WorldUid("1"), Shape.parse("slot=2")),
         new WorldEvent.Completed(TRAIN));
     now = now.plusSeconds(3600);
-    record(new WorldEvent.Evicted(TRAIN, List.of("its creator has terminated")));
+    record(new WorldEvent.Evicted(TRAIN, Events.causes("its creator has terminated")));
 
     assertThat(finished().get(0).outcome()).isEqualTo(Outcome.COMPLETED);
     assertThat(finished().get(0).finishedAt()).isEqualTo(START.plusSeconds(2));
@@ -131,12 +133,13 @@ class MeshHistoryTest {
   void finishesAWorldAfterAGap() {
     record(
         new WorldEvent.Created(TRAIN, new WorldUid("1"), Shape.parse("slot=2")),
-        new WorldEvent.Unhealthy(TRAIN, List.of("proc train[1] was killed by signal 9")));
+        new WorldEvent.Unhealthy(TRAIN, Events.causes(1, Events.KILLED)));
 
     history.observe(now, List.of());
 
     assertThat(finished().get(0).outcome()).isEqualTo(Outcome.FAILED);
-    assertThat(finished().get(0).causes()).containsExactly("proc train[1] was killed by signal 9");
+    assertThat(finished().get(0).causes().lines())
+        .containsExactly("proc train[1] was killed by signal 9");
     assertThat(history.answer(new HistoryQuery.AllUsage(List.of())))
         .isEqualTo(new HistoryReply.Usages(List.of()));
   }
@@ -145,7 +148,7 @@ class MeshHistoryTest {
   @DisplayName("a world that has recovered before its stop has not failed")
   void forgetsARecoveredFailure() {
     record(
-        new WorldEvent.Unhealthy(TRAIN, List.of("lost")),
+        new WorldEvent.Unhealthy(TRAIN, Events.causes(1, Events.KILLED)),
         new WorldEvent.Live(TRAIN),
         new WorldEvent.Stopped(TRAIN));
 

@@ -5,6 +5,8 @@ import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.WorldCause;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.RecordVersion;
@@ -95,12 +97,11 @@ final class Records {
             true),
         List.of(new WorldRecord.Death(0, NOW, "was killed by signal 9")),
         FailureGroup.of(
-            List.of(
-                RankFailure.ofProc(world.proc(2), new ProcHealth.Expired(true), NOW, "node", 7))),
+            List.of(RankFailure.ofProc(world.proc(2), new ProcHealth.Expired(), NOW, "node", 7))),
         Optional.of(NOW.plusSeconds(30)),
         Optional.of(
             new WorldRecord.Ending(
-                Optional.of(List.of("rank 0 is gone")),
+                Optional.of(WorldProblems.of(new WorldCause.CreatorLost("node", "has terminated"))),
                 false,
                 Optional.of(Duration.ofSeconds(5)))));
   }

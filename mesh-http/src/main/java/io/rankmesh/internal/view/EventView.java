@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * An event of a world, or the state of all worlds.
@@ -40,10 +41,10 @@ public record EventView(
 
   record Joined(ProcId proc, int rank, long pid, String node) implements Details {}
 
-  record Lost(ProcId proc, int rank, String health, String cause, List<String> stderr)
+  record Health(ProcId proc, int rank, String health, String cause, List<String> stderr)
       implements Details {}
 
-  record Completed(ProcId proc, int rank) implements Details {}
+  record Named(ProcId proc, int rank) implements Details {}
 
   record Warning(ProcId proc, int rank, String warning) implements Details {}
 
@@ -86,20 +87,16 @@ public record EventView(
           joined.proc() + ", pid " + joined.pid() + " on " + joined.node());
     }
     if (event instanceof WorldEvent.ProcLost lost) {
-      ProcHealth health = lost.health();
-      String cause = RankView.cause(health).orElse("");
-      return description(
-          new Lost(
-              lost.proc(),
-              rank(lost.proc()),
-              Words.constant(health),
-              cause,
-              RankView.stderr(health)),
-          lost.proc() + " " + health);
+      return health(lost.proc(), lost.health());
+    }
+    if (event instanceof WorldEvent.ProcUnreachable silent) {
+      return health(silent.proc(), silent.health());
+    }
+    if (event instanceof WorldEvent.ProcReachable back) {
+      return named(back.proc());
     }
     if (event instanceof WorldEvent.ProcCompleted completed) {
-      ProcId proc = completed.proc();
-      return description(new Completed(proc, rank(proc)), proc.toString());
+      return named(completed.proc());
     }
     if (event instanceof WorldEvent.ProcWarning warned) {
       ProcId proc = warned.proc();
@@ -118,19 +115,27 @@ public record EventView(
           new ActorFailed(failed.actor(), proc, rank(proc), failed.cause(), failed.at()),
           failed.toString());
     }
-    if (event instanceof WorldEvent.Unhealthy unhealthy) {
-      return causes(unhealthy.causes());
+    if (event instanceof WorldEvent.WithCauses verdict && !verdict.causes().isEmpty()) {
+      List<String> causes = verdict.causes().lines();
+      long shown =
+          event instanceof WorldEvent.CausesChanged
+              ? 1
+              : causes.size(); // one event per failed rank
+      return description(
+          new Causes(causes), causes.stream().limit(shown).collect(Collectors.joining("\n  ")));
     }
-    if (event instanceof WorldEvent.Failed failed) {
-      return causes(failed.causes());
-    }
-    return event instanceof WorldEvent.Evicted evicted
-        ? causes(evicted.causes())
-        : Optional.empty();
+    return Optional.empty();
   }
 
-  private static Optional<Description> causes(List<String> causes) {
-    return description(new Causes(causes), String.join("\n  ", causes));
+  private static Optional<Description> health(ProcId proc, ProcHealth health) {
+    String cause = RankView.cause(health).orElse("");
+    return description(
+        new Health(proc, rank(proc), Words.constant(health), cause, RankView.stderr(health)),
+        proc + " " + health);
+  }
+
+  private static Optional<Description> named(ProcId proc) {
+    return description(new Named(proc, rank(proc)), proc.toString());
   }
 
   private static Optional<Description> description(Details details, String text) {

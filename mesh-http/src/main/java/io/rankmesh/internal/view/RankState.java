@@ -51,8 +51,7 @@ public enum RankState {
     if (health.isStoppedOnRequest()) {
       return PENDING;
     }
-    return health instanceof ProcHealth.Exited
-            || health instanceof ProcHealth.Expired expired && expired.isPermanent()
+    return health instanceof ProcHealth.Exited || health instanceof ProcHealth.Expired
         ? LOST
         : UNREACHABLE;
   }

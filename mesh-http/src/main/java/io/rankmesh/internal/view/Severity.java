@@ -42,7 +42,7 @@ public enum Severity {
     if (states.contains(RankState.ACTOR_FAILED)) {
       return ACTORS_FAILED;
     }
-    if (!status.isUp() && !world.problems().isEmpty()) {
+    if (!status.isUp() && world.problems().first().isPresent()) {
       return RANKS_LOST; // their replacements have not joined
     }
     if (world.problems().groups().stream().anyMatch(failures -> isRecent(failures, now))) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldStatus;
@@ -71,20 +72,14 @@ public record WorldSummary(
       @JsonIgnore List<String> otherCauses) {
 
     static Ending of(FinishedWorld world) {
-      WorldSnapshot last = world.last();
-      List<String> problems = last.status().isUp() ? List.of() : last.problems().lines();
-      boolean isRankFailure =
-          !problems.isEmpty() && world.outcome() == FinishedWorld.Outcome.FAILED;
       return new Ending(
           world.id(),
           world.outcome(),
-          world.causes(),
+          world.causes().lines(),
           world.createdAt(),
           world.finishedAt(),
           world.exits().stream().map(exit -> new Exit(exit.ranks(), exit.text())).toList(),
-          world.causes().stream()
-              .filter(cause -> !isRankFailure && !problems.contains(cause))
-              .toList());
+          world.causes().others().stream().map(WorldCause::toString).toList());
     }
   }
 

@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.topology.Incarnation;
@@ -123,11 +125,14 @@ class EventViewTest {
     assertThat(keys(new WorldEvent.Checkpointed(Scenes.TRAIN.proc(0), "step 7")))
         .startsWith("{\"event\":\"checkpointed\"")
         .endsWith("\"proc\":\"train[0]\",\"rank\":0,\"checkpoint\":\"step 7\"}");
+    WorldProblems causes =
+        WorldProblems.none()
+            .with(List.of(new WorldCause.JobFailed("a"), new WorldCause.JobFailed("b")));
     assertThat(keys(new WorldEvent.Live(Scenes.TRAIN))).endsWith("\"world\":\"train\"}");
     assertThat(keys(new WorldEvent.Stopped(Scenes.TRAIN))).endsWith("\"world\":\"train\"}");
-    assertThat(keys(new WorldEvent.Unhealthy(Scenes.TRAIN, List.of("a", "b"))))
+    assertThat(keys(new WorldEvent.Unhealthy(Scenes.TRAIN, causes)))
         .endsWith("\"causes\":[\"a\",\"b\"]}");
-    assertThat(report(new WorldEvent.Evicted(Scenes.TRAIN, List.of("a", "b"))).text())
+    assertThat(report(new WorldEvent.Evicted(Scenes.TRAIN, causes)).text())
         .isEqualTo("12:00:00.500  train           evicted         a\n  b");
     assertThat(report(new WorldEvent.Live(Scenes.TRAIN)).text())
         .isEqualTo("12:00:00.500  train           live");

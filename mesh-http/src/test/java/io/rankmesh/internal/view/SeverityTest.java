@@ -44,7 +44,7 @@ class SeverityTest {
             world("b", UNHEALTHY, ALIVE, Optional.empty()),
             recovered("c", Duration.ofMinutes(1)),
             world("d", UNHEALTHY, ALIVE, Optional.of("actor d[0].a[0] failed")),
-            world("e", UNHEALTHY, new ProcHealth.Expired(false), Optional.empty()),
+            world("e", UNHEALTHY, new ProcHealth.Unreachable(), Optional.empty()),
             world("f", UNHEALTHY, CRASHED, Optional.empty()),
             world("g", new WorldStatus.Failed(), CRASHED, Optional.empty()));
 

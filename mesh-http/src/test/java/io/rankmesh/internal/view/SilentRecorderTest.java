@@ -7,6 +7,7 @@ import io.rankmesh.MeshException;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.FinishedWorld.Outcome;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.http.IsolatedNode;
 import io.rankmesh.testing.Waiting;
 import java.time.Instant;
@@ -53,7 +54,7 @@ class SilentRecorderTest {
               Scenes.UNHEALTHY,
               Outcome.FAILED,
               List.of(),
-              List.of(),
+              WorldProblems.none(),
               Instant.EPOCH,
               Instant.EPOCH);
       KnownWorld world = new KnownWorld(finished.last(), Optional.of(finished));

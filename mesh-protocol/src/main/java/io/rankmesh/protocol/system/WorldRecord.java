@@ -2,6 +2,7 @@ package io.rankmesh.protocol.system;
 
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.FailureGroup;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.protocol.RecordVersion;
 import io.rankmesh.protocol.host.HostNode;
@@ -145,5 +146,5 @@ public sealed interface WorldRecord extends MeshSerializable {
    * @param gracePeriod replaces the grace period of the world for this stop
    */
   record Ending(
-      Optional<List<String>> evictedFor, boolean everything, Optional<Duration> gracePeriod) {}
+      Optional<WorldProblems> evictedFor, boolean everything, Optional<Duration> gracePeriod) {}
 }

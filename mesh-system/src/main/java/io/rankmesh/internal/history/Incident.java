@@ -81,9 +81,9 @@ final class Incident {
     RankFailure first = group.first();
     if (first.lostHost().isPresent()) {
       String how =
-          first.health() instanceof ProcHealth.Expired expired
-              ? expired.isPermanent() ? "lost" : "unreachable"
-              : "shut down";
+          first.isUnreachable()
+              ? "unreachable"
+              : first.health() instanceof ProcHealth.Expired ? "lost" : "shut down";
       return how + " with host " + first.lostHost().get();
     }
     return first.actor().map(actor -> "actor " + actor.name() + " ").orElse("")

@@ -62,7 +62,7 @@ final class Timeline {
     } else if (event instanceof WorldEvent.Stopped) {
       world(now, "stopped", "stopped");
     } else if (event instanceof WorldEvent.Evicted evicted) {
-      String cause = evicted.causes().stream().findFirst().map(": "::concat).orElse("");
+      String cause = evicted.causes().lines().stream().findFirst().map(": "::concat).orElse("");
       world(now, "evicted", "evicted" + cause);
     } else if (event instanceof WorldEvent.Checkpointed saved) {
       String text = "committed checkpoint " + saved.checkpoint();

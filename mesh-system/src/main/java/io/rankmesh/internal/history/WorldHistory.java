@@ -107,7 +107,7 @@ public final class WorldHistory {
     } else if (state.status() instanceof WorldStatus.Completed && !isOver) {
       record(at, new WorldEvent.Completed(world));
     } else if (state.status() instanceof WorldStatus.Failed && !isOver) {
-      record(at, new WorldEvent.Failed(world, List.of()));
+      record(at, new WorldEvent.Failed(world, state.causes()));
     }
   }
 

@@ -10,7 +10,9 @@ import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.TimelineEntry;
 import io.rankmesh.admin.TimelineEntry.Kind;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.rootcause.RootCauses;
@@ -37,7 +39,7 @@ class TimelineTest {
     IntStream.range(4, 1000)
         .forEach(rank -> job.lose(rank, exit(1, "ConnectionError: connection closed by peer")));
     List<String> before = job.lines();
-    job.record(new WorldEvent.Evicted(WORLD, List.of()));
+    job.record(new WorldEvent.Evicted(WORLD, WorldProblems.none()));
 
     assertThat(job.lines()).hasSize(5).startsWith(before.toArray(String[]::new));
     assertThat(job.lines().get(1)).isEqualTo("START [0-999] started");
@@ -52,7 +54,9 @@ class TimelineTest {
   @DisplayName("an eviction is recorded with its cause")
   void namesTheCauseOfAnEviction() {
     Job job = new Job(1, 1);
-    job.record(new WorldEvent.Evicted(WORLD, List.of("its creator at a has terminated")));
+    job.record(
+        new WorldEvent.Evicted(
+            WORLD, WorldProblems.of(new WorldCause.CreatorLost("a", "has terminated"))));
 
     assertThat(job.lines()).endsWith("WORLD [] evicted: its creator at a has terminated");
   }
@@ -68,7 +72,7 @@ class TimelineTest {
     job.record(new WorldEvent.Live(WORLD));
     job.record(new WorldEvent.Checkpointed(WORLD.proc(0), "step-7"));
     job.seconds = 60;
-    job.lose(1, new ProcHealth.Expired(true, Optional.of("b")));
+    job.lose(1, new ProcHealth.Expired(Optional.of("b")));
     job.seconds = 65;
     job.join(1, "a");
     job.seconds = 66;

@@ -130,7 +130,7 @@ public record HostEvents(
     state.removed(node);
     state.hosts().on(node).ifPresent(host -> gone(host, now));
     state.hosts().reachable(node, true); // forgets the node
-    supervision.nodeReported(node, new ProcHealth.Expired(true), now);
+    supervision.nodeReported(node, new ProcHealth.Expired(), now);
     routing.detachedLost(node);
     shutdowns.nodeGone(node);
   }
@@ -147,7 +147,7 @@ public record HostEvents(
       }
       evictions.hostGone(world, now);
     }
-    supervision.ended(procs, new ProcHealth.Expired(true, Optional.of(host.node())), now);
+    supervision.ended(procs, new ProcHealth.Expired(Optional.of(host.node())), now);
     state.worldsOn(host).forEach(world -> world.hosts().remove(host));
     state.hosts().remove(host.node());
     drains.hostGone(host);

@@ -67,11 +67,7 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
     } else {
       world.ranks().transition(slot.get(), new Running(request));
     }
-    if (health(request) instanceof ProcHealth.Expired silent) {
-      world.failures().unreachable(world.slot(proc).orElseThrow().failure(silent, now));
-    } else {
-      world.failures().reachable(proc.rank().value());
-    }
+    world.failures().reachable(proc.rank().value());
     if (slot.filter(before -> before.state() instanceof Unknown).isEmpty()) {
       world.publish(
           new WorldEvent.ProcJoined(
@@ -83,6 +79,10 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
               slot.flatMap(ProcSlot::host)
                   .map(host -> host.node())
                   .filter(node -> !node.equals(request.node()))));
+    }
+    if (health(request) instanceof ProcHealth.Unreachable silent) {
+      world.failures().unreachable(world.slot(proc).orElseThrow().failure(silent, now));
+      world.publish(new WorldEvent.ProcUnreachable(proc, silent));
     }
     evictions.review(world, now);
   }

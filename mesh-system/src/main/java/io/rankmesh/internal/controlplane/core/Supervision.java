@@ -93,7 +93,7 @@ public record Supervision(
     Optional<JoinRequest> joined = slot(proc, start).flatMap(ProcSlot::joined);
     if (joined.isPresent()) {
       boolean isReachable = isResponsive && !state.hosts().isUnreachable(joined.get().member());
-      ProcHealth health = isReachable ? new ProcHealth.Alive() : new ProcHealth.Expired(false);
+      ProcHealth health = isReachable ? new ProcHealth.Alive() : new ProcHealth.Unreachable();
       state.ledger().update(proc, health).ifPresent(changed -> healthChanged(changed, now));
     }
   }
@@ -347,10 +347,12 @@ public record Supervision(
     if (isLost) {
       lost(world, slot.get(), after.health(), now);
     } else if (after.health() instanceof ProcHealth.Alive) {
-      world.failures().reachable(proc.rank().value());
+      if (world.failures().reachable(proc.rank().value()) && !world.isStopping()) {
+        world.publish(new WorldEvent.ProcReachable(proc));
+      }
     } else if (isFailure(world, slot.get(), after.health())) {
       world.failures().unreachable(slot.get().failure(after.health(), now));
-      world.publish(new WorldEvent.ProcLost(proc, after.health()));
+      world.publish(new WorldEvent.ProcUnreachable(proc, after.health()));
     }
   }
 }

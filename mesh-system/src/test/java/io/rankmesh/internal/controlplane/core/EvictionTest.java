@@ -72,7 +72,8 @@ class EvictionTest {
     scene.hostAnswers("p", Optional.of(TRAIN));
 
     assertThat(scene.events())
-        .endsWith(new WorldEvent.Evicted(TRAIN, List.of("proc train[0] exited with code 137")));
+        .last()
+        .hasToString("world train: evicted\n  proc train[0] exited with code 137");
     assertThat(scene.snapshots()).isEmpty();
     assertThat(scene.worlds.lookup(SECOND)).isEmpty();
     assertThat(scene.worlds.supervision(TRAIN))
@@ -115,7 +116,8 @@ class EvictionTest {
     scene.evictionIsDue(TRAIN);
     scene.hostAnswers("p", Optional.of(TRAIN));
     assertThat(scene.events())
-        .endsWith(new WorldEvent.Evicted(TRAIN, List.of("proc train[0] exited with code 3")));
+        .last()
+        .hasToString("world train: evicted\n  proc train[0] exited with code 3");
   }
 
   @Test
@@ -157,7 +159,7 @@ class EvictionTest {
     scene.evictionIsDue(TRAIN);
     scene.answers(SECOND);
     scene.hostAnswers("p", Optional.of(TRAIN));
-    assertThat(scene.events()).endsWith(new WorldEvent.Stopped(TRAIN));
+    assertThat(scene.events()).last().isInstanceOf(WorldEvent.Stopped.class);
     assertThat(scene.all(Effect.StopProc.class)).hasSize(1);
   }
 
@@ -238,7 +240,7 @@ class EvictionTest {
     scene.graceIsOver(EVAL);
 
     WorldEvent.Evicted end = (WorldEvent.Evicted) scene.events().get(scene.events().size() - 1);
-    assertThat(end.causes())
+    assertThat(end.causes().lines())
         .containsExactly("proc eval[0] exited with code 1, and 98 more ranks (1-98)");
   }
 }

@@ -61,7 +61,8 @@ class FailureHistoryTest {
 
     scene.evictionIsDue(TRAIN);
     scene.hostAnswers("p", Optional.of(TRAIN));
-    assertThat(((WorldEvent.Evicted) scene.events().get(scene.events().size() - 1)).causes())
+    assertThat(
+            ((WorldEvent.Evicted) scene.events().get(scene.events().size() - 1)).causes().lines())
         .first()
         .asString()
         .startsWith("proc train[17] exited with code 1: java.lang.IllegalStateException: no data");

@@ -50,8 +50,7 @@ class LateMessagesTest {
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
 
     scene.removed("same");
-    assertThat(scene.snapshot(TRAIN).procs().get(0).health())
-        .isEqualTo(new ProcHealth.Expired(true));
+    assertThat(scene.snapshot(TRAIN).procs().get(0).health()).isEqualTo(new ProcHealth.Expired());
   }
 
   @Test
@@ -87,7 +86,7 @@ class LateMessagesTest {
     scene.arrives(anotherLife(old));
 
     assertThat(scene.snapshot(TRAIN).procs().get(0).health())
-        .isEqualTo(new ProcHealth.Expired(true, Optional.of("h")));
+        .isEqualTo(new ProcHealth.Expired(Optional.of("h")));
     assertThat(scene.snapshot(TRAIN).pending().get(0).activity())
         .startsWith("lost before it joined");
     assertThat(scene.snapshot(TRAIN).hosts()).isEmpty();

@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
@@ -21,7 +23,6 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -194,7 +195,9 @@ class ManagingProcTest {
     assertThat(scene.events())
         .containsExactly(
             new WorldEvent.Evicted(
-                DRIVER.world(), List.of("its creator at akka://driver@10.0.0.9:1 has terminated")));
+                DRIVER.world(),
+                WorldProblems.of(
+                    new WorldCause.CreatorLost("akka://driver@10.0.0.9:1", "has terminated"))));
   }
 
   @Test

@@ -72,7 +72,7 @@ class MovedControlPlaneTest {
         .isInstanceOfSatisfying(
             WorldEvent.Evicted.class,
             evicted ->
-                assertThat(evicted.causes())
+                assertThat(evicted.causes().lines())
                     .containsExactly(
                         "proc train[1] exited with code 137",
                         "proc train[1] has not rejoined since it exited with code 137:"

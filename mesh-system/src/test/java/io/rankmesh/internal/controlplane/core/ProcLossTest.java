@@ -123,7 +123,7 @@ class ProcLossTest {
     scene.unreachable(ownNode(FIRST));
     assertThat(unhealthy())
         .extracting(ProcSupervisionState::health)
-        .containsExactly(new ProcHealth.Expired(false));
+        .containsExactly(new ProcHealth.Unreachable());
     assertThat(scene.status(TRAIN)).isInstanceOf(WorldStatus.Unhealthy.class);
 
     scene.reachable(ownNode(FIRST));
@@ -155,7 +155,7 @@ class ProcLossTest {
 
     assertThat(unhealthy())
         .extracting(ProcSupervisionState::health)
-        .containsExactly(new ProcHealth.Exited(exit(1)), new ProcHealth.Expired(true));
+        .containsExactly(new ProcHealth.Exited(exit(1)), new ProcHealth.Expired());
   }
 
   @Test
@@ -169,8 +169,8 @@ class ProcLossTest {
     assertThat(scene.events())
         .filteredOn(WorldEvent.ProcLost.class::isInstance)
         .containsExactlyInAnyOrder(
-            new WorldEvent.ProcLost(FIRST, new ProcHealth.Expired(true, Optional.of("h"))),
-            new WorldEvent.ProcLost(SECOND, new ProcHealth.Expired(true, Optional.of("h"))));
+            new WorldEvent.ProcLost(FIRST, new ProcHealth.Expired(Optional.of("h"))),
+            new WorldEvent.ProcLost(SECOND, new ProcHealth.Expired(Optional.of("h"))));
     assertThat(scene.snapshot(TRAIN).hosts()).isEmpty();
     scene.create(EVAL, 1, 1);
     assertThat(scene.spawned()).containsExactly("h: train[0] train[1]");

@@ -221,7 +221,8 @@ class ProgramWorldsTest {
 
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Failed());
     assertThat(scene.events())
-        .endsWith(new WorldEvent.Failed(TRAIN, List.of("proc train[3] exited with code 3")));
+        .last()
+        .hasToString("world train: FAILED\n  proc train[3] exited with code 3");
   }
 
   @Test
@@ -239,7 +240,7 @@ class ProgramWorldsTest {
     scene.hostAnswers(Q, Optional.of(TRAIN));
 
     assertThat(scene.snapshots()).isEmpty();
-    assertThat(scene.events()).endsWith(new WorldEvent.Stopped(TRAIN));
+    assertThat(scene.events()).last().isInstanceOf(WorldEvent.Stopped.class);
   }
 
   @Test

@@ -51,7 +51,9 @@ class ReportTest {
     assertThat(scene.events())
         .containsExactly(
             failureEvent("boom", 0),
-            new WorldEvent.Unhealthy(TRAIN, List.of("actor train[0].trainer[0] failed: boom")));
+            new WorldEvent.Unhealthy(TRAIN, scene.snapshot(TRAIN).causes()));
+    assertThat(scene.snapshot(TRAIN).causes())
+        .hasToString("actor train[0].trainer[0] failed: boom");
   }
 
   @Test
@@ -175,7 +177,7 @@ class ReportTest {
     scene.unreachable(ownNode(FIRST));
     scene.reports(report(FIRST, ALIVE, failed("boom")));
 
-    assertThat(unhealthy().get(0).health()).isEqualTo(new ProcHealth.Expired(false));
+    assertThat(unhealthy().get(0).health()).isEqualTo(new ProcHealth.Unreachable());
     assertThat(scene.deadlines()).containsExactly(new Deadline.Eviction(TRAIN));
   }
 

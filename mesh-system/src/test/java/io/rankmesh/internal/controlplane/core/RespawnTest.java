@@ -180,7 +180,7 @@ class RespawnTest {
         .isInstanceOfSatisfying(
             WorldEvent.Evicted.class,
             evicted ->
-                assertThat(evicted.causes())
+                assertThat(evicted.causes().lines())
                     .startsWith("proc train[3] exited with code 1")
                     .last()
                     .asString()

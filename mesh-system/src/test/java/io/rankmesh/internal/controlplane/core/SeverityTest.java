@@ -88,8 +88,8 @@ class SeverityTest {
   private static ProcHealth health(String name) {
     return switch (name) {
       case "alive" -> ALIVE;
-      case "unreachable" -> new ProcHealth.Expired(false);
-      case "removed" -> new ProcHealth.Expired(true);
+      case "unreachable" -> new ProcHealth.Unreachable();
+      case "removed" -> new ProcHealth.Expired();
       case "failure" -> new ProcHealth.ConnectionFailure("timed out");
       case "completed" -> new ProcHealth.Completed();
       case "exited" -> new ProcHealth.Exited(exit(1));

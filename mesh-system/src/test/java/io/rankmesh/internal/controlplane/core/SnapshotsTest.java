@@ -99,7 +99,7 @@ class SnapshotsTest {
         .satisfies(
             proc -> {
               assertThat(proc.labels()).isEqualTo(GPU);
-              assertThat(proc.health()).isEqualTo(new ProcHealth.Expired(false));
+              assertThat(proc.health()).isEqualTo(new ProcHealth.Unreachable());
             });
   }
 

@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -29,6 +29,7 @@ class WorldEventsTest {
     long start = scene.startOf(FIRST);
     scene.join(TRAIN, 2);
     scene.exits(SECOND, 9);
+    WorldProblems causes = scene.snapshot(TRAIN).causes();
     scene.stop(TRAIN);
     scene.hostAnswers("p", Optional.of(TRAIN));
     scene.answers(FIRST);
@@ -45,8 +46,9 @@ class WorldEventsTest {
             joined(SECOND, start, Optional.of("p")),
             new WorldEvent.Live(TRAIN),
             new WorldEvent.ProcLost(SECOND, new ProcHealth.Exited(exit(9))),
-            new WorldEvent.Unhealthy(TRAIN, List.of("proc train[1] exited with code 9")),
-            new WorldEvent.Stopped(TRAIN));
+            new WorldEvent.Unhealthy(TRAIN, causes),
+            new WorldEvent.Stopped(TRAIN, WorldProblems.of(causes.first().orElseThrow())));
+    assertThat(causes).hasToString("proc train[1] exited with code 9");
   }
 
   @Test
@@ -76,14 +78,18 @@ class WorldEventsTest {
     scene.reachable(ownNode(FIRST));
     scene.reachable(ownNode(FIRST));
 
-    ProcHealth unreachable = new ProcHealth.Expired(false);
     assertThat(scene.events())
+        .noneMatch(WorldEvent.ProcLost.class::isInstance)
+        .map(Object::toString)
         .containsExactly(
-            new WorldEvent.ProcLost(FIRST, unreachable),
-            new WorldEvent.Unhealthy(
-                TRAIN, List.of("proc train[0] is unreachable: its node does not respond")),
-            new WorldEvent.ProcLost(SECOND, unreachable),
-            new WorldEvent.Live(TRAIN));
+            "proc train[0] is unreachable: its node does not respond",
+            "world train: UNHEALTHY\n  proc train[0] is unreachable: its node does not respond",
+            "proc train[1] is unreachable: its node does not respond",
+            "world train: still UNHEALTHY\n  proc train[0] is unreachable: its node does not respond, and 1 more rank (1)",
+            "proc train[1] is reachable again",
+            "world train: still UNHEALTHY\n  proc train[0] is unreachable: its node does not respond",
+            "proc train[0] is reachable again",
+            "world train: LIVE");
   }
 
   @Test

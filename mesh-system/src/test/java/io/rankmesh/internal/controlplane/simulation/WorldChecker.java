@@ -170,8 +170,8 @@ final class WorldChecker {
     if (event instanceof WorldEvent.ProcJoined joined && history != null) {
       history.joined(joined.proc().rank().value());
     } else if (event instanceof WorldEvent.Evicted evicted) {
-      check(!evicted.causes().isEmpty(), "%s was evicted without a cause", evicted.world());
-      evictedFor(history, evicted.causes());
+      check(!evicted.causes().lines().isEmpty(), "%s was evicted without a cause", evicted.world());
+      evictedFor(history, evicted.causes().lines());
     } else if (event instanceof WorldEvent.ProcLost lost && !mesh.isDisturbed()) {
       check(
           lost.health().isStoppedOnRequest() || history.failures(lost.proc().rank().value()) > 0,

@@ -1,12 +1,15 @@
 package io.rankmesh.internal.controlplane.core.health;
 
 import io.rankmesh.admin.FailedActor;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldProblems.Restarts;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState.Ended;
 import io.rankmesh.internal.controlplane.core.state.RankState.Failed;
+import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
@@ -15,24 +18,23 @@ import io.rankmesh.protocol.system.WorldRecord.Death;
 import io.rankmesh.rootcause.FailureHistory;
 import io.rankmesh.rootcause.RootCauses;
 import io.rankmesh.topology.ActorId;
-import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Describes why a world is unhealthy, with the probable cause first. */
+/** Decides why a world is unhealthy. Events and snapshots take their causes from here. */
 public final class Causes {
   /**
-   * Maximum number of lines, so that an event about a lost host with thousands of procs stays
-   * small.
+   * Maximum number of {@link WorldCause}s, so that the events and the record of a world stay small.
    */
-  private static final int MAX_LINES = 20;
+  private static final int MAX_OTHERS = 20;
+
+  private static final int MAX_REASONS = 5;
 
   /** Maximum length of a reason, in characters. Snapshots contain one reason per proc. */
   private static final int MAX_CHARACTERS = 300;
@@ -40,7 +42,7 @@ public final class Causes {
   private Causes() {}
 
   /** Returns the failures of a world since it was last LIVE. */
-  static WorldProblems problems(WorldState world) {
+  static WorldProblems of(WorldState world) {
     FailureHistory failures = world.failures();
     WorldProblems problems = RootCauses.ofGroups(failures.all());
     return new WorldProblems(
@@ -48,7 +50,8 @@ public final class Causes {
         failures.omitted(),
         problems.first().flatMap(first -> restartsUsed(world, first.rank())),
         world.evictionAt(),
-        abandoned(world));
+        abandoned(world),
+        bounded(givenUp(world)));
   }
 
   private static Optional<Restarts> restartsUsed(WorldState world, int rank) {
@@ -68,47 +71,61 @@ public final class Causes {
         : RankSet.none();
   }
 
-  /** Describes the failures, followed by the ranks that were abandoned or have not rejoined. */
-  static List<String> of(WorldState world, Stream<ProcSupervisionState> unhealthy) {
-    List<String> causes = new ArrayList<>(problems(world).lines());
-    abandoned(world).stream()
-        .mapToObj(rank -> givenUp(world, rank))
-        .distinct()
-        .forEach(causes::add);
-    Set<ProcId> explained = unhealthy.map(ProcSupervisionState::proc).collect(Collectors.toSet());
-    world.goal().restarting().stream()
-        .filter(slot -> !explained.contains(slot.proc()))
-        .filter(slot -> slot.joined().isEmpty() && !(slot.state() instanceof Ended))
-        .forEach(slot -> causes.add(awaited(world, slot)));
-    return first(MAX_LINES + 1, causes);
+  /** Adds the ranks that have not rejoined, because no snapshot lists them after the eviction. */
+  static WorldProblems ofEviction(MeshState state, WorldState world) {
+    Stream<WorldCause> awaited =
+        world.goal().restarting().stream()
+            .filter(slot -> slot.joined().isEmpty() && !(slot.state() instanceof Ended))
+            .filter(
+                slot ->
+                    slot.state() instanceof Stopping
+                        || state
+                            .ledger()
+                            .state(slot.proc())
+                            .map(ProcSupervisionState::isHealthy)
+                            .orElse(true))
+            .map(slot -> awaited(world, slot));
+    return of(world).with(bounded(Stream.concat(givenUp(world), awaited)));
   }
 
-  private static String givenUp(WorldState world, int rank) {
+  private static List<WorldCause> bounded(Stream<WorldCause> causes) {
+    List<WorldCause> all = causes.toList();
+    return all.size() <= MAX_OTHERS
+        ? all
+        : Stream.concat(
+                all.stream().limit(MAX_OTHERS),
+                Stream.of(new WorldCause.Omitted(all.size() - MAX_OTHERS)))
+            .toList();
+  }
+
+  private static Stream<WorldCause> givenUp(WorldState world) {
+    return abandoned(world).stream().mapToObj(rank -> givenUp(world, rank)).distinct();
+  }
+
+  private static WorldCause givenUp(WorldState world, int rank) {
     List<Death> deaths = world.budget().of(rank);
     if (world.restartsJointly()) {
       Stream<String> reasons =
           deaths.stream().map(its -> "proc " + world.id().proc(its.rank()) + " " + its.reason());
-      return "world %s has exceeded its restart limit: %s".formatted(world.id(), joined(reasons));
+      return new WorldCause.WorldRestartLimit(world.id(), distinct(reasons));
     }
-    return "proc %s has exceeded its restart limit: it died %s times: %s"
-        .formatted(
-            world.id().proc(rank), deaths.size(), joined(deaths.stream().map(Death::reason)));
+    return new WorldCause.RankRestartLimit(
+        world.id().proc(rank), deaths.size(), distinct(deaths.stream().map(Death::reason)));
   }
 
-  private static String joined(Stream<String> reasons) {
-    return reasons.distinct().collect(Collectors.joining("; "));
+  private static List<String> distinct(Stream<String> reasons) {
+    return first(MAX_REASONS, reasons.distinct().toList());
   }
 
-  private static String awaited(WorldState world, ProcSlot slot) {
-    Optional<String> since =
+  private static WorldCause awaited(WorldState world, ProcSlot slot) {
+    Optional<String> death =
         world.budget().of(slot.rank()).stream()
-            .filter(death -> death.rank() == slot.rank())
+            .filter(its -> its.rank() == slot.rank())
             .reduce((earlier, later) -> later)
-            .filter(death -> world.goal().isRecovering(slot.rank()))
-            .map(death -> " since it " + death.reason());
-    String joined = slot.start() == ProcSlot.NEVER ? "joined yet" : "rejoined";
-    return "proc %s has not %s%s: %s"
-        .formatted(slot.proc(), joined, since.orElse(""), slot.state().doing());
+            .filter(last -> world.goal().isRecovering(slot.rank()))
+            .map(Death::reason);
+    return new WorldCause.NotJoined(
+        slot.proc(), slot.start() != ProcSlot.NEVER, death, slot.state().doing());
   }
 
   /** Returns the lines as the indented continuation of an error. */

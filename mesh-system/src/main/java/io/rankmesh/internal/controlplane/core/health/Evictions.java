@@ -1,7 +1,9 @@
 package io.rankmesh.internal.controlplane.core.health;
 
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -47,24 +49,33 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
       return;
     }
     WorldStatus status = status(world, now);
-    if (status.getClass() != world.status().getClass()) {
+    boolean isNew = status.getClass() != world.status().getClass();
+    if (isNew) {
       world.status(status);
+      world.changed();
       if (status instanceof WorldStatus.Live) {
         world.failures().recovered(now);
-      }
-      world.changed();
-      world.publish(event(world));
-      if (world.status().isOver()) {
+      } else if (status.isOver()) {
         world.evictAfter(state.limits().worldRetention(), now);
       }
     }
-    if (world.status().isOver()) {
-      return;
+    if (!status.isOver()) {
+      reviewDeadline(world, now);
     }
-    if (world.restartsJointly() && world.ranks().count(Failed.class) > 0) {
-      shutdowns.evict(world, causes(world)); // the other ranks can't continue alone
-      return;
+    boolean hasNewCauses =
+        world.failures().takeChanged() && status instanceof WorldStatus.Unhealthy;
+    if (isNew) {
+      world.publish(event(world));
+    } else if (hasNewCauses) {
+      world.publish(new WorldEvent.CausesChanged(world.id(), Causes.of(world)));
     }
+    if (!status.isOver() && world.restartsJointly() && world.ranks().count(Failed.class) > 0) {
+      shutdowns.evict(
+          world, Causes.ofEviction(state, world)); // the other ranks can't continue alone
+    }
+  }
+
+  private void reviewDeadline(WorldState world, Instant now) {
     boolean hasLost =
         unhealthy(world).anyMatch(proc -> !(proc.health() instanceof ProcHealth.Alive));
     if (!hasLost && !hasLostRanks(world)) {
@@ -118,8 +129,8 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
       return new WorldEvent.Completed(world.id());
     }
     return world.status() instanceof WorldStatus.Failed
-        ? new WorldEvent.Failed(world.id(), causes(world))
-        : new WorldEvent.Unhealthy(world.id(), causes(world));
+        ? new WorldEvent.Failed(world.id(), Causes.of(world))
+        : new WorldEvent.Unhealthy(world.id(), Causes.of(world));
   }
 
   /**
@@ -136,7 +147,7 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
         && (waitsForLease(world) || waitsForStop(world) || world.isDebugged())) {
       world.evictAfter(recoveryTime(world), now);
     } else {
-      shutdowns.evict(world, causes(world));
+      shutdowns.evict(world, Causes.ofEviction(state, world));
     }
   }
 
@@ -179,7 +190,8 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
       if (world.isOwnedBy(subscriber)) {
         OfReader.nameIn(world.labels()).ifPresent(reader -> abandonOutput(world, reader));
         if (!world.isStopping()) {
-          shutdowns.evict(world, List.of("its creator at " + subscriber.node() + " " + how));
+          shutdowns.evict(
+              world, WorldProblems.of(new WorldCause.CreatorLost(subscriber.node(), how)));
         }
       }
     }
@@ -189,10 +201,6 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     for (HostNode host : world.hosts().byRank().values()) {
       state.emit(new Effect.AbandonOutput(host, world.id(), reader));
     }
-  }
-
-  public List<String> causes(WorldState world) {
-    return Causes.of(world, unhealthy(world));
   }
 
   /** Returns the unhealthy procs, except those that were asked to stop. */

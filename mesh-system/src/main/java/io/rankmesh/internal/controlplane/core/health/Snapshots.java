@@ -58,7 +58,7 @@ public record Snapshots(MeshState state) {
         hosts,
         procs,
         world.shape().isKnown() ? pending(world, slots) : List.of(),
-        Causes.problems(world),
+        Causes.of(world),
         world.respawns(),
         state.gracePeriod(world));
   }

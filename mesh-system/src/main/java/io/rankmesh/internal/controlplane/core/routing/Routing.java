@@ -150,8 +150,7 @@ public final class Routing {
    */
   private void unbind(Set<ProcId> recipients, MeshName prefix, List<ProcSupervisionState> gone) {
     Set<Long> ended = nodes(gone, this::hasProcessExited);
-    Set<Long> removed =
-        nodes(gone, proc -> proc.health() instanceof ProcHealth.Expired lost && lost.isPermanent());
+    Set<Long> removed = nodes(gone, proc -> proc.health() instanceof ProcHealth.Expired);
     Optional<ProcLost> loss =
         gone.stream().filter(last -> last.proc().equals(prefix)).findAny().map(this::loss);
     send(addresses(recipients), new Unbind(state.epoch(), prefix, ended, removed, loss));

@@ -2,9 +2,11 @@ package io.rankmesh.internal.controlplane.core.shutdown;
 
 import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.core.state.WorldShutdown;
 import io.rankmesh.topology.ProcId;
 import java.util.BitSet;
 import java.util.List;
@@ -17,13 +19,13 @@ final class LastStates {
   private LastStates() {}
 
   /**
-   * Returns the state in which a world has ended.
+   * Returns the state in which a world has ended. If its stop began before a failover, only the
+   * failed ranks are listed.
    *
-   * @param before the state when the stop began; empty if it began before a failover, in which case
-   *     only the failed ranks are listed
    * @param after the state when the stop is complete
    */
-  static WorldSnapshot of(Optional<WorldSnapshot> before, WorldSnapshot after) {
+  static WorldSnapshot of(WorldShutdown shutdown, WorldSnapshot after) {
+    Optional<WorldSnapshot> before = shutdown.before();
     BitSet failedSince = lost(after);
     before.ifPresent(state -> failedSince.andNot(lost(state)));
     Map<ProcId, ProcInfo> procs = new TreeMap<>();
@@ -43,9 +45,22 @@ final class LastStates {
         state.hosts(),
         List.copyOf(procs.values()),
         state.pending(),
-        after.problems(),
+        problems(shutdown, after),
         state.restartsLostRanks(),
         state.gracePeriod());
+  }
+
+  /**
+   * Failures that are reported during the stop count, because the first cause may be among them. An
+   * eviction keeps its causes even if its unreachable ranks have returned since.
+   */
+  private static WorldProblems problems(WorldShutdown shutdown, WorldSnapshot after) {
+    WorldProblems last = after.problems();
+    return shutdown
+        .ending()
+        .evictedFor()
+        .map(causes -> last.first().isPresent() ? last.with(causes.others()) : causes)
+        .orElse(last);
   }
 
   /** A world counts as unhealthy if an actor failure was reported during its stop. */

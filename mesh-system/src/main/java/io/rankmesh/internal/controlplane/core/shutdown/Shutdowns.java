@@ -2,6 +2,7 @@ package io.rankmesh.internal.controlplane.core.shutdown;
 
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ShutdownReport;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.core.routing.Routing;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -106,7 +107,7 @@ public final class Shutdowns {
   }
 
   /** Stops the remaining procs of a world that has not recovered in time. */
-  public void evict(WorldState world, List<String> causes) {
+  public void evict(WorldState world, WorldProblems causes) {
     stop(world, new Ending(Optional.of(causes), false, Optional.empty()));
     if (world.managesSystem()) {
       stopEverything();
@@ -358,8 +359,8 @@ public final class Shutdowns {
 
   /** The hosts that have stopped with the world are forgotten, unless a drain still awaits them. */
   private void remove(WorldState world, WorldShutdown shutdown) {
+    WorldSnapshot last = LastStates.of(shutdown, snapshots.apply(world));
     if (world.request().isPresent()) {
-      WorldSnapshot last = LastStates.of(shutdown.before(), snapshots.apply(world));
       state.emit(new Effect.Archive(new LastState(last)));
     }
     routing.worldRemoved(world);
@@ -369,7 +370,7 @@ public final class Shutdowns {
           .filter(host -> host.dedicated().isPresent() && !state.hosts().isDraining(host))
           .forEach(host -> state.hosts().remove(host.node()));
     }
-    world.publish(shutdown.end());
+    world.publish(shutdown.end(last.causes()));
   }
 
   private void replyToWaiters() {

@@ -214,6 +214,6 @@ public final class HostPool {
 
   /** Returns the health of the procs on an unreachable node, which names the host on it. */
   public ProcHealth unreachableHealth(ClusterNode node) {
-    return new ProcHealth.Expired(false, on(node).map(HostNode::node));
+    return new ProcHealth.Unreachable(on(node).map(HostNode::node));
   }
 }

@@ -118,8 +118,7 @@ public final class RankTable {
   public boolean mayStillRun(ProcSlot slot) {
     return !world.respawns()
         && slot.state() instanceof Ended ended
-        && ended.health() instanceof ProcHealth.Expired expired
-        && expired.isPermanent()
+        && ended.health() instanceof ProcHealth.Expired
         && slot.host().filter(mesh.hosts()::contains).isEmpty();
   }
 

@@ -160,9 +160,7 @@ public final class SupervisionLedger {
    */
   public static ProcHealth after(ProcHealth known, ProcHealth reported) {
     boolean recovers =
-        known instanceof ProcHealth.Expired expired
-            && !expired.isPermanent()
-            && reported instanceof ProcHealth.Alive;
+        known instanceof ProcHealth.Unreachable && reported instanceof ProcHealth.Alive;
     return recovers || rank(reported) > rank(known) ? reported : known;
   }
 
@@ -175,8 +173,11 @@ public final class SupervisionLedger {
     if (health instanceof ProcHealth.Alive) {
       return 0;
     }
-    if (health instanceof ProcHealth.Expired expired) {
-      return expired.isPermanent() ? GONE : 1;
+    if (health instanceof ProcHealth.Unreachable) {
+      return 1;
+    }
+    if (health instanceof ProcHealth.Expired) {
+      return GONE;
     }
     return health instanceof ProcHealth.ConnectionFailure ? 2 : GONE + 1;
   }

@@ -4,6 +4,7 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostStopResult;
@@ -90,16 +91,15 @@ public final class WorldShutdown {
       return "mesh: it was stopped before the drain was complete";
     }
     String how = isEviction() ? "evicted" : "stopped";
-    String causes = ending.evictedFor().map(its -> ":\n  " + String.join("\n  ", its)).orElse("");
+    String causes = ending.evictedFor().map(its -> ":\n  " + its).orElse("");
     return "world " + world + ": it was " + how + " before the change was complete" + causes;
   }
 
   /** Returns the event that subscribers receive when the stop is complete. */
-  public WorldEvent.Change end() {
-    return ending
-        .evictedFor()
-        .<WorldEvent.Change>map(causes -> new WorldEvent.Evicted(world, causes))
-        .orElseGet(() -> new WorldEvent.Stopped(world));
+  public WorldEvent.Change end(WorldProblems causes) {
+    return isEviction()
+        ? new WorldEvent.Evicted(world, causes)
+        : new WorldEvent.Stopped(world, causes);
   }
 
   public void awaitProc(JoinRequest proc) {
