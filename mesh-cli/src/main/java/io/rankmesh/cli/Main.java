@@ -167,7 +167,13 @@ public final class Main {
         "Enable it with `source <(mesh completion)`."
       })
   void completion() {
-    spec.commandLine().getOut().println(AutoComplete.bash("mesh", spec.commandLine()));
+    // Picocli passes file names to `compgen -W`, which runs the commands in them. Without these
+    // candidates, the shell completes file names itself.
+    String script =
+        AutoComplete.bash("mesh", spec.commandLine())
+            .replace("positionals=$( compgen -f -- \"${curr_word}\" )", "positionals=''")
+            .replaceFirst("\n", "\n# shellcheck disable=SC2207\n");
+    spec.commandLine().getOut().println(script);
   }
 
   /** Provides the versions, one per line. */

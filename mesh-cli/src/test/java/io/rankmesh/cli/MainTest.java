@@ -103,6 +103,21 @@ class MainTest {
   }
 
   @Test
+  void completionNeverRunsAFileName() throws IOException {
+    Main.run("completion");
+    Files.writeString(directory.resolve("script"), text(out));
+    Files.createFile(directory.resolve("a$(touch proof)"));
+    String tab =
+        ". ./script; compopt() { :; }; COMP_WORDS=(mesh new a) COMP_CWORD=2 COMP_LINE='mesh new a';"
+            + " _complete_mesh";
+
+    Process bash = new ProcessBuilder("bash", "-c", tab).directory(directory.toFile()).start();
+
+    assertThat(bash.onExit().join().getErrorStream()).isEmpty();
+    assertThat(directory.resolve("proof")).doesNotExist();
+  }
+
+  @Test
   void printsTheUsageWithoutACommand() {
     assertThat(Main.run()).isEqualTo(2);
     assertThat(text(err)).startsWith("Usage: mesh");
