@@ -50,7 +50,7 @@ public final class PrivateDirectory {
     if (!Files.isDirectory(directory)) {
       Files.createDirectories(directory, permissions("rwx------"));
     }
-    if (POSIX && !(isOwn(directory.toRealPath()) && allowsAtMost(directory, "rwxr-xr-x"))) {
+    if (POSIX && !(isTrusted(directory) && allowsAtMost(directory, "rwxr-xr-x"))) {
       throw new IOException(directory + " is owned or writable by other users");
     }
     restrict(directory);
@@ -134,6 +134,11 @@ public final class PrivateDirectory {
     }
     lock.close();
     return Optional.empty();
+  }
+
+  /** The owner of a symbolic link can point it elsewhere at any time. */
+  private static boolean isTrusted(Path path) throws IOException {
+    return (isOwn(path) || owner(path).equals(ROOT)) && isOwn(path.toRealPath());
   }
 
   private static boolean isOwn(Path path) throws IOException {

@@ -1,9 +1,12 @@
 package io.rankmesh.internal.os;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.DisplayName;
@@ -20,5 +23,17 @@ class PrivateDirectoryTest {
 
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)))
         .isEqualTo("rwx------");
+  }
+
+  @Test
+  @DisplayName("SY-10: a link of another user is refused, wherever it points at the moment")
+  void refusesAForeignLink(@TempDir Path directory) throws IOException {
+    assumeTrue(PrivateDirectory.user().equals("root"), "only root can give a link away");
+    Path link = Files.createSymbolicLink(directory.resolve("link"), directory);
+    Files.setAttribute(link, "unix:uid", 65534, LinkOption.NOFOLLOW_LINKS);
+
+    assertThatIOException()
+        .isThrownBy(() -> PrivateDirectory.create(link))
+        .withMessageContaining("other users");
   }
 }
