@@ -99,10 +99,7 @@ final class ChildLauncher {
     this.outputs = outputs;
     this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
     this.processes =
-        new ProcLauncher(
-            setup.settings().outputTimeout(),
-            setup.settings().stderrTailLines(),
-            setup.settings().orphanGrace());
+        new ProcLauncher(setup.settings().outputTimeout(), setup.settings().stderrTailLines());
     String address = AddressFromURIString.parse(setup.node()).host().get();
     this.programs = new ProgramLauncher(processes, address, blocking);
     this.starts = new StartLimiter(setup.settings().concurrentStarts());
@@ -372,8 +369,7 @@ final class ChildLauncher {
   }
 
   /**
-   * Leaves all processes to the guard, which terminates them as if this JVM had exited. This
-   * includes processes that are still being launched.
+   * Kills all processes as if this JVM had exited, including those that are still being launched.
    */
   void close(Collection<RunningChild> running) {
     List<CompletableFuture<?>> launches = new ArrayList<>();

@@ -339,9 +339,7 @@ final class ChildSupervisor {
     }
   }
 
-  /**
-   * Terminates all processes because the host is shutting down. LOCAL procs stop with its agent.
-   */
+  /** Kills all processes because the host is shutting down. LOCAL procs stop with its agent. */
   void close() {
     launcher.close(running.values());
     leased.close();

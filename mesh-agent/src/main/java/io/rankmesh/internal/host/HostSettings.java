@@ -21,8 +21,6 @@ import java.util.Optional;
  * @param output where and how long the output of processes is kept
  * @param endedProcs number of exited procs that are kept
  * @param outputTimeout time for which processes wait while the host's output is blocked
- * @param orphanGrace time that processes get to exit after their host is gone, before and after
- *     SIGTERM
  * @param labels labels of every proc on the host
  * @param jvmOptions options of every JVM proc
  * @param concurrentStarts maximum number of JVM procs that start at the same time
@@ -36,7 +34,6 @@ public record HostSettings(
     OutputSettings output,
     int endedProcs,
     Duration outputTimeout,
-    Duration orphanGrace,
     Labels labels,
     List<String> jvmOptions,
     int concurrentStarts,
@@ -57,7 +54,6 @@ public record HostSettings(
         OutputSettings.from(root),
         in.integer("advanced.max-exited-procs", 0, 100_000),
         in.duration("advanced.output-timeout"),
-        in.duration("advanced.orphan-grace"),
         new Labels(in.textsByName("labels")),
         in.texts("jvm.options"),
         concurrentStarts(in.integer("advanced.concurrent-jvm-starts", 0, 10_000)),

@@ -109,8 +109,7 @@ final class LeasedProcs {
     current.filter(LeaseTerm::hasExpired).ifPresent(this::expire);
     Duration remaining = setup.lease().remaining();
     if (current.isEmpty() && remaining.compareTo(Duration.ZERO) > 0) {
-      current =
-          Optional.of(new LeaseTerm(setup.lease()::remaining, setup.settings().orphanGrace()));
+      current = Optional.of(new LeaseTerm(setup.lease()::remaining));
     }
     current.ifPresent(
         term -> {

@@ -102,6 +102,16 @@ public record ProcessState(long pid, String command, char state, long ticks) {
         .findFirst();
   }
 
+  /** Returns whether a process runs as the user of this JVM; false without {@code /proc}. */
+  public static boolean isOwn(long pid) {
+    try {
+      return Files.getAttribute(Path.of("/proc/" + pid), "unix:uid")
+          .equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /** Returns whether a process is in this process group; false without {@code /proc}. */
   public static boolean isInGroup(long pid, long group) {
     return field(pid, GROUP).equals(Long.toString(group));
@@ -187,6 +197,7 @@ public record ProcessState(long pid, String command, char state, long ticks) {
       return Optional.empty();
     }
     return link(pid, "fd/" + Long.parseUnsignedLong(call[1].substring("0x".length()), 16))
+        .map(name -> name.contains(NamedPipes.DIRECTORY_PREFIX) ? "pipe" : name)
         .map(name -> ON_FILES.get(call[0]) + " " + name.replaceFirst(":\\[\\d+\\]$", ""));
   }
 

@@ -1,6 +1,6 @@
 /**
  * Facilities of the operating system for which the JDK has no direct API: private directories,
- * ports outside the ephemeral range, and what Linux reports about processes. This package depends
- * on no other part of the mesh.
+ * named pipes, ports outside the ephemeral range, and what Linux reports about processes. This
+ * package depends on no other part of the mesh.
  */
 package io.rankmesh.internal.os;

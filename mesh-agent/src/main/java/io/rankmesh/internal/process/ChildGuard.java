@@ -11,13 +11,11 @@ import java.util.function.Supplier;
 /**
  * Ensures that no child outlives this JVM or its lease (docs/adr/0010). A small shell process,
  * {@code guard.sh}, is notified of each child. It detects the exit of this JVM by EOF on its input.
- * The children then have a grace period to exit by themselves. The guard sends SIGTERM to the
- * others, and kills them after another grace period. If they have a lease, its expiry or the exit
- * of this JVM kills them immediately, even if this JVM is paused.
+ * It then kills the children and their descendants. It does the same when their lease expires, even
+ * if this JVM is paused.
  *
- * <p>The same applies to descendants. Those whose parent has exited, and children that are forked
- * but not registered yet, are found by their {@link OrphanReaper#MARK}, which requires {@code
- * /proc}.
+ * <p>Daemons, and children that are forked but not registered yet, are found by their {@link
+ * OrphanReaper#MARK}, which requires {@code /proc}.
  *
  * <p>The guard runs from the first launch until no child is left, and is replaced if it exits
  * before. Thread-safe.
@@ -27,7 +25,6 @@ final class ChildGuard implements AutoCloseable {
   private static final Duration MIN_LIFE = Duration.ofSeconds(1);
 
   private final String marks = UUID.randomUUID() + ".";
-  private final Duration grace;
   private final Supplier<Duration> lease;
   private final Duration minLife;
   private final OrphanReaper orphans = new OrphanReaper();
@@ -40,19 +37,16 @@ final class ChildGuard implements AutoCloseable {
   private boolean expired;
   private boolean closed;
 
-  ChildGuard(Duration grace, Supplier<Duration> lease) {
-    this(grace, lease, MIN_LIFE);
+  ChildGuard(Supplier<Duration> lease) {
+    this(lease, MIN_LIFE);
   }
 
   /**
-   * @param grace time in whole seconds that the children get to exit by themselves, and again after
-   *     SIGTERM
    * @param lease returns how long the children may still run
    * @param minLife a guard that exits sooner than this is replaced only with the next child or
    *     renewal
    */
-  ChildGuard(Duration grace, Supplier<Duration> lease, Duration minLife) {
-    this.grace = grace;
+  ChildGuard(Supplier<Duration> lease, Duration minLife) {
     this.lease = lease;
     this.minLife = minLife;
   }
@@ -73,7 +67,7 @@ final class ChildGuard implements AutoCloseable {
   }
 
   /**
-   * Registers a child. Its mark may be from another guard.
+   * Registers a child.
    *
    * @throws IOException if the launcher is closed, or no guard is running and none can be started
    */
@@ -83,7 +77,7 @@ final class ChildGuard implements AutoCloseable {
       throw new IOException("the launcher is closed");
     }
     if (isRunning()) {
-      guard.orElseThrow().add(child.pid(), mark);
+      guard.orElseThrow().add(child.pid());
     } else {
       start();
     }
@@ -116,7 +110,7 @@ final class ChildGuard implements AutoCloseable {
     return expired || guard.filter(GuardProcess::hasExpired).isPresent();
   }
 
-  /** Stops the guard and the remaining children, as if this JVM had exited. */
+  /** Ends the guard and kills the remaining children, as if this JVM had exited. */
   @Override
   public synchronized void close() {
     closed = true;
@@ -129,9 +123,9 @@ final class ChildGuard implements AutoCloseable {
   }
 
   private void start() throws IOException {
-    GuardProcess next = new GuardProcess(marks, grace, lease);
+    GuardProcess next = new GuardProcess(marks, lease);
     long began = System.nanoTime();
-    children.forEach((mark, child) -> child.ifPresent(forked -> next.add(forked.pid(), mark)));
+    children.values().forEach(child -> child.ifPresent(forked -> next.add(forked.pid())));
     replaceBy(Optional.of(next));
     next.process().onExit().thenRun(() -> onExit(Duration.ofNanos(System.nanoTime() - began)));
   }

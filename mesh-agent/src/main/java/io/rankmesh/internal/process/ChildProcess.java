@@ -31,8 +31,6 @@ public final class ChildProcess {
    */
   private static final Duration SLOW_EXIT = Duration.ofSeconds(15);
 
-  // Signals are sent through the handle. Process.destroy would also close the pipes, and the last
-  // output of the child would be lost.
   private final ProcessHandle handle;
   private final ProcessTree tree;
   private final Process process;
@@ -44,7 +42,6 @@ public final class ChildProcess {
 
   private volatile boolean isStoppedByHost;
   private volatile Optional<Instant> exitedAt = Optional.empty();
-  private volatile boolean isWritten;
 
   /**
    * Monitors a process.
@@ -65,9 +62,6 @@ public final class ChildProcess {
             .thenCompose(
                 exited -> {
                   exitedAt = isStoppedByHost ? Optional.empty() : Optional.of(WallClock.now());
-                  if (!isWritten) { // otherwise a blocked write would block this thread, too
-                    closeInput(exited);
-                  }
                   return tree.whenStopped();
                 })
             .thenCompose(exited -> orphans.end(process.exitValue() == 0))
@@ -98,7 +92,7 @@ public final class ChildProcess {
 
   /** Closes the standard input of the process. */
   public void closeInput() {
-    closeInput(process);
+    write(new byte[0]);
   }
 
   /**
@@ -108,7 +102,6 @@ public final class ChildProcess {
    * @return false if the process has exited or closed its input
    */
   public boolean write(byte[] bytes) {
-    isWritten = true;
     try {
       if (bytes.length == 0) {
         process.getOutputStream().close();
@@ -192,18 +185,6 @@ public final class ChildProcess {
       tree.signal(signal.name());
     } else if (handle.isAlive()) {
       Signals.send(List.of(pid()), signal.name());
-    }
-  }
-
-  /**
-   * Closes the input, so that grandchildren detect the exit of their parent. The JDK also closes
-   * the input, but only after the outputs, and these stay open until no grandchild holds them.
-   */
-  private static void closeInput(Process exited) {
-    try {
-      exited.getOutputStream().close();
-    } catch (IOException e) {
-      // Nothing was ever written, so nothing is lost.
     }
   }
 

@@ -42,18 +42,17 @@ final class GuardProcess {
   private String deadline;
 
   /** Starts a guard. It knows its deadline even if this JVM is paused before it sends a line. */
-  GuardProcess(String marks, Duration grace, Supplier<Duration> lease) throws IOException {
+  GuardProcess(String marks, Supplier<Duration> lease) throws IOException {
     this.lease = lease;
     this.deadline = currentDeadline();
     List<String> command = new ArrayList<>();
     if (Files.isExecutable(Path.of(ShellCommand.NEW_SESSION))) {
       command.add(ShellCommand.NEW_SESSION); // not paused with the host's process group
     }
-    command.addAll(List.of("/bin/sh", "-c", "eval \"$MESH_GUARD\"", "mesh-guard"));
-    command.addAll(List.of(Long.toString(grace.toSeconds()), marks, deadline));
+    command.addAll(List.of("/bin/sh", "-c", SCRIPT, "mesh-guard", deadline));
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put(OrphanReaper.MARK, mark);
-    builder.environment().put("MESH_GUARD", SCRIPT);
+    builder.environment().put("MESH_GUARD", marks); // other users can read arguments
     builder.redirectError(ProcessBuilder.Redirect.DISCARD);
     this.process = builder.start();
     this.writer =
@@ -76,8 +75,8 @@ final class GuardProcess {
     return mark;
   }
 
-  void add(long pid, String itsMark) {
-    send("+ " + pid + " " + itsMark);
+  void add(long pid) {
+    send("+ " + pid);
   }
 
   void remove(long pid) {
@@ -153,12 +152,13 @@ final class GuardProcess {
     return thread;
   }
 
+  /** Returns the script without comments and indentation, because {@code ps} shows it. */
   private static String script() {
     try (InputStream in = GuardProcess.class.getResourceAsStream("guard.sh")) {
       if (in == null) {
         throw new IllegalStateException("guard.sh is not on the class path");
       }
-      return new String(in.readAllBytes(), UTF_8);
+      return new String(in.readAllBytes(), UTF_8).replaceAll("(?m)^ *(#.*\n)?", "");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

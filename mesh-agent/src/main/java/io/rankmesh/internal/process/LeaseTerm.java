@@ -17,11 +17,10 @@ public final class LeaseTerm implements AutoCloseable {
 
   /**
    * @param lease returns the time until the host's lease expires
-   * @param orphanGrace as for {@link ProcLauncher}; it never extends the lease
    */
-  public LeaseTerm(Supplier<Duration> lease, Duration orphanGrace) {
+  public LeaseTerm(Supplier<Duration> lease) {
     this.lease = lease;
-    this.guard = new ChildGuard(orphanGrace, this::remaining);
+    this.guard = new ChildGuard(this::remaining);
   }
 
   private Duration remaining() {
@@ -66,10 +65,10 @@ public final class LeaseTerm implements AutoCloseable {
     return guard;
   }
 
-  /** Kills the remaining processes; after a grace period if the lease is unlimited. */
+  /** Kills the remaining processes. */
   @Override
   public void close() {
-    guard.renew();
+    guard.renew(); // replaces a missing guard
     guard.close();
   }
 }

@@ -1,12 +1,9 @@
 package io.rankmesh.internal.process;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,14 +17,12 @@ import java.util.concurrent.ThreadPoolExecutor;
  * which they inherit and whose value is unique for each launch.
  *
  * <p>Requires {@code /proc} and does nothing without it. Does not find processes that have
- * overwritten their environment. One scan of all processes serves all children that exited before
- * it.
+ * overwritten their environment or changed their user. One scan of all processes serves all
+ * children that exited before it.
  */
 final class OrphanReaper {
   /** Identifies a launch. Not part of {@link ProcEnvironment}, which identifies the proc. */
   static final String MARK = "RANKMESH_LAUNCH";
-
-  private static final Path PROC = Path.of("/proc");
 
   /**
    * Maximum number of scans. Processes that fork faster than they can be scanned are left running.
@@ -91,21 +86,10 @@ final class OrphanReaper {
 
   /**
    * Returns the mark of a process; empty if it has none, has exited, or belongs to another user.
+   * Root could read any environment, but another user can copy a mark, or make the read endless.
    */
   private static String markOf(long pid) {
-    try {
-      Path file = PROC.resolve(pid + "/environ");
-      String variables = "\0" + new String(Files.readAllBytes(file), ISO_8859_1);
-      int at = variables.indexOf("\0" + MARK + "=");
-      if (at < 0) {
-        return "";
-      }
-      int begin = at + MARK.length() + 2;
-      int end = variables.indexOf('\0', begin);
-      return variables.substring(begin, end < 0 ? variables.length() : end);
-    } catch (IOException e) {
-      return "";
-    }
+    return ProcessState.isOwn(pid) ? ProcessState.variable(pid, MARK).orElse("") : "";
   }
 
   private static Thread thread(Runnable sweeping) {

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.process;
 
+import io.rankmesh.internal.os.NamedPipes;
 import io.rankmesh.internal.os.OomKills;
-import io.rankmesh.internal.process.environment.JvmCommand;
 import io.rankmesh.internal.process.output.ProcessOutput;
 import io.rankmesh.internal.process.output.ProcessPipes;
 import io.rankmesh.internal.shell.ShellCommand;
@@ -17,15 +17,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts the processes of procs and reads their output. Ensures that no process outlives this JVM
- * ({@link ChildGuard}), and that no descendant outlives the process that started it ({@link
- * OrphanReaper}). Thread-safe.
+ * ({@link ParentThreads}, {@link ChildGuard}), and that no descendant outlives the process that
+ * started it ({@link OrphanReaper}). Thread-safe.
  */
 public final class ProcLauncher implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ProcLauncher.class);
 
   private final Duration outputTimeout;
   private final int stderrTailLines;
-  private final ChildGuard unleased;
+  private final ChildGuard unleased = new ChildGuard(() -> GuardProcess.FOREVER);
+  private final ParentThreads parents = new ParentThreads();
   private final OrphanReaper reaper = new OrphanReaper();
   private final OomKills oomKills = OomKills.ofThisCgroup();
 
@@ -35,13 +36,10 @@ public final class ProcLauncher implements AutoCloseable {
    * @param outputTimeout maximum time that the exit of a child waits for its output
    * @param stderrTailLines number of stderr lines in an exit; together they have at most 16,384
    *     characters
-   * @param orphanGrace time in whole seconds that children get to exit after this JVM has exited,
-   *     and again after SIGTERM
    */
-  public ProcLauncher(Duration outputTimeout, int stderrTailLines, Duration orphanGrace) {
+  public ProcLauncher(Duration outputTimeout, int stderrTailLines) {
     this.outputTimeout = outputTimeout;
     this.stderrTailLines = stderrTailLines;
-    this.unleased = new ChildGuard(orphanGrace, () -> GuardProcess.FOREVER);
   }
 
   /**
@@ -69,20 +67,19 @@ public final class ProcLauncher implements AutoCloseable {
     ChildGuard guard = term.map(LeaseTerm::guard).orElse(unleased);
     String mark = guard.prepare();
     builder.environment().put(OrphanReaper.MARK, mark);
-    ProcessPipes pipes = new ProcessPipes(proc.toString(), output, outputTimeout, stderrTailLines);
+    ProcessPipes pipes;
     Process process;
-    try {
+    try (NamedPipes named = new NamedPipes(builder)) {
+      pipes = new ProcessPipes(proc.toString(), named, output, outputTimeout, stderrTailLines);
       if (term.isPresent()) {
         term.get().require();
       }
-      process = JvmCommand.start(builder);
+      process = parents.start(builder);
     } catch (IOException e) {
-      pipes.cancel();
       guard.forget(mark);
       String reason = String.valueOf(e.getMessage()).lines().collect(Collectors.joining(" "));
       throw new IOException(reason, e);
     }
-    pipes.connect(process);
     Orphans orphans = new Orphans(process.pid(), reaper, mark, pipes);
     if (term.filter(LeaseTerm::hasExpired).isPresent()) { // this JVM was paused during the fork
       process.toHandle().destroyForcibly();
@@ -94,13 +91,11 @@ public final class ProcLauncher implements AutoCloseable {
     return child;
   }
 
-  /**
-   * Terminates the remaining processes within seconds. Must not be called while a launch is in
-   * progress.
-   */
+  /** Kills the remaining processes. Must not be called while a launch is in progress. */
   @Override
   public void close() {
     unleased.close();
+    parents.close();
   }
 
   private void register(ChildGuard guard, String mark, ProcessHandle process, ProcId proc) {

@@ -40,7 +40,7 @@ final class ProcessTree {
     if (isTerminated.getAndSet(true)) {
       return;
     }
-    List<ProcessHandle> descendants = root.descendants().toList();
+    List<ProcessHandle> descendants = descendants();
     awaited.addAll(descendants);
     try {
       Signals.send(targets(descendants), "TERM", "CONT");
@@ -52,7 +52,7 @@ final class ProcessTree {
 
   /** Sends a signal, such as {@code STOP}. */
   void signal(String name) throws IOException {
-    Signals.send(targets(root.descendants().toList()), name);
+    Signals.send(targets(descendants()), name);
   }
 
   /**
@@ -61,7 +61,9 @@ final class ProcessTree {
    */
   private List<Long> targets(List<ProcessHandle> descendants) {
     List<Long> targets = new ArrayList<>();
-    targets.add(-root.pid());
+    if (!isPidReused()) {
+      targets.add(-root.pid());
+    }
     descendants.stream()
         .filter(process -> !isInGroup(process))
         .forEach(process -> targets.add(process.pid()));
@@ -107,8 +109,17 @@ final class ProcessTree {
     return !awaited.isEmpty();
   }
 
+  private List<ProcessHandle> descendants() {
+    return root.isAlive() ? root.descendants().toList() : List.of();
+  }
+
   private Stream<ProcessHandle> group() {
-    return ProcessHandle.allProcesses().filter(this::isInGroup);
+    return isPidReused() ? Stream.empty() : ProcessHandle.allProcesses().filter(this::isInGroup);
+  }
+
+  /** The ID of the root is free for other processes once its whole group has exited. */
+  private boolean isPidReused() {
+    return ProcessHandle.of(root.pid()).filter(process -> !process.equals(root)).isPresent();
   }
 
   private boolean isInGroup(ProcessHandle process) {

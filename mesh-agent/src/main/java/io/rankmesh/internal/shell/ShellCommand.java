@@ -3,6 +3,7 @@ package io.rankmesh.internal.shell;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,16 @@ public final class ShellCommand {
    * pass, because {@code sh} may drop variables with unusual names.
    */
   private static final List<String> UNESCAPE =
-      List.of("/bin/sh", "-c", "eval \"exec $(printf '%b ' \"$@\")\"", "sh");
+      List.of(
+          "/bin/sh",
+          "-c",
+          """
+          for mesh_word; do
+            case $mesh_word in *\\\\*) mesh_word=$(printf %b. "$mesh_word"); mesh_word=${mesh_word%.}; esac
+            shift; set -- "$@" "$mesh_word"
+          done; exec "$@"
+          """,
+          "sh");
 
   private ShellCommand() {}
 
@@ -77,6 +87,25 @@ public final class ShellCommand {
         words.stream().allMatch(NativeText::isPassedUnchanged)
             ? words
             : Stream.concat(UNESCAPE.stream(), words.stream().map(ShellCommand::escaped)).toList());
+  }
+
+  /**
+   * Returns a command that the kernel kills when the calling thread ends, which must also start it.
+   * The command is unchanged on a system without {@code setpriv --pdeathsig}.
+   */
+  public static List<String> tiedToThisThread(List<String> command) throws IOException {
+    return Tools.HAS_DEATH_SIGNAL
+        ? Stream.concat(deathSignal().stream(), command.stream()).toList()
+        : command;
+  }
+
+  /**
+   * No signal comes if the thread has ended before setpriv asks for it. The path of the next tool
+   * therefore leads through the thread's directory in /proc, which is gone by then.
+   */
+  private static List<String> deathSignal() throws IOException {
+    Path thread = Path.of("/proc/thread-self").toRealPath(); // /proc/PID/task/TID
+    return List.of("/usr/bin/setpriv", "--pdeathsig", "KILL", thread + "/../../../../usr/bin/env");
   }
 
   /** Returns whether a process can run in this directory. */
@@ -127,24 +156,31 @@ public final class ShellCommand {
     return path.startsWith("/") ? new File(path) : new File(directory, path);
   }
 
-  /** Quotes a word for {@code sh}, and encodes it in ASCII for {@code printf %b}. */
+  /** Encodes a word in ASCII for {@code printf %b}. */
   private static String escaped(String word) {
-    StringBuilder text = new StringBuilder("'");
+    StringBuilder text = new StringBuilder();
     for (byte next : NativeText.bytes(word)) {
-      if (next == '\'') {
-        text.append("'\"'\"'");
-      } else if (next < 0 || next == '\\') {
+      if (next < 0 || next == '\\') {
         text.append("\\0%03o".formatted(next));
       } else {
         text.append((char) next);
       }
     }
-    return text.append("'").toString();
+    return text.toString();
   }
 
   /** The system tools, which are tried out when the first process needs them. */
   private static final class Tools {
     static final List<String> PREFIX = prefix();
+    static final boolean HAS_DEATH_SIGNAL = hasDeathSignal();
+
+    private static boolean hasDeathSignal() {
+      try {
+        return works(deathSignal());
+      } catch (IOException noProcDirectory) {
+        return false;
+      }
+    }
 
     /** Returns the tools that this system has. The last one searches the PATH. */
     private static List<String> prefix() {

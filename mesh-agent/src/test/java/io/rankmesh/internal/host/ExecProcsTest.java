@@ -161,9 +161,9 @@ class ExecProcsTest extends HostTest {
     host.exits.expectMessage(TestHost.exited(TRAIN.proc(3), new Exited(3), "bye"));
   }
 
-  /** A program begins as env and setsid, which become the program. */
+  /** A program begins as setpriv, env and setsid, which become the program. */
   private static boolean isSleep(ProcessHandle process) {
-    return process.info().command().orElse("").matches(".*/(sleep|env|setsid)");
+    return process.info().command().orElse("").matches(".*/(sleep|setpriv|env|setsid)");
   }
 
   private static Environment writeEnvironmentTo(Path directory) {

@@ -35,7 +35,6 @@ class HostSettingsTest {
                     Duration.ofSeconds(10)),
                 100,
                 Duration.ofSeconds(1),
-                Duration.ofSeconds(2),
                 Labels.none(),
                 List.of(
                     "-Xms16m",
@@ -54,7 +53,7 @@ class HostSettingsTest {
   void readsConfiguredValues() {
     Config set =
         with(
-            "advanced.exit-timeout = 4s, proc-start-timeout = 5s, advanced.stderr-tail-lines = 0, output { directory = /spool, spool-size = 1MiB, retention = 1h, shutdown-timeout = 0s }, advanced.max-exited-procs = 7, advanced.output-timeout = 6s, advanced.orphan-grace = 8s, labels { zone = a, \"gpu.type\" = h100 },"
+            "advanced.exit-timeout = 4s, proc-start-timeout = 5s, advanced.stderr-tail-lines = 0, output { directory = /spool, spool-size = 1MiB, retention = 1h, shutdown-timeout = 0s }, advanced.max-exited-procs = 7, advanced.output-timeout = 6s, labels { zone = a, \"gpu.type\" = h100 },"
                 + " jvm { options = [\"-Xmx1g\"], shared-archive = \"/tmp/mesh.jsa\" }, advanced.concurrent-jvm-starts = 3");
 
     assertThat(HostSettings.from(set))
@@ -66,7 +65,6 @@ class HostSettingsTest {
                 new OutputSettings(Path.of("/spool"), 1 << 20, Duration.ofHours(1), Duration.ZERO),
                 7,
                 Duration.ofSeconds(6),
-                Duration.ofSeconds(8),
                 new Labels(Map.of("zone", "a", "gpu.type", "h100")),
                 List.of("-Xmx1g"),
                 3,
@@ -105,7 +103,6 @@ class HostSettingsTest {
             0,
             TestHost.OUTPUT,
             0,
-            Duration.ZERO,
             Duration.ZERO,
             Labels.none(),
             List.of("-Xmx1g"),

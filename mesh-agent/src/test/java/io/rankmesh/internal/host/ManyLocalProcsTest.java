@@ -82,7 +82,6 @@ class ManyLocalProcsTest {
                 TestHost.OUTPUT,
                 100,
                 Duration.ZERO,
-                Duration.ZERO,
                 TestHost.LABELS,
                 List.of(),
                 1,

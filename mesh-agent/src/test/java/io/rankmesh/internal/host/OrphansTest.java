@@ -6,33 +6,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Environment;
 import io.rankmesh.protocol.host.OutputSelection;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Programs that exit while other processes hold their output. */
 @EnabledOnOs(OS.LINUX)
 class OrphansTest extends HostTest {
-  @TempDir private Path directory;
-
-  /** Holds the script back until the host reads its output, or that of filters may be lost. */
-  private Environment bash(String script) {
-    String gate = "echo ready; until [ -e \"$0/go\" ]; do sleep 0.01; done; ";
-    return new Environment.Exec("bash", List.of("-c", gate + script, directory.toString()));
+  private static Environment bash(String script) {
+    return new Environment.Exec("bash", List.of("-c", script));
   }
 
   @Test
   @DisplayName("a filter may finish until the grace period or a stop, and others are killed")
-  void onlyFiltersDelayTheExit() throws IOException {
+  void onlyFiltersDelayTheExit() {
     host.outputReader = Optional.of("job");
     TestReader reader = new TestReader(host, new OutputSelection.OfReader("job"));
     String endless = "exec > >(cat; echo alone; exec sleep 600); sleep 600 &";
@@ -42,13 +33,11 @@ class OrphansTest extends HostTest {
     host.spawn(bash(endless), TestHost.SERVE, 2);
     host.gracePeriod = Duration.ofMillis(1);
     host.spawn(bash("exec > >(exec sleep 600)"), TRAIN, 3);
-    IntStream.range(0, 4).forEach(rank -> reader.readUntil(rank, "ready"));
-    Files.createFile(directory.resolve("go"));
 
     reader.readUntil(2, "alone");
     host.stopWorld(TestHost.SERVE, TestHost.LONG).receiveMessage();
 
-    assertThat(reader.readToEnd().text(0, STDOUT)).isEqualTo("ready\na\nb\n");
+    assertThat(reader.readToEnd().text(0, STDOUT)).isEqualTo("a\nb\n");
     assertThat(reader.losses())
         .satisfiesExactlyInAnyOrder(
             why -> assertThat(why).contains("killed when it was stopped"),

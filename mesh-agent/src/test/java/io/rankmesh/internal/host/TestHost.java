@@ -159,7 +159,6 @@ final class TestHost implements AutoCloseable {
                 output,
                 ENDED_PROCS,
                 LONG,
-                Duration.ZERO,
                 LABELS,
                 List.of("-XX:TieredStopAtLevel=1"),
                 CONCURRENT_STARTS,

@@ -3,7 +3,10 @@ package io.rankmesh.internal.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.rankmesh.internal.os.PrivateDirectory;
+import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.testing.Prerequisites;
 import io.rankmesh.testing.Processes;
 import io.rankmesh.testing.Waiting;
@@ -25,6 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Children end with their host, however the host ends. */
 class ChildGuardTest {
@@ -68,7 +73,7 @@ class ChildGuardTest {
    */
   static final class KilledHost {
     public static void main(String[] args) throws Exception {
-      ProcLauncher launcher = Children.patient(Duration.ZERO);
+      ProcLauncher launcher = Children.patient();
       for (List<String> command : commands()) {
         ChildProcess child =
             launcher.launch(
@@ -168,8 +173,7 @@ class ChildGuardTest {
     ProcessHandle child = sleeper();
     ProcessHandle other = sleeper();
     Process guard =
-        new ProcessBuilder("/bin/sh", "-c", script().replace("/proc/self", "/none"), "guard", "0")
-            .redirectErrorStream(true)
+        new ProcessBuilder("/bin/sh", "-c", script().replace("/proc/self", "/none"), "guard")
             .start();
     sleepers.add(guard.toHandle());
     try (OutputStream stdin = guard.getOutputStream()) {
@@ -202,8 +206,7 @@ class ChildGuardTest {
     Prerequisites.program("ps", "procps");
     ProcessHandle child = sleeper();
     Process guard =
-        new ProcessBuilder("/bin/sh", "-c", script().replace("/proc", "/none"), "guard", "0")
-            .start();
+        new ProcessBuilder("/bin/sh", "-c", script().replace("/proc", "/none"), "guard").start();
     sleepers.add(guard.toHandle());
     try (OutputStream stdin = guard.getOutputStream()) {
       long deadline = System.currentTimeMillis() / 10;
@@ -227,7 +230,8 @@ class ChildGuardTest {
     sleepers.add(hostile.toHandle());
     assertThat(hostile.getInputStream().read()).isEqualTo('\n');
     Path proof = directory.resolve("proof");
-    ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", script(), "guard", "0");
+    ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", script(), "guard");
+    builder.environment().put("MESH_GUARD", "no launch");
     builder.environment().put("PROOF", proof.toString());
     Process guard = builder.start();
     sleepers.add(guard.toHandle());
@@ -238,8 +242,71 @@ class ChildGuardTest {
     assertThat(proof).doesNotExist();
   }
 
+  @ParameterizedTest
+  @EnabledOnOs(OS.LINUX)
+  @DisplayName("HA-5: no name hides a child from the guard")
+  @ValueSource(strings = {"a\\nb", ") Z 1\\n) Z 1\\n", "\\377) * \\303"})
+  void killsAChildWithAnyName(String name) throws Exception {
+    ProcessHandle child =
+        started("sh", "-c", "printf \"$0\" >/proc/$$/comm; echo; read line", name);
+    ChildGuard guard = guard(Duration.ZERO);
+    guard.watch("child", child);
+
+    guard.close();
+
+    Processes.awaitEnd(child);
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  @DisplayName("HA-5: the guard finds the session of a child that the kernel has killed first")
+  void killsTheSessionOfAnExitedChild() throws Exception {
+    ChildGuard guard = guard(Duration.ZERO);
+    Process child = new ProcessBuilder("setsid", "sh", "-c", "sleep 600 & echo $!").start();
+    long pid = Long.parseLong(child.inputReader().readLine());
+    ProcessHandle unmarked = ProcessHandle.of(pid).orElseThrow();
+    sleepers.add(unmarked);
+    Waiting.get(child.onExit());
+    guard.watch("child", child.toHandle());
+
+    guard.close();
+
+    Processes.awaitEnd(unmarked);
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  @DisplayName("HA-5: another user can't read a mark, and a process with a copy is left alone")
+  void ignoresTheProcessesOfOtherUsers() throws Exception {
+    assumeTrue(PrivateDirectory.user().equals("root"), "only root can signal other users");
+    ChildGuard guard = guard(Duration.ZERO);
+    String mark = guard.prepare();
+    ProcessHandle shell = guard.process().orElseThrow();
+    String copy = OrphanReaper.MARK + "=" + mark;
+    ProcessHandle own = started("env", copy, "sh", "-c", "echo; read line");
+    ProcessHandle foreign =
+        started("env", copy, "setpriv", "--reuid=65534", "sh", "-c", "echo; read line");
+
+    assertThat(Files.readString(Path.of("/proc/" + shell.pid() + "/cmdline")))
+        .doesNotContain(mark.substring(0, mark.indexOf('.')));
+    assertThat(Waiting.get(new OrphanReaper().find(mark))).containsExactly(own);
+    guard.close();
+
+    Processes.awaitEnd(own);
+    Processes.awaitEnd(shell);
+    assertThat(ProcessState.of(foreign.pid()).orElseThrow().isSuspended()).isFalse();
+  }
+
+  /** Starts a process, and waits until it has printed an empty line. */
+  private ProcessHandle started(String... command) throws IOException {
+    Process process = new ProcessBuilder(command).start();
+    sleepers.add(process.toHandle());
+    assertThat(process.getInputStream().read()).isEqualTo('\n');
+    return process.toHandle();
+  }
+
   private ChildGuard guard(Duration minLife) {
-    ChildGuard guard = new ChildGuard(Duration.ZERO, () -> GuardProcess.FOREVER, minLife);
+    ChildGuard guard = new ChildGuard(() -> GuardProcess.FOREVER, minLife);
     guards.add(guard);
     return guard;
   }

@@ -31,7 +31,7 @@ public final class Children implements AutoCloseable {
   private final BlockingQueue<String> stdout = new LinkedBlockingQueue<>();
   private final BlockingQueue<String> stderr = new LinkedBlockingQueue<>();
   private final List<ChildProcess> started = new ArrayList<>();
-  private final ProcLauncher keeping = patient(Duration.ZERO);
+  private final ProcLauncher keeping = patient();
   private final OutputForwarder echo = new OutputForwarder(this::keep, Waiting.LIMIT);
   private final Set<ProcLauncher> launchers = new HashSet<>();
 
@@ -61,8 +61,8 @@ public final class Children implements AutoCloseable {
   }
 
   /** Returns a launcher that waits for all output, even if the sink is slow. */
-  static ProcLauncher patient(Duration guardGrace) {
-    return new ProcLauncher(Waiting.LIMIT, STDERR_LINES, guardGrace);
+  static ProcLauncher patient() {
+    return new ProcLauncher(Waiting.LIMIT, STDERR_LINES);
   }
 
   /** Returns an output whose lines this JVM prints. */

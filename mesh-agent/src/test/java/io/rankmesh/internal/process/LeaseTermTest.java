@@ -27,7 +27,7 @@ class LeaseTermTest {
       "trap '' TERM; (sleep 600 & echo $!); env -i sleep 600 & echo $!; wait";
 
   private volatile Duration remaining = LONG;
-  private final LeaseTerm term = new LeaseTerm(() -> remaining, LONG);
+  private final LeaseTerm term = new LeaseTerm(() -> remaining);
   private final Children children = new Children();
 
   @AfterEach

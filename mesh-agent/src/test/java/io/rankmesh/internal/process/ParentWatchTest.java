@@ -9,11 +9,12 @@ import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,23 +73,15 @@ class ParentWatchTest {
 
   /** Serves as a host: starts two children and waits until it is killed. */
   static final class KilledHost {
+    private static final List<Process> STARTED = new ArrayList<>(); // keeps their pipes open
+
     public static void main(String[] args) throws Exception {
-      ProcLauncher launcher = Children.patient(Waiting.LIMIT);
       String shell = "echo shell is up; cat >/dev/null; echo shell saw it >$FIFO; exit 7";
-      launcher.launch(
-          Children.PROC,
-          List.of("sh", "-c", shell),
-          Map.of(),
-          Optional.empty(),
-          Children.printed(),
-          Optional.empty());
-      launcher.launch(
-          Children.PROC,
-          Children.jvm(Orphan.class),
-          Map.of(),
-          Optional.empty(),
-          Children.printed(),
-          Optional.empty());
+      for (List<String> command : List.of(List.of("sh", "-c", shell), Children.jvm(Orphan.class))) {
+        ProcessBuilder child = new ProcessBuilder(command).redirectOutput(Redirect.INHERIT);
+        child.environment().remove(OrphanReaper.MARK); // only the pipe ends it
+        STARTED.add(child.start());
+      }
       new CompletableFuture<Void>().join();
     }
   }

@@ -12,12 +12,12 @@ import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -47,7 +47,7 @@ class ProcLauncherTest {
 
   @Test
   void limitsTheNumberOfStderrLines() throws Exception {
-    ProcLauncher launcher = new ProcLauncher(Waiting.LIMIT, 2, Duration.ZERO);
+    ProcLauncher launcher = new ProcLauncher(Waiting.LIMIT, 2);
 
     ChildProcess child = children.launch(launcher, "for i in 1 2 3 4; do echo $i >&2; done");
 
@@ -70,6 +70,27 @@ class ProcLauncherTest {
         children.launch(late, "exec >&2; sleep 600 & echo $!; yes '' | head -n 40000; echo last");
 
     assertThat(exitOf(child).stderrTail()).endsWith("last");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  @DisplayName("HA-5: a child outlives the thread that has launched it, as on an idle host")
+  void aChildOutlivesTheLaunchingThread() throws Exception {
+    CompletableFuture<ChildProcess> child = new CompletableFuture<>();
+    FutureTask<Path> launch =
+        new FutureTask<>(
+            () -> {
+              child.complete(children.sh("echo up; read line"));
+              children.nextLine();
+              return Path.of("/proc/thread-self").toRealPath();
+            });
+    new Thread(launch).start();
+    Path thread = launch.get();
+    Waiting.until("the end of the thread", () -> Files.notExists(thread));
+
+    child.join().write(new byte[] {'\n'});
+
+    assertThat(exitOf(child.join()).outcome()).isEqualTo(new Exited(0));
   }
 
   @Test

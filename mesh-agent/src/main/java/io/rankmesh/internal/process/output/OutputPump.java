@@ -16,7 +16,7 @@ final class OutputPump {
   // Small, because each child has two of these threads.
   private static final long STACK_BYTES = 256 * 1024;
 
-  private final CompletableFuture<InputStream> connected;
+  private final InputStream pipe;
   private final Stream stream;
   private final ProcessOutput output;
   private final byte[] buffer = new byte[Spool.MAX_CHUNK_BYTES];
@@ -24,16 +24,15 @@ final class OutputPump {
   private boolean isReading; // guarded by this
   private boolean isFinishing; // guarded by this
 
-  private OutputPump(
-      CompletableFuture<InputStream> connected, Stream stream, ProcessOutput output) {
-    this.connected = connected;
+  private OutputPump(InputStream pipe, Stream stream, ProcessOutput output) {
+    this.pipe = pipe;
     this.stream = stream;
     this.output = output;
   }
 
   /** Starts the thread. */
   static OutputPump start(
-      String threadName, CompletableFuture<InputStream> pipe, Stream stream, ProcessOutput output) {
+      String threadName, InputStream pipe, Stream stream, ProcessOutput output) {
     OutputPump pump = new OutputPump(pipe, stream, output);
     Thread thread = new Thread(null, pump::run, threadName, STACK_BYTES);
     thread.setDaemon(true);
@@ -69,15 +68,9 @@ final class OutputPump {
     return isReading;
   }
 
-  // When a process has exited, the JDK closes its pipes as soon as it acquires the stream's
-  // monitor. If this thread is not inside read at that moment, a grandchild that is still writing
-  // is killed by SIGPIPE. Holding the monitor prevents this, unless the process exits before
-  // this thread has woken up.
   private void run() {
-    try (InputStream pipe = connected.join()) {
-      synchronized (pipe) {
-        copyToEnd(pipe);
-      }
+    try (pipe) {
+      copyToEnd();
     } catch (IOException | InterruptedException e) {
       // A pipe that cannot be read is treated as closed.
     } finally {
@@ -85,18 +78,18 @@ final class OutputPump {
     }
   }
 
-  private void copyToEnd(InputStream pipe) throws IOException, InterruptedException {
+  private void copyToEnd() throws IOException, InterruptedException {
     while (beginRead()) {
-      if (copy(pipe) < 0) {
+      if (copy() < 0) {
         return;
       }
     }
     for (int rest = pipe.available(); rest > 0; ) {
-      int count = copy(pipe);
+      int count = copy();
       rest = count < 0 ? 0 : rest - count;
     }
     complete();
-    while (copy(pipe) >= 0) {
+    while (copy() >= 0) {
       // The output of a daemon is still echoed.
     }
   }
@@ -106,7 +99,7 @@ final class OutputPump {
     return isReading;
   }
 
-  private int copy(InputStream pipe) throws IOException, InterruptedException {
+  private int copy() throws IOException, InterruptedException {
     int count = pipe.read(buffer);
     synchronized (this) {
       isReading = false;

@@ -1,8 +1,9 @@
 package io.rankmesh.internal.process.output;
 
 import io.rankmesh.admin.RankOutput.Stream;
+import io.rankmesh.internal.os.NamedPipes;
 import io.rankmesh.protocol.time.AwakeClock;
-import java.io.InputStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -11,38 +12,25 @@ import java.util.concurrent.CompletableFuture;
 public final class ProcessPipes {
   private final Duration timeout;
   private final int stderrTailLines;
-  private final CompletableFuture<InputStream> stdoutPipe = new CompletableFuture<>();
-  private final CompletableFuture<InputStream> stderrPipe = new CompletableFuture<>();
   private final OutputPump stdout;
   private final OutputPump stderr;
   private final CompletableFuture<Void> copied;
   private final ProcessOutput output;
 
   /**
-   * Starts the threads before the process, so that they are ready however soon it exits. The caller
-   * must then call {@link #connect} or {@link #cancel}.
+   * Begins to read.
    *
    * @param timeout maximum time that {@link #finish} takes
    */
-  public ProcessPipes(String name, ProcessOutput output, Duration timeout, int stderrTailLines) {
+  public ProcessPipes(
+      String name, NamedPipes pipes, ProcessOutput output, Duration timeout, int stderrTailLines)
+      throws IOException {
     this.output = output;
     this.timeout = timeout;
     this.stderrTailLines = stderrTailLines;
-    this.stdout = OutputPump.start(name + " stdout", stdoutPipe, Stream.STDOUT, output);
-    this.stderr = OutputPump.start(name + " stderr", stderrPipe, Stream.STDERR, output);
+    this.stdout = OutputPump.start(name + " stdout", pipes.openStdout(), Stream.STDOUT, output);
+    this.stderr = OutputPump.start(name + " stderr", pipes.openStderr(), Stream.STDERR, output);
     this.copied = CompletableFuture.allOf(stdout.whenCopied(), stderr.whenCopied());
-  }
-
-  /** Begins to read. */
-  public void connect(Process process) {
-    stdoutPipe.complete(process.getInputStream());
-    stderrPipe.complete(process.getErrorStream());
-  }
-
-  /** Ends the threads, because the process could not be started. */
-  public void cancel() {
-    stdoutPipe.complete(InputStream.nullInputStream());
-    stderrPipe.complete(InputStream.nullInputStream());
   }
 
   public ProcessOutput output() {

@@ -11,7 +11,6 @@ import java.io.PipedOutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -34,7 +33,7 @@ class OutputPumpTest {
   private OutputPump start(int bytes) throws IOException {
     PipedInputStream pipe = new PipedInputStream(daemon, BYTES);
     daemon.write(new byte[bytes]);
-    return OutputPump.start("pump", CompletableFuture.completedFuture(pipe), Stream.STDOUT, output);
+    return OutputPump.start("pump", pipe, Stream.STDOUT, output);
   }
 
   @Test
