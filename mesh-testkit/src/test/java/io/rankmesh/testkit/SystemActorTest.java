@@ -178,7 +178,7 @@ class SystemActorTest {
   }
 
   @Test
-  @DisplayName("SA-20: a message whose handling fails is skipped, and the state is kept")
+  @DisplayName("SA-20: an effect that fails is skipped, and the state is kept")
   void aFailureLosesNothing() {
     TestProbe<HostMessage> host = plane.host("h");
     plane.create(TRAIN, 1);

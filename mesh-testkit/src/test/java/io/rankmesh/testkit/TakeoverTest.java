@@ -5,15 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.protocol.system.Recovery;
+import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.Unavailable;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
+import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DisplayName;
@@ -21,7 +34,11 @@ import org.junit.jupiter.api.Test;
 
 /** Saves before actions, and the takeover by another control plane (SA-19). */
 class TakeoverTest {
-  private static final ActorTestKit KIT = TestKits.create(ManualScheduler.config());
+  private static final int MAX_WAITING = 10;
+  private static final ActorTestKit KIT =
+      TestKits.create(
+          ConfigFactory.parseMap(Map.of("mesh.system.advanced.max-waiting-requests", MAX_WAITING))
+              .withFallback(ManualScheduler.config()));
   private static final ProcId PROC = TRAIN.proc(0);
 
   @AfterAll
@@ -90,6 +107,59 @@ class TakeoverTest {
 
     assertThat(waiting.receiveMessage().worlds().get(0).status())
         .isInstanceOf(WorldStatus.Unhealthy.class);
+  }
+
+  @Test
+  @DisplayName("SA-20: after an exception, a new epoch starts from the store and refuses its cause")
+  void anExceptionStartsANewEpoch() {
+    TestPlane plane = new TestPlane(KIT);
+    plane.create(TRAIN, 1);
+    TestProbe<Object> caller = KIT.createTestProbe();
+    var poison = new SystemMessage.UpsertWorld(failsHalfway(), caller.ref().narrow());
+
+    for (int repetition = 0; repetition < 3; repetition++) {
+      plane.system.tell(poison);
+      plane.timePasses(TestPlane.RESTORE_TIME.multipliedBy(2));
+
+      assertThat(plane.store.records()).extracting(WorldRecord::world).containsExactly(TRAIN);
+      assertThat(caller.expectMessageClass(Unavailable.class).reason())
+          .contains("NullPointerException");
+    }
+    assertThat(plane.snapshot().worlds()).extracting(WorldSnapshot::world).containsExactly(TRAIN);
+    assertThat(plane.snapshot().epoch()).isEqualTo(2);
+    assertThat(plane.superseded).as("the node keeps running").hasValue(0);
+  }
+
+  /** Its owner is read after the world has been added. No such request passes the serializer. */
+  private static WorldRequest failsHalfway() {
+    return new WorldRequest(
+        WorldUid.random(),
+        new WorldId("poison"),
+        Shape.of(1),
+        1,
+        new Environment.Local(),
+        Labels.none(),
+        Labels.none(),
+        new Recovery.Evict(),
+        ProcLifecycle.MANAGED_BY_SYSTEM,
+        Duration.ZERO,
+        null);
+  }
+
+  @Test
+  @DisplayName("SA-20: more requests than can wait for a takeover do not fail the control plane")
+  void tooManyWaitingRequestsAreDropped() {
+    TestPlane first = new TestPlane(KIT);
+    first.host("h");
+    first.create(TRAIN, 1);
+    TestPlane next = new TestPlane(KIT, first);
+
+    for (int i = 0; i <= MAX_WAITING; i++) {
+      next.askSnapshot(SnapshotFilter.all());
+    }
+    next.timePasses(TestPlane.RESTORE_TIME);
+
+    assertThat(next.snapshot().epoch()).isEqualTo(2);
   }
 
   @Test

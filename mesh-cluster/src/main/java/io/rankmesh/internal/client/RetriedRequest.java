@@ -8,6 +8,7 @@ import io.rankmesh.protocol.system.ReplyInTransit;
 import io.rankmesh.protocol.system.ReplyReturned;
 import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.Unavailable;
 import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.protocol.time.WallClock;
 import java.time.Duration;
@@ -38,6 +39,7 @@ final class RetriedRequest<T> {
   private final Instant sentAt = WallClock.now();
   private Duration silence = Duration.ZERO;
   private int returned;
+  private Optional<String> unavailable = Optional.empty();
 
   /**
    * An idempotent request.
@@ -112,6 +114,7 @@ final class RetriedRequest<T> {
         .onMessage(request.replyType(), this::onReply)
         .onMessage(ReplyInTransit.class, progress -> onProgress())
         .onMessage(ReplyReturned.class, this::onReturned)
+        .onMessage(Unavailable.class, this::onUnavailable)
         .onMessage(Retry.class, again -> result.isDone() ? Behaviors.stopped() : send())
         .onMessage(TimedOut.class, over -> onTimedOut())
         .build();
@@ -130,6 +133,7 @@ final class RetriedRequest<T> {
   private Behavior<Object> onProgress() {
     request.outage().ifPresent(Outage::onContact);
     silence = Duration.ZERO;
+    unavailable = Optional.empty();
     return startTimeout();
   }
 
@@ -150,7 +154,21 @@ final class RetriedRequest<T> {
     return Behaviors.stopped();
   }
 
+  private Behavior<Object> onUnavailable(Unavailable reply) {
+    String text = "system: the control plane can't serve " + request.what() + ": " + reply.reason();
+    if (unavailable.isEmpty()) {
+      CodeUpload.PROGRESS.info("{}", text);
+    }
+    unavailable = Optional.of(text);
+    return Behaviors.same();
+  }
+
   private Behavior<Object> onTimedOut() {
+    if (unavailable.isPresent() && request.outage().isEmpty()) {
+      result.completeExceptionally(
+          new MeshException(unavailable.get() + ". The request may still take effect"));
+      return Behaviors.stopped();
+    }
     silence = silence.plus(request.timeout());
     Optional<MeshException> error =
         request.outage().isPresent()

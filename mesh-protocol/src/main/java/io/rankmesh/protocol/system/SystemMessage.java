@@ -41,6 +41,11 @@ public sealed interface SystemMessage extends MeshSerializable
    */
   sealed interface Request extends SystemMessage {}
 
+  /** A request that a client repeats until it has a reply. It may get {@link Unavailable} first. */
+  sealed interface Call extends Request {
+    ActorRef<?> replyTo();
+  }
+
   /**
    * Registers a proc with the control plane. The proc's agent sends this message and repeats it
    * until it receives a {@link JoinReply}. A repetition with the same incarnation changes nothing.
@@ -113,19 +118,19 @@ public sealed interface SystemMessage extends MeshSerializable
    * message and repeats it until it receives an {@link UpsertWorldReply}. A request for a world
    * that already exists is refused.
    */
-  record UpsertWorld(WorldRequest request, ActorRef<UpsertWorldReply> replyTo) implements Request {}
+  record UpsertWorld(WorldRequest request, ActorRef<UpsertWorldReply> replyTo) implements Call {}
 
   /**
    * Compares a request with the existing world of its name, and changes nothing. A client sends
    * this message and repeats it until it receives a {@link WorldComparison}.
    */
-  record CompareWorld(WorldRequest request, ActorRef<WorldComparison> replyTo) implements Request {}
+  record CompareWorld(WorldRequest request, ActorRef<WorldComparison> replyTo) implements Call {}
 
   /**
    * Requests the state of the matching worlds. Clients send this message and repeat it until they
    * receive a reply. The reply is a {@link SystemSnapshot}.
    */
-  record Snapshot(SnapshotFilter filter, ActorRef<SystemSnapshot> replyTo) implements Request {}
+  record Snapshot(SnapshotFilter filter, ActorRef<SystemSnapshot> replyTo) implements Call {}
 
   /**
    * Stops some worlds, or the whole system. Clients send this message and repeat it until they
@@ -140,7 +145,7 @@ public sealed interface SystemMessage extends MeshSerializable
       Optional<Duration> gracePeriod,
       boolean awaitOutcome,
       ActorRef<StopReply> replyTo)
-      implements Request {
+      implements Call {
     public Stop {
       gracePeriod.ifPresent(Timeouts::check);
     }
@@ -152,13 +157,13 @@ public sealed interface SystemMessage extends MeshSerializable
    *
    * @param id unique, and shared by all repetitions
    */
-  record ApplyChange(String id, Change change, ActorRef<ChangeReply> replyTo) implements Request {}
+  record ApplyChange(String id, Change change, ActorRef<ChangeReply> replyTo) implements Call {}
 
   /**
    * Requests the {@link Progress} of an accepted change. A client polls with this message. It
    * changes nothing, and each repetition gets a reply.
    */
-  record GetProgress(Generation generation, ActorRef<Progress> replyTo) implements Request {}
+  record GetProgress(Generation generation, ActorRef<Progress> replyTo) implements Call {}
 
   /**
    * Subscribes to the events of the matching worlds. The first event is the current state.
@@ -183,7 +188,7 @@ public sealed interface SystemMessage extends MeshSerializable
    * {@link HistoryReply}. The control plane forwards it to the recorder of its node, after all
    * earlier events, and the recorder replies. It is dropped until that recorder has subscribed.
    */
-  record ReadHistory(HistoryQuery query, ActorRef<HistoryReply> replyTo) implements Request {}
+  record ReadHistory(HistoryQuery query, ActorRef<HistoryReply> replyTo) implements Call {}
 
   /**
    * Reports how a job in a world has ended. A client sends this message once, and there is no
@@ -241,6 +246,5 @@ public sealed interface SystemMessage extends MeshSerializable
    * Requests the health of a world's procs. The reply is a {@link WorldSupervisionReply}. Each
    * repetition gets a reply.
    */
-  record QuerySupervision(WorldId world, ActorRef<WorldSupervisionReply> replyTo)
-      implements Request {}
+  record QuerySupervision(WorldId world, ActorRef<WorldSupervisionReply> replyTo) implements Call {}
 }

@@ -40,6 +40,9 @@ sealed interface Command {
 
   record RestoreTimeout() implements Command {}
 
+  /** A write takes so long that requests must not wait for it. */
+  record WriteOverdue() implements Command {}
+
   /** The result of storing records. */
   record Stored(Optional<Throwable> error) implements Command {}
 

@@ -9,9 +9,13 @@ import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.Command.CreatorProbed;
 import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
+import io.rankmesh.internal.controlplane.core.DurableCommits;
+import io.rankmesh.internal.controlplane.core.StoredWorlds;
 import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.Unavailable;
+import io.rankmesh.protocol.system.WorldSupervisionReply;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.WorldId;
 import java.util.HashMap;
@@ -22,9 +26,15 @@ import java.util.function.Consumer;
 
 /** Passes the requests of clients and procs to {@link Worlds}, and builds the replies. */
 final class Requests {
+  private static final Unavailable WRITE_WAITS =
+      new Unavailable(
+          "it is waiting until a majority of its nodes can store its state; their logs name the"
+              + " nodes to start and the disks to free");
+
   private final ControlPlaneSetup setup;
   private final WorldStore.StoredState term;
   private final Worlds worlds;
+  private final DurableCommits commits;
   private final EffectRunner effects;
   private final Subscriptions subscriptions;
   private final LargeReplies replies;
@@ -36,11 +46,13 @@ final class Requests {
       ControlPlaneSetup setup,
       WorldStore.StoredState term,
       Worlds worlds,
+      DurableCommits commits,
       EffectRunner effects,
       Subscriptions subscriptions) {
     this.setup = setup;
     this.term = term;
     this.worlds = worlds;
+    this.commits = commits;
     this.effects = effects;
     this.subscriptions = subscriptions;
     this.replies = new LargeReplies(setup.transport());
@@ -74,10 +86,52 @@ final class Requests {
       worlds.resolve(resolve.asker(), resolve.proc(), effects.addressOf(resolve.replyTo()));
       return NO_REPLY;
     } else if (request instanceof SystemMessage.QuerySupervision query) {
-      replies.send(query.replyTo(), worlds.supervision(query.world()));
-      return NO_REPLY;
+      WorldSupervisionReply reply = worlds.supervision(query.world());
+      return () -> replies.send(query.replyTo(), reply);
     }
     throw new IllegalArgumentException("no handler for " + request);
+  }
+
+  /**
+   * Handles a request while a write is overdue. A query is answered from what is stored. Any other
+   * request that its sender repeats is not applied, so that nothing piles up behind the write.
+   *
+   * @return false if the request is sent only once, and must be {@linkplain #handle handled}
+   */
+  boolean handleWhileOverdue(SystemMessage.Request request) {
+    if (showsOnlyStored(request)) {
+      commits.bypass(handle(request), setup.now());
+    } else if (request instanceof SystemMessage.Subscribe subscribe) {
+      subscriptions.renew(subscribe.subscriber());
+    } else if (request instanceof SystemMessage.Call call) {
+      defer(call);
+    } else {
+      return request instanceof SystemMessage.Resolve;
+    }
+    return true;
+  }
+
+  private boolean showsOnlyStored(SystemMessage.Request request) {
+    StoredWorlds stored = commits.stored();
+    if (request instanceof SystemMessage.Snapshot) {
+      return stored.isKnown();
+    } else if (request instanceof SystemMessage.Subscribe subscribe) {
+      return stored.isKnown() && stored.isCurrent(subscribe.filter());
+    } else if (request instanceof SystemMessage.CompareWorld compare) {
+      return stored.isCurrent(compare.request().world()) && stored.isCurrent(WorldId.SYSTEM);
+    } else if (request instanceof SystemMessage.GetProgress get) {
+      return stored.isCurrent(get.generation().world());
+    } else if (request instanceof SystemMessage.QuerySupervision query) {
+      return stored.isCurrent(query.world());
+    } else if (request instanceof SystemMessage.Resolve resolve) {
+      return stored.isCurrent(resolve.proc().world());
+    }
+    return request instanceof SystemMessage.ReadHistory;
+  }
+
+  /** Tells a client that its request waits for the store. */
+  static void defer(SystemMessage.Call call) {
+    call.replyTo().unsafeUpcast().tell(WRITE_WAITS);
   }
 
   private static <T> Runnable tell(ActorRef<T> replyTo, T reply) {
@@ -122,8 +176,8 @@ final class Requests {
   }
 
   private Runnable onSubscribe(SystemMessage.Subscribe request) {
+    subscriptions.renew(request.subscriber());
     if (subscriptions.contains(request)) {
-      subscriptions.renew(request.subscriber());
       return NO_REPLY;
     }
     SystemSnapshot current = snapshot(request.filter());
@@ -132,10 +186,11 @@ final class Requests {
 
   private SystemSnapshot snapshot(SnapshotFilter filter) {
     boolean isAll = filter.equals(SnapshotFilter.all());
+    StoredWorlds.View view = commits.view(filter);
     return new SystemSnapshot(
-        worlds.snapshot(filter),
-        worlds.idleHosts(filter),
-        isAll ? worlds.drainingHosts() : List.of(),
+        view.worlds(),
+        isAll ? view.idleHosts() : List.of(),
+        isAll ? view.drainingHosts() : List.of(),
         term.executionId(),
         term.epoch().value(),
         isAll ? Optional.of(setup.membership().nodes()) : Optional.empty());

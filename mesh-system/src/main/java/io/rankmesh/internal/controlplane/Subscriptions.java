@@ -66,7 +66,6 @@ final class Subscriptions {
 
   /** Starts a subscription with the current state, unless an earlier request has started it. */
   void add(Subscribe request, SystemSnapshot current) {
-    renew(request.subscriber());
     if (!contains(request)) {
       filters.put(request.subscriber(), request.filter());
       if (request.isRecorder()) {

@@ -2,8 +2,8 @@ package io.rankmesh.internal.controlplane;
 
 import static io.rankmesh.internal.controlplane.Command.NO_REPLY;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.ReceiveBuilder;
@@ -21,6 +21,7 @@ import io.rankmesh.internal.controlplane.Command.RestoreTimeout;
 import io.rankmesh.internal.controlplane.Command.Stored;
 import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
 import io.rankmesh.internal.controlplane.Command.Unusable;
+import io.rankmesh.internal.controlplane.Command.WriteOverdue;
 import io.rankmesh.internal.controlplane.core.DurableCommits;
 import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.protocol.system.SystemMessage;
@@ -30,6 +31,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The actor of the control plane, {@code system[0].root}: runs {@link Worlds} for one epoch.
@@ -42,13 +45,17 @@ import java.util.concurrent.CompletionException;
  *       effects with {@link EffectRunner} and sends the reply.
  * </ol>
  *
- * <p>The epoch ends when the mesh has stopped, or when a write fails because a newer one has begun.
+ * <p>The epoch ends when the mesh has stopped, when a write fails because a newer one has begun, or
+ * with an exception, after which {@link Failover} begins the next one.
  */
 public final class SystemActor {
+  private static final Logger LOG = LoggerFactory.getLogger(SystemActor.class);
+
   private final ActorContext<Command> context;
   private final Timers<Command> timers;
   private final StashBuffer<Command> waiting;
   private final ControlPlaneSetup setup;
+  private final ActorRef<Failover.Poisoned> failover;
   private final WorldStore.StoredState previous;
   private final Worlds worlds;
   private final Subscriptions subscriptions;
@@ -63,44 +70,44 @@ public final class SystemActor {
       Timers<Command> timers,
       StashBuffer<Command> waiting,
       ControlPlaneSetup setup,
+      ActorRef<Failover.Poisoned> failover,
       WorldStore.StoredState previous) {
     this.context = context;
     this.timers = timers;
     this.waiting = waiting;
     this.setup = setup;
+    this.failover = failover;
     this.previous = previous;
     this.worlds = new Worlds(previous.epoch(), setup.settings().limits());
     this.subscriptions = new Subscriptions(context.getSelf(), timers, setup);
     this.effects = new EffectRunner(context, timers, setup, previous.epoch(), subscriptions);
     this.commits = new DurableCommits(worlds, this::store, effects::run);
     this.reports = new Reports(context, timers, setup, previous, worlds, effects);
-    this.requests = new Requests(setup, previous, worlds, effects, subscriptions);
+    this.requests = new Requests(setup, previous, worlds, commits, effects, subscriptions);
   }
 
-  /**
-   * Creates the behaviour of the control plane. If a message causes an exception, the actor logs
-   * the exception, skips the message and keeps its state.
-   */
+  /** Creates the behaviour of the control plane. */
   public static Behavior<SystemMessage> create(ControlPlaneSetup setup) {
-    Behavior<Command> behavior =
-        Behaviors.setup(
-            context ->
-                Timers.withTimers(
-                    timers ->
-                        Behaviors.withStash(
-                            setup.settings().waitingRequests(),
-                            waiting -> loading(context, timers, waiting, setup))));
-    return Behaviors.transformMessages(
-        SystemMessage.class,
-        Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume()),
-        cases -> cases.matchAny(Received::new));
+    return Failover.create(setup);
+  }
+
+  static Behavior<Command> epoch(ControlPlaneSetup setup, ActorRef<Failover.Poisoned> failover) {
+    return Behaviors.setup(
+        context ->
+            Timers.withTimers(
+                timers ->
+                    Behaviors.withStash(
+                        setup.settings().waitingRequests(),
+                        waiting -> loading(context, timers, waiting, setup, failover))));
   }
 
   private static Behavior<Command> loading(
       ActorContext<Command> context,
       Timers<Command> timers,
       StashBuffer<Command> waiting,
-      ControlPlaneSetup setup) {
+      ControlPlaneSetup setup,
+      ActorRef<Failover.Poisoned> failover) {
+    timers.startSingleTimer(new WriteOverdue(), setup.settings().slowWriteThreshold());
     Duration retry = setup.settings().limits().retry();
     context.pipeToSelf(
         Patterns.retry(
@@ -123,13 +130,30 @@ public final class SystemActor {
             Loaded.class,
             loaded ->
                 waiting.unstashAll(
-                    new SystemActor(context, timers, waiting, setup, loaded.state()).start()))
-        .onAnyMessage(
-            message -> {
-              waiting.stash(message);
-              return Behaviors.same();
+                    new SystemActor(context, timers, waiting, setup, failover, loaded.state())
+                        .start()))
+        .onMessage(
+            Received.class,
+            received -> {
+              if (received.message() instanceof SystemMessage.Call call
+                  && !timers.isTimerActive(new WriteOverdue())) {
+                Requests.defer(call);
+              }
+              return stash(waiting, received);
             })
+        .onMessage(WriteOverdue.class, overdue -> Behaviors.same())
         .build();
+  }
+
+  /** A message that finds no room is lost, as in any failover. */
+  private static Behavior<Command> stash(StashBuffer<Command> waiting, Received received) {
+    if (!waiting.isFull() && waiting.stash(received).isFull()) {
+      LOG.warn(
+          "system: {} messages wait for the takeover, and further ones are dropped; raise"
+              + " mesh.system.advanced.max-waiting-requests",
+          waiting.size());
+    }
+    return Behaviors.same();
   }
 
   private static Throwable cause(Throwable error) {
@@ -140,6 +164,7 @@ public final class SystemActor {
 
   private Behavior<Command> start() {
     context.getLog().info("system: the control plane has started, epoch {}", previous.epoch());
+    timers.cancel(new WriteOverdue());
     worlds.restore(previous.worlds(), setup.now());
     isRestoring = !worlds.isRestored();
     timers.startSingleTimer(new RestoreTimeout(), setup.settings().restoreTime());
@@ -164,6 +189,7 @@ public final class SystemActor {
         .onMessage(EventReturned.class, m -> handle(() -> subscriptions.onReturned(m)))
         .onMessage(RestoreTimeout.class, m -> handle(this::onRestoreTimeout))
         .onMessage(Stored.class, this::onStored)
+        .onMessage(WriteOverdue.class, m -> handle(commits::overdue))
         .build();
   }
 
@@ -172,10 +198,18 @@ public final class SystemActor {
       return commit(reports.handle(received.message()));
     }
     if (isRestoring) {
-      waiting.stash(received);
-      return Behaviors.same();
+      return stash(waiting, received);
     }
-    return commit(requests.handle(request));
+    try {
+      return commits.isOverdue() && requests.handleWhileOverdue(request)
+          ? Behaviors.same()
+          : commit(requests.handle(request));
+    } catch (RuntimeException e) {
+      if (request instanceof SystemMessage.Call call) {
+        failover.tell(new Failover.Poisoned(call, e));
+      }
+      throw e;
+    }
   }
 
   private void onRestoreTimeout() {
@@ -197,6 +231,7 @@ public final class SystemActor {
   }
 
   private void store(List<WorldRecord> records) {
+    timers.startSingleTimer(new WriteOverdue(), setup.settings().slowWriteThreshold());
     context.pipeToSelf(
         setup.store().save(previous.epoch(), records),
         (done, error) -> new Stored(Optional.ofNullable(error)));
@@ -215,6 +250,7 @@ public final class SystemActor {
       setup.onFailure().accept(stored.error().get());
       return Behaviors.ignore();
     }
+    timers.cancel(new WriteOverdue());
     commits.saved();
     return next();
   }

@@ -14,6 +14,7 @@ import java.time.Duration;
  * @param restoreTime how long the control plane waits for procs to rejoin after a failover
  * @param subscriptionLease how long a subscription lasts without renewal
  * @param silentCreatorTimeout how long a world outlasts a creator that may only be paused
+ * @param slowWriteThreshold how long requests wait for a write before they are served without it
  * @param waitingRequests how many messages are stashed while the control plane loads the stored
  *     state, or until hosts and procs have reported
  */
@@ -24,6 +25,7 @@ public record SystemSettings(
     Duration subscriptionLease,
     Duration silentCreatorTimeout,
     Duration restoreTime,
+    Duration slowWriteThreshold,
     int waitingRequests) {
   /**
    * Reads {@code mesh.system}.
@@ -47,6 +49,7 @@ public record SystemSettings(
         in.positiveDuration("subscription-lease"),
         in.duration("silent-creator-timeout"),
         in.positiveDuration("advanced.restore-time"),
+        in.positiveDuration("advanced.slow-write-threshold"),
         in.integer("advanced.max-waiting-requests", 1, Integer.MAX_VALUE));
   }
 

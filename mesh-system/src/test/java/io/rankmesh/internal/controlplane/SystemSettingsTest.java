@@ -34,6 +34,7 @@ class SystemSettingsTest {
                 Duration.ofSeconds(20),
                 Duration.ofHours(5),
                 Duration.ofSeconds(5),
+                Duration.ofSeconds(2),
                 100_000));
   }
 

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.controlplane.core;
 
+import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.system.WorldRecord;
 import java.time.Instant;
@@ -13,9 +14,16 @@ import java.util.function.Consumer;
  *
  * <p>Effects and replies stay in order. Changes that arrive during a write are stored together in
  * the next write, so a record is built once per write, not once per input.
+ *
+ * <p>A write that waits, as on a full disk, becomes {@linkplain #overdue overdue}. Replies that
+ * show only {@link StoredWorlds} may then {@link #bypass} it.
  */
 public final class DurableCommits {
+  /** Bounds the replies to repeated reports that pile up behind an overdue write. */
+  private static final int MAX_WAITING = 100_000;
+
   private final Worlds worlds;
+  private final StoredWorlds stored;
   private final Consumer<List<WorldRecord>> store;
   private final Consumer<List<Effect>> run;
 
@@ -23,6 +31,7 @@ public final class DurableCommits {
   private final List<Batch> saving = new ArrayList<>();
 
   private Instant latestInput = Instant.EPOCH;
+  private boolean isOverdue;
 
   private record Batch(List<Effect> effects, Runnable reply) {}
 
@@ -33,6 +42,7 @@ public final class DurableCommits {
   public DurableCommits(
       Worlds worlds, Consumer<List<WorldRecord>> store, Consumer<List<Effect>> run) {
     this.worlds = worlds;
+    this.stored = new StoredWorlds(worlds);
     this.store = store;
     this.run = run;
   }
@@ -42,17 +52,50 @@ public final class DurableCommits {
    * stored. A reply to a stop request therefore means that everyone was notified.
    */
   public void submit(Runnable reply, Instant now) {
-    waiting.add(new Batch(worlds.takeEffects(now), reply));
+    List<Effect> effects = worlds.takeEffects(now);
+    if (!isOverdue || !effects.isEmpty() || waiting.size() < MAX_WAITING) {
+      waiting.add(new Batch(effects, reply));
+    }
     latestInput = now;
     if (saving.isEmpty()) {
       next();
     }
   }
 
+  /** Marks the write in progress as overdue, until it is {@link #saved}. */
+  public void overdue() {
+    isOverdue = !saving.isEmpty();
+  }
+
+  public boolean isOverdue() {
+    return isOverdue;
+  }
+
+  public StoredWorlds stored() {
+    return stored;
+  }
+
+  /**
+   * Returns the state for a reply: the stored one while a write is overdue, else the current one.
+   */
+  public StoredWorlds.View view(SnapshotFilter filter) {
+    return isOverdue
+        ? stored.view(filter)
+        : new StoredWorlds.View(
+            worlds.snapshot(filter), worlds.idleHosts(filter), worlds.drainingHosts());
+  }
+
+  /** Runs the effects of a query and sends its reply at once. They must show only stored state. */
+  public void bypass(Runnable reply, Instant now) {
+    run(new Batch(worlds.takeEffects(now), reply));
+  }
+
   /** Runs everything that waited for the last write, and begins the next one. */
   public void saved() {
     List<Batch> saved = List.copyOf(saving);
     saving.clear();
+    isOverdue = false;
+    stored.saved();
     saved.forEach(this::run);
     next();
   }
@@ -61,7 +104,9 @@ public final class DurableCommits {
     List<Batch> batches = List.copyOf(waiting);
     waiting.clear();
     List<WorldRecord> records = worlds.takeRecords(latestInput);
+    stored.saving(records);
     if (records.isEmpty()) {
+      stored.saved();
       batches.forEach(this::run);
     } else {
       saving.addAll(batches);

@@ -41,6 +41,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -121,6 +122,11 @@ public final class Worlds {
    */
   public List<WorldRecord> takeRecords(Instant now) {
     return new WorldRecords(state).take(now);
+  }
+
+  /** Returns the worlds that the next {@link #takeRecords} will return records of. */
+  Set<WorldId> changed() {
+    return state.changed();
   }
 
   // Takeover
@@ -281,6 +287,10 @@ public final class Worlds {
   /** Returns the matching worlds, ordered by name. */
   public List<WorldSnapshot> snapshot(SnapshotFilter filter) {
     return snapshots.matching(filter);
+  }
+
+  List<WorldSnapshot> snapshot(Set<WorldId> ids) {
+    return ids.stream().flatMap(id -> state.world(id).stream()).map(snapshots::of).toList();
   }
 
   /**

@@ -13,6 +13,7 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -128,6 +129,10 @@ public final class MeshState {
   /** Marks a record that must be stored. */
   void changed(WorldId world) {
     changed.add(world);
+  }
+
+  public Set<WorldId> changed() {
+    return Collections.unmodifiableSet(changed);
   }
 
   /** Returns the worlds whose records have changed since the last call. */

@@ -1,0 +1,136 @@
+package io.rankmesh.testkit;
+
+import static io.rankmesh.testkit.TestPlane.TRAIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.controlplane.Membership.Presence;
+import io.rankmesh.protocol.proc.MailboxAdminMessage;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.system.StopReply;
+import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.Unavailable;
+import io.rankmesh.protocol.system.UpsertWorldReply;
+import io.rankmesh.protocol.system.WorldSupervisionReply;
+import io.rankmesh.testing.ManualScheduler;
+import io.rankmesh.testing.TestKits;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** A control plane whose write waits, as on a full disk or without a majority. */
+class WaitingWriteTest {
+  @AutoClose("shutdownTestKit")
+  private static final ActorTestKit KIT = TestKits.create(ManualScheduler.config());
+
+  private static final WorldId EVAL = new WorldId("eval");
+  private static final Duration OVERDUE = Duration.ofMinutes(1);
+
+  private final TestPlane plane = new TestPlane(KIT);
+
+  @Test
+  @DisplayName("SA-19: while a write waits, snapshots show the stored state")
+  void snapshotsShowTheStoredState() {
+    plane.host("h");
+    plane.host("spare");
+    plane.create(TRAIN, 1);
+    plane.proc(TRAIN.proc(0), "n");
+    var before = plane.snapshot();
+    CompletableFuture<Void> saved = plane.store.hold();
+    plane.stop(TestPlane.worlds(TRAIN), false);
+    requestEval();
+    plane.timePasses(OVERDUE);
+
+    assertThat(plane.snapshot()).isEqualTo(before);
+
+    saved.complete(null);
+    plane.timePasses(Duration.ZERO);
+    assertThat(plane.snapshot().worlds()).extracting(WorldSnapshot::world).contains(EVAL);
+  }
+
+  @Test
+  @DisplayName("SA-19: while a write waits, a request for a change learns why, and is not applied")
+  void changesAreToldWhyTheyWait() {
+    plane.create(TRAIN, 1);
+    CompletableFuture<Void> saved = plane.store.hold();
+    TestProbe<UpsertWorldReply> first = requestEval();
+    plane.timePasses(OVERDUE);
+
+    TestProbe<StopReply> stop = plane.stop(TestPlane.worlds(TRAIN), false);
+
+    List<?> replies = stop.receiveSeveralMessages(1);
+    assertThat(replies).hasOnlyElementsOfType(Unavailable.class);
+    saved.complete(null);
+    first.expectMessage(new UpsertWorldReply.Accepted(EVAL));
+    assertThat(plane.snapshot().worlds())
+        .extracting(WorldSnapshot::world)
+        .containsExactly(EVAL, TRAIN);
+  }
+
+  @Test
+  @DisplayName("SA-19: while a write waits, other worlds can be subscribed to and looked up")
+  void otherWorldsAreServed() {
+    plane.create(TRAIN, 1);
+    plane.proc(TRAIN.proc(0), "n");
+    plane.store.hold();
+    requestEval();
+    plane.timePasses(OVERDUE);
+    TestProbe<WorldEvent> subscriber = KIT.createTestProbe();
+    TestProbe<ProcMessage> asker = KIT.createTestProbe();
+
+    plane.system.tell(
+        new SystemMessage.Subscribe(SnapshotFilter.world(TRAIN), false, subscriber.ref()));
+    plane.system.tell(new SystemMessage.Resolve(EVAL.proc(0), TRAIN.proc(0), asker.ref()));
+
+    subscriber.expectMessageClass(WorldEvent.Current.class);
+    asker.expectMessageClass(MailboxAdminMessage.UpdateAddress.class);
+  }
+
+  @Test
+  @DisplayName("SA-3, SA-19: an owner keeps its world while its new subscription waits for a write")
+  void anOwnerKeepsItsWorld() {
+    plane.membership.creatorsAre(Presence.RESPONSIVE);
+    TestProbe<WorldEvent> owner = KIT.createTestProbe();
+    plane.create(TRAIN, owner.ref());
+    CompletableFuture<Void> saved = plane.store.hold();
+    requestEval();
+
+    for (int i = 0; i < 50; i++) {
+      plane.system.tell(new SystemMessage.Subscribe(SnapshotFilter.all(), false, owner.ref()));
+      plane.timePasses(TestPlane.LEASE.dividedBy(2));
+    }
+    saved.complete(null);
+    plane.timePasses(Duration.ZERO);
+
+    assertThat(plane.snapshot().worlds()).extracting(WorldSnapshot::world).contains(TRAIN);
+  }
+
+  @Test
+  @DisplayName("SA-19: the health of procs is told only when it is stored")
+  void supervisionWaitsForTheWrite() {
+    CompletableFuture<Void> saved = plane.store.hold();
+    requestEval();
+    TestProbe<WorldSupervisionReply> caller = KIT.createTestProbe();
+
+    plane.system.tell(new SystemMessage.QuerySupervision(EVAL, caller.ref()));
+
+    plane.expectNoMessage(caller);
+    saved.complete(null);
+    caller.receiveMessage();
+  }
+
+  private TestProbe<UpsertWorldReply> requestEval() {
+    TestProbe<UpsertWorldReply> caller = KIT.createTestProbe();
+    plane.system.tell(TestPlane.upsert(EVAL, 1, Labels.none()).apply(caller.ref()));
+    return caller;
+  }
+}
