@@ -3,6 +3,7 @@ package io.rankmesh.chaos;
 import io.rankmesh.chaos.check.Bounds;
 import io.rankmesh.chaos.check.Verdict;
 import io.rankmesh.chaos.lab.Netlab;
+import io.rankmesh.chaos.schedule.Fault;
 import io.rankmesh.chaos.schedule.Schedule;
 import io.rankmesh.chaos.schedule.ScheduleGenerator;
 import io.rankmesh.chaos.workload.PlantedFault;
@@ -11,9 +12,12 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -24,7 +28,7 @@ import picocli.CommandLine.Option;
     name = "mesh-chaos",
     description = {
       "Runs 3 control plane nodes, 4 hosts and a client in network namespaces, injects faults on a"
-          + " seeded schedule, and checks the guarantees for procs and messages.",
+          + " seeded schedule, and checks the guarantees for procs, messages and jobs.",
       "Requires root, python3, iproute2, nftables and iptables."
     },
     exitCodeListHeading = "%nExit codes:%n",
@@ -38,7 +42,7 @@ final class ChaosMain implements Callable<Integer> {
 
   @Option(
       names = "--duration",
-      description = "Seconds during which faults occur. Default: ${DEFAULT-VALUE}.",
+      description = "Seconds during which faults overlap. Default: ${DEFAULT-VALUE}.",
       defaultValue = "180")
   private int seconds;
 
@@ -49,6 +53,14 @@ final class ChaosMain implements Callable<Integer> {
       names = "--single",
       description = "Use one control plane node, and repeatedly kill or isolate it.")
   private boolean single;
+
+  @Option(
+      names = "--faults",
+      split = ",",
+      paramLabel = "KIND",
+      completionCandidates = Kinds.class,
+      description = "Keep only these faults of the schedule: ${COMPLETION-CANDIDATES}.")
+  private List<String> kinds = List.of();
 
   @Option(
       names = "--settle",
@@ -70,6 +82,17 @@ final class ChaosMain implements Callable<Integer> {
       description = "Directory for logs and results. Default: a temporary one.")
   private Optional<Path> directory = Optional.empty();
 
+  /** The names of the kinds of faults. */
+  static final class Kinds implements Iterable<String> {
+    static final List<String> ALL =
+        Stream.of(Fault.class.getPermittedSubclasses()).map(Class::getSimpleName).toList();
+
+    @Override
+    public Iterator<String> iterator() {
+      return ALL.iterator();
+    }
+  }
+
   public static void main(String[] arguments) {
     CommandLine line = new CommandLine(new ChaosMain()).setCaseInsensitiveEnumValuesAllowed(true);
     System.exit(line.execute(arguments));
@@ -77,6 +100,10 @@ final class ChaosMain implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    if (!Kinds.ALL.containsAll(kinds)) {
+      System.err.println("--faults must be among " + Kinds.ALL + ", was " + kinds);
+      return ExitCode.USAGE;
+    }
     try {
       return run(Netlab.open());
     } catch (Netlab.Missing e) {
@@ -91,7 +118,7 @@ final class ChaosMain implements Callable<Integer> {
     Verdict verdict =
         new ChaosRun(
                 new ChaosRun.Plan(
-                    schedule(chosen, Duration.ofSeconds(seconds)),
+                    schedule(chosen, Duration.ofSeconds(seconds)).only(this::isWanted),
                     Duration.ofSeconds(settle),
                     Bounds.OF_PROGRAMS,
                     plant,
@@ -102,12 +129,17 @@ final class ChaosMain implements Callable<Integer> {
     String again =
         (rolling ? "--rolling" : "--seed " + chosen)
             + (single ? " --single" : "")
+            + (kinds.isEmpty() ? "" : " --faults " + String.join(",", kinds))
             + " --duration "
             + seconds;
     System.out.printf(
         "RESULT passed=%s violations=%d files=%s load=%.1f again: %s%n",
         verdict.passed(), verdict.violations().size(), run, load(), again);
     return verdict.passed() ? ExitCode.OK : ExitCode.SOFTWARE;
+  }
+
+  private boolean isWanted(Fault fault) {
+    return kinds.isEmpty() || kinds.contains(fault.getClass().getSimpleName());
   }
 
   private Schedule schedule(long chosen, Duration length) {

@@ -29,7 +29,7 @@ import java.util.Optional;
  */
 final class ChaosRun {
   private static final Duration FLOW = Duration.ofSeconds(10);
-  private static final Duration REPORT = Duration.ofSeconds(20);
+  private static final Duration REPORT = Duration.ofSeconds(60);
   private static final Duration STAY = Duration.ofSeconds(4);
   private static final Duration END = Duration.ofSeconds(60);
 
@@ -76,7 +76,7 @@ final class ChaosRun {
       if (operator.awaitRest(plan.settle())) {
         timeline.say("the worlds are LIVE; the faults begin");
         new Disturbance(lab, plan.directory(), operator, log, timeline, plan.plant())
-            .play(plan.schedule());
+            .play(plan.schedule(), plan.settle());
       } else {
         timeline.say("the mesh has not come up: no faults; " + operator.state());
       }
@@ -96,7 +96,9 @@ final class ChaosRun {
     boolean accounted = operator.awaitFacts(plan.bounds().outcome(), this::areAccounted);
     timeline.say(accounted ? "all messages have an outcome" : "messages without an outcome");
     Phase.REPORT.begin(plan.directory());
-    operator.awaitFacts(REPORT, this::isReported);
+    if (!operator.awaitFacts(REPORT, this::isReported)) {
+      log.add(new Fact.Reached(Milestone.UNSETTLED, "the client has not finished its work"));
+    }
     operator.pass(STAY);
     Phase.SHUT_DOWN.begin(plan.directory());
     boolean isOver = operator.awaitEnd(END);

@@ -5,6 +5,7 @@ import io.rankmesh.chaos.fact.Fact.Milestone;
 import io.rankmesh.chaos.fact.FactLog;
 import io.rankmesh.chaos.lab.Lab;
 import io.rankmesh.chaos.lab.Timeline;
+import io.rankmesh.chaos.schedule.Fault;
 import io.rankmesh.chaos.schedule.Schedule;
 import io.rankmesh.chaos.schedule.Step;
 import io.rankmesh.chaos.workload.Phase;
@@ -45,8 +46,13 @@ final class Disturbance {
     this.isPlanted = plant != PlantedFault.DOUBLE_START;
   }
 
-  /** Returns when all faults are over. */
-  void play(Schedule schedule) throws InterruptedException {
+  /** Returns when all faults are over, or when the mesh has not recovered from a solo in time. */
+  void play(Schedule schedule, Duration settle) throws InterruptedException {
+    for (Step solo : schedule.solos()) {
+      if (!recoversFrom(solo, settle)) {
+        return;
+      }
+    }
     Duration start = timeline.elapsed();
     for (Event event : events(schedule)) {
       Duration at = start.plus(event.at());
@@ -66,6 +72,21 @@ final class Disturbance {
     }
     passUntil(start.plus(schedule.length()));
     lab.faults().endAll();
+  }
+
+  private boolean recoversFrom(Step solo, Duration settle) throws InterruptedException {
+    String text = solo.fault().toString();
+    boolean isOutage = solo.fault() instanceof Fault.Outage;
+    log.add(new Fact.Reached(isOutage ? Milestone.OUTAGE : Milestone.STORE_FAULT, text));
+    play(new Event(Duration.ZERO, solo, true));
+    operator.pass(solo.length());
+    play(new Event(solo.length(), solo, false));
+    boolean rests = operator.awaitRest(settle);
+    log.add(new Fact.Reached(Milestone.RECOVERED, text));
+    if (!rests) {
+      log.add(new Fact.Reached(Milestone.UNSETTLED, "after " + text + ": " + operator.state()));
+    }
+    return rests;
   }
 
   private void passUntil(Duration time) throws InterruptedException {

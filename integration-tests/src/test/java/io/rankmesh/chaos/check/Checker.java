@@ -30,6 +30,9 @@ public final class Checker {
             new PlannedChangeRule(),
             new LargeMessageRule(),
             account,
+            new StaleHandleRule(),
+            new JobRule(),
+            new SoloRule(bounds),
             new RecoveryRule(bounds))) {
       rule.judge(history, violations::add);
     }
@@ -69,6 +72,8 @@ public final class Checker {
         history.instances().size(),
         history.all(Fact.Obeyed.class).size(),
         history.all(Fact.Decided.class).size(),
+        history.all(Fact.Checkpointed.class).size(),
+        history.all(Fact.StaleUse.class).size(),
         lives.longestOverlap());
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.chaos.fact.Fact;
 import io.rankmesh.chaos.fact.Fact.Milestone;
+import io.rankmesh.chaos.workload.Training;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -340,6 +341,68 @@ class CheckerTest {
     facts.reached(Milestone.CONTROL_PLANE_LOST, 5).reached(Milestone.CONTROL_PLANE_LOST, 90);
     assertThat(broken())
         .containsExactly(Guarantee.CONTROL_PLANE_STAYS, Guarantee.CONTROL_PLANE_STAYS);
+  }
+
+  @Test
+  void detectsAProcThatOutlivesItsWorld() {
+    facts.life("reused[0]~400.p", 1, 0, 100).known(A, 1, true, 90).known(B, 1, true, 90);
+    facts.reached(Milestone.REPORTED, 91);
+    assertThat(broken()).containsExactly(Guarantee.KNOWN_OR_ENDED);
+
+    facts.life("reused[0]~401.q", 2, 30, 35);
+    assertThat(broken()).containsExactly(Guarantee.ONE_LIFE_AT_A_TIME, Guarantee.KNOWN_OR_ENDED);
+  }
+
+  @Test
+  void detectsAStaleHandleThatReachesTheSuccessor() {
+    facts.at(30, new Fact.StaleUse("train", "stop", false));
+    assertThat(broken()).isEmpty();
+
+    facts.at(40, new Fact.StaleUse("train", "cast", true));
+    assertThat(broken()).containsExactly(Guarantee.SUCCESSOR_UNTOUCHED);
+  }
+
+  @Test
+  void detectsAJobThatResumesBelowItsOwnCheckpoint() {
+    facts.at(90, new Fact.Computed("second", 70, Training.resultOf(70)));
+    facts
+        .at(10, new Fact.Checkpointed("first", 2, 40))
+        .at(11, new Fact.Checkpointed("first", 1, 20));
+    facts.at(20, new Fact.Checkpointed("second", 1, 20));
+    assertThat(broken()).as("a late record, and another job").isEmpty();
+
+    facts.at(30, new Fact.Checkpointed("second", 2, 20));
+    assertThat(broken()).containsExactly(Guarantee.CHECKPOINTS_ADVANCE);
+  }
+
+  @Test
+  void detectsAMissingResultAndALostOrRepeatedStep() {
+    facts.at(10, new Fact.Checkpointed("job", 1, 20));
+    assertThat(broken()).containsExactly(Guarantee.SAME_RESULT);
+
+    facts.at(90, new Fact.Computed("job", 70, Training.resultOf(69)));
+    facts.at(91, new Fact.Computed("job", 70, Training.resultOf(71)));
+    assertThat(broken()).containsExactly(Guarantee.SAME_RESULT, Guarantee.SAME_RESULT);
+  }
+
+  @Test
+  void detectsAClientOrRankThatDoesNotOutlastAnOutage() {
+    facts.reached(Milestone.OUTAGE, 30).reached(Milestone.RECOVERED, 90);
+    facts.life("reused[0]~400.p", 1, 0, 80).at(95, new Fact.GaveUp("job", "was evicted"));
+    assertThat(broken()).isEmpty();
+
+    facts.at(60, new Fact.GaveUp("events", "no reply")).life("loop[0]~401.p", 1, 0, 40);
+    assertThat(broken()).containsExactly(Guarantee.WORK_OUTLASTS, Guarantee.WORK_OUTLASTS);
+  }
+
+  @Test
+  void detectsQueriesThatWaitForTheStore() {
+    facts.reached(Milestone.STORE_FAULT, 30).reached(Milestone.RECOVERED, 80);
+    facts.reached(Milestone.ANSWERED, 31).reached(Milestone.ANSWERED, 65);
+    assertThat(broken()).containsExactly(Guarantee.QUERIES_ANSWERED);
+
+    facts.reached(Milestone.ANSWERED, 48);
+    assertThat(broken()).isEmpty();
   }
 
   @Test

@@ -29,6 +29,8 @@ public record Counts(
     int lives,
     int commands,
     int decisions,
+    int checkpoints,
+    int staleUses,
     Duration longestOverlap) {
   String text() {
     return "messages: "
@@ -62,6 +64,10 @@ public record Counts(
         + " ms, commands with an epoch: "
         + commands
         + ", decisions of control planes: "
-        + decisions;
+        + decisions
+        + "\ncheckpoints: "
+        + checkpoints
+        + ", uses of stale handles: "
+        + staleUses;
   }
 }

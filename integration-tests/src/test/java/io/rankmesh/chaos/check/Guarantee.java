@@ -21,6 +21,11 @@ public enum Guarantee {
   KNOWN_OR_ENDED("acts, and the control plane does not know it"),
   ALIVE_ACTS("alive for the control plane, and does not act"),
   CONTROL_PLANE_STAYS("the control plane was lost although most of its nodes had no fault"),
+  SUCCESSOR_UNTOUCHED("the handle of a stopped world reached a later world of that name"),
+  CHECKPOINTS_ADVANCE("resumed below a checkpoint that it had committed"),
+  SAME_RESULT("the job does not have the result of an undisturbed one"),
+  WORK_OUTLASTS("did not outlast a fault that concerns only the control plane"),
+  QUERIES_ANSWERED("the control plane was running, and answered no query"),
   SETTLES("the mesh has not come to rest"),
   FLOWS_AGAIN("has got nothing since the faults are over"),
   NO_PROCESS_LEFT("a process is left over");

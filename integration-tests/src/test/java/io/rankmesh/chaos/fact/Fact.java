@@ -53,6 +53,18 @@ public sealed interface Fact {
   /** At the end of the run, the control plane knows this incarnation of a proc. */
   record Known(String proc, long start, long uid, boolean alive) implements Fact {}
 
+  /** An attempt of a job has committed the checkpoint of this step. */
+  record Checkpointed(String job, long attempt, long step) implements Fact {}
+
+  /** A job has ended with this result after this many steps. */
+  record Computed(String job, long steps, long result) implements Fact {}
+
+  /** A job, a subscription or a request of the client has failed. */
+  record GaveUp(String what, String reason) implements Fact {}
+
+  /** The handle of a stopped world was used, and may have reached a later world of that name. */
+  record StaleUse(String world, String operation, boolean reachedSuccessor) implements Fact {}
+
   /** The run has reached this milestone. */
   record Reached(Milestone milestone, String text) implements Fact {}
 
@@ -72,6 +84,16 @@ public sealed interface Fact {
     FAULT,
     /** All members answer, and restart on failure. Only a fault may cost a message from now on. */
     STEADY,
+    /** A fault of the store starts in a mesh at rest. No other starts before RECOVERED. */
+    STORE_FAULT,
+    /**
+     * The only control plane node of a mesh at rest goes down. No fault follows before RECOVERED.
+     */
+    OUTAGE,
+    /** That fault has ended, and the mesh has had its time to recover. */
+    RECOVERED,
+    /** The control plane has answered a query. */
+    ANSWERED,
     /** Faults affect most control plane nodes. */
     NO_MAJORITY,
     /** The last of several control plane nodes has exited. */

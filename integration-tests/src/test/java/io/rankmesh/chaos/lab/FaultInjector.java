@@ -4,9 +4,11 @@ import io.rankmesh.chaos.fact.Fact;
 import io.rankmesh.chaos.fact.FactLog;
 import io.rankmesh.chaos.schedule.Fault;
 import io.rankmesh.chaos.schedule.Machine;
+import io.rankmesh.chaos.workload.Order;
 import io.rankmesh.chaos.workload.Worlds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -22,13 +24,18 @@ public final class FaultInjector {
   private final Netlab netlab;
   private final Fleet fleet;
   private final RunProcesses marked;
+  private final Disks disks;
+  private final Path run;
   private final FactLog log;
   private final Map<Fault, Long> stopped = new HashMap<>();
 
-  FaultInjector(Netlab netlab, Fleet fleet, RunProcesses marked, FactLog log) {
+  FaultInjector(
+      Netlab netlab, Fleet fleet, RunProcesses marked, Disks disks, Path run, FactLog log) {
     this.netlab = netlab;
     this.fleet = fleet;
     this.marked = marked;
+    this.disks = disks;
+    this.run = run;
     this.log = log;
   }
 
@@ -47,6 +54,9 @@ public final class FaultInjector {
     if (fault instanceof Fault.KillNode kill) {
       fleet.hold(kill.machine());
       return toNode(kill.machine(), pid -> signal("KILL", pid));
+    }
+    if (fault instanceof Fault.Outage) {
+      return begin(new Fault.KillNode(Machine.S1));
     }
     if (fault instanceof Fault.RestartNode restart) {
       fleet.hold(restart.machine());
@@ -72,6 +82,12 @@ public final class FaultInjector {
       netlab.run("delay", delay.machine().toString(), Integer.toString(delay.millis()));
     } else if (fault instanceof Fault.Unplug unplug) {
       netlab.run("unplug", unplug.machine().toString());
+    } else if (fault instanceof Fault.FullDisk) {
+      fault.hurts().forEach(disks::fill);
+    } else if (fault instanceof Fault.LargeRecords) {
+      Order.CREATE_LARGE_WORLDS.give(run);
+    } else if (fault instanceof Fault.LostCheckpoints) {
+      Order.LOSE_CHECKPOINTS.give(run);
     }
     return "";
   }
@@ -86,6 +102,8 @@ public final class FaultInjector {
       resume(pause.machine());
     } else if (fault instanceof Fault.OneWay cut) {
       netlab.run("heal", cut.from().toString(), cut.to().toString());
+    } else if (fault instanceof Fault.FullDisk) {
+      fault.hurts().forEach(disks::free);
     } else if (!(fault instanceof Fault.PauseNode)) {
       fault.hurts().forEach(machine -> netlab.run("heal", machine.toString()));
     }

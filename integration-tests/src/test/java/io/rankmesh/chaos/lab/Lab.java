@@ -16,16 +16,18 @@ public final class Lab implements AutoCloseable {
   private final RunProcesses marked;
   private final Path run;
   private final Fleet fleet;
+  private final Disks disks;
   private final FaultInjector faults;
   private final Thread atExit = new Thread(this::takeDown, "lab");
   private Optional<Process> planted = Optional.empty();
 
-  private Lab(Netlab netlab, RunProcesses marked, Path run, Fleet fleet, FactLog log) {
+  private Lab(Netlab netlab, RunProcesses marked, Path run, Fleet fleet, Disks disks, FactLog log) {
     this.netlab = netlab;
     this.marked = marked;
     this.run = run;
     this.fleet = fleet;
-    this.faults = new FaultInjector(netlab, fleet, marked, log);
+    this.disks = disks;
+    this.faults = new FaultInjector(netlab, fleet, marked, disks, run, log);
     Runtime.getRuntime().addShutdownHook(atExit);
   }
 
@@ -51,7 +53,9 @@ public final class Lab implements AutoCloseable {
         Programs.prepare(run, systems, settings, machine -> netlab.addressOf(machine.toString()));
     RunProcesses marked = new RunProcesses();
     Fleet fleet = new Fleet(netlab, programs, marked, run, plant, log, timeline, systems);
-    return new Lab(netlab, marked, run, fleet, log);
+    Disks disks = new Disks(run, systems);
+    disks.mount();
+    return new Lab(netlab, marked, run, fleet, disks, log);
   }
 
   public Fleet fleet() {
@@ -84,6 +88,7 @@ public final class Lab implements AutoCloseable {
   private void takeDown() {
     planted.ifPresent(Process::destroyForcibly);
     fleet.kill();
+    disks.unmount();
     netlab.close();
   }
 }

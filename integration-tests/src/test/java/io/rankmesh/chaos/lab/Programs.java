@@ -38,7 +38,7 @@ final class Programs {
   private final Optional<Path> settings;
   private final Map<Machine, String> addresses;
   private final List<Machine> systems;
-  private final Path store;
+  private final Disks disks;
 
   private Programs(
       Path jar,
@@ -47,14 +47,14 @@ final class Programs {
       Optional<Path> settings,
       Map<Machine, String> addresses,
       List<Machine> systems,
-      Path store) {
+      Disks disks) {
     this.jar = jar;
     this.workload = workload;
     this.archive = archive;
     this.settings = settings;
     this.addresses = addresses;
     this.systems = systems;
-    this.store = store;
+    this.disks = disks;
   }
 
   /**
@@ -83,7 +83,8 @@ final class Programs {
         .join();
     Map<Machine, String> addresses =
         Arrays.stream(Machine.values()).collect(Collectors.toMap(Function.identity(), addressOf));
-    return new Programs(jar, workload, archive, settings, addresses, systems, run.resolve("store"));
+    return new Programs(
+        jar, workload, archive, settings, addresses, systems, new Disks(run, systems));
   }
 
   /** Returns the command for the node of this machine. */
@@ -103,7 +104,7 @@ final class Programs {
     command.addAll(List.of(MAIN, verb, "--bind", address, "--port", PORT));
     seeds.forEach(seed -> command.addAll(List.of("--seed", seed)));
     if (machine.isSystem()) {
-      command.addAll(List.of("--store", store.resolve(machine.toString()).toString()));
+      command.addAll(List.of("--store", disks.store(machine).toString()));
     }
     settings.ifPresent(file -> command.addAll(List.of("--config", file.toString())));
     return command;

@@ -194,6 +194,64 @@ public sealed interface Fault {
     }
   }
 
+  /** Fills the disks with the stores of these control plane nodes. */
+  record FullDisk(List<Machine> machines) implements Fault {
+    public FullDisk {
+      machines = List.copyOf(machines);
+    }
+
+    @Override
+    public Set<Machine> hurts() {
+      return Set.copyOf(machines);
+    }
+
+    @Override
+    public String toString() {
+      return "full disk on " + machines;
+    }
+  }
+
+  /** Kills the only control plane node, which stays down for longer than any request waits. */
+  record Outage() implements Fault {
+    @Override
+    public Set<Machine> hurts() {
+      return Set.of(Machine.S1);
+    }
+
+    @Override
+    public String toString() {
+      return "outage of the control plane";
+    }
+  }
+
+  /** Requests worlds with arguments of nearly the permitted size. */
+  record LargeRecords() implements Fault {
+    @Override
+    public Set<Machine> hurts() {
+      return Set.of();
+    }
+
+    @Override
+    public String toString() {
+      return "worlds with large arguments";
+    }
+  }
+
+  /**
+   * Removes the job's checkpoint directory and restarts its ranks, as if they moved to other disks.
+   */
+  record LostCheckpoints() implements Fault {
+    @Override
+    public Set<Machine> hurts() {
+      return Set.of();
+    }
+
+    @Override
+    public String toString() {
+      return "loss of the checkpoint directory";
+    }
+  }
+
   /** Disconnects the network interface. */
   record Unplug(Machine machine) implements Fault {
     @Override

@@ -41,6 +41,10 @@ public final class ScheduleGenerator {
   private static final int REPLACED_MS = 34_000;
 
   private static final int LONGEST_MS = 40_000;
+
+  /** Longer than the timeouts of requests and the leases of actors and subscriptions. */
+  private static final int OUTAGE_MS = 45_000;
+
   private static final Duration AWAY = Duration.ofSeconds(4);
   private static final Duration BETWEEN_RESTARTS = Duration.ofSeconds(20);
   private static final int MOST_HOSTS_HURT = 2;
@@ -91,10 +95,12 @@ public final class ScheduleGenerator {
       steps.add(new Step(at, AWAY, new Fault.RestartNode(next)));
       at = at.plus(BETWEEN_RESTARTS);
     }
-    return new Schedule(0, EnumSet.allOf(Machine.class), length, steps);
+    return new Schedule(0, EnumSet.allOf(Machine.class), List.of(), length, steps);
   }
 
   private Schedule generate(long seed) {
+    // First, so that the steps of the job's result span all other faults.
+    steps.add(new Step(Duration.ZERO, Duration.ZERO, new Fault.LostCheckpoints()));
     for (long fromMs = FIRST_AFTER_MS; fromMs < length.toMillis(); fromMs += ROUND.toMillis()) {
       placeLongFaults((int) fromMs, (int) Math.min(fromMs + ROUND.toMillis(), length.toMillis()));
     }
@@ -105,12 +111,32 @@ public final class ScheduleGenerator {
       place(() -> anyStep(at));
     }
     steps.sort(Comparator.comparing(Step::at));
-    return new Schedule(seed, EnumSet.copyOf(machines), length, steps);
+    return new Schedule(seed, EnumSet.copyOf(machines), solos(), length, steps);
+  }
+
+  /** Only a sole control plane node may be down without the loss of running work. */
+  private List<Step> solos() {
+    List<Step> solos = new ArrayList<>();
+    solos.add(new Step(Duration.ZERO, Duration.ZERO, new Fault.LargeRecords()));
+    solos.add(
+        new Step(Duration.ZERO, time(REPLACED_MS, LONGEST_MS), new Fault.FullDisk(systems())));
+    if (isSingle()) {
+      solos.add(
+          new Step(Duration.ZERO, time(OUTAGE_MS, OUTAGE_MS + REMOVED_MS), new Fault.Outage()));
+    }
+    Collections.shuffle(solos, random);
+    return solos;
   }
 
   private void placeLongFaults(int fromMs, int toMs) {
     if (!isSingle() && isLikely()) {
       placeMajorityLoss(Duration.ofMillis(toMs));
+    }
+    if (isSingle()
+        && isLikely()) { // worlds are stopped and created while most hosts keep their leases
+      List<Machine> side = List.of(Machine.S1, oneOf(Machine.of(Role.HOST)), Machine.C1);
+      Fault cut = new Fault.Firewall(side, Reply.RESET, Rejected.ALL_PACKETS);
+      place(() -> new Step(time(fromMs, toMs), time(REPLACED_MS, LONGEST_MS), cut));
     }
     if (isLikely()) {
       Fault pause = new Fault.PauseNode(oneOf(Machine.of(Role.HOST)));
@@ -161,7 +187,7 @@ public final class ScheduleGenerator {
           ? new Fault.RestartNode(Machine.S1)
           : new Fault.KillNode(Machine.S1);
     }
-    return switch (random.nextInt(17)) {
+    return switch (random.nextInt(18)) {
       case 0, 1 -> new Fault.KillProc(random.nextInt(ranks));
       case 2 -> new Fault.PauseProc(random.nextInt(ranks));
       case 3, 4 -> new Fault.KillNode(machine);
@@ -174,6 +200,7 @@ public final class ScheduleGenerator {
       case 12 -> new Fault.Delay(machine, 200);
       case 13 -> new Fault.RestartNode(machine);
       case 14, 15 -> firewall(away());
+      case 16 -> new Fault.FullDisk(List.of(oneOf(systems())));
       default -> new Fault.Unplug(machine);
     };
   }
@@ -190,7 +217,7 @@ public final class ScheduleGenerator {
 
   /** Returns a control plane node and some other nodes. */
   private List<Machine> side() {
-    Machine system = oneOf(machines.stream().filter(Machine::isSystem).toList());
+    Machine system = oneOf(systems());
     return Stream.concat(Stream.of(system), away().stream().filter(other -> !other.isSystem()))
         .toList();
   }
@@ -240,7 +267,11 @@ public final class ScheduleGenerator {
   }
 
   private boolean isSingle() {
-    return machines.stream().filter(Machine::isSystem).count() == 1;
+    return systems().size() == 1;
+  }
+
+  private List<Machine> systems() {
+    return machines.stream().filter(Machine::isSystem).toList();
   }
 
   private boolean fits(Step step) {

@@ -59,6 +59,40 @@ class ScheduleGeneratorTest {
   }
 
   @Test
+  void takesOnlyASingleControlPlaneDownForLong() {
+    Predicate<Fault> isOutage = Fault.Outage.class::isInstance;
+    Schedule outages = ScheduleGenerator.single(1, LENGTH, RANKS).only(isOutage);
+
+    assertThat(outages.steps()).isEmpty();
+    assertThat(outages.solos()).singleElement().matches(solo -> solo.length().toSeconds() >= 45);
+    assertThat(ScheduleGenerator.schedule(1, LENGTH, RANKS).only(isOutage).solos()).isEmpty();
+  }
+
+  @Test
+  void fillsAllDisksAndRequestsLargeWorldsWithoutOtherFaults() {
+    assertThat(ScheduleGenerator.schedule(1, LENGTH, RANKS).solos())
+        .extracting(Step::fault)
+        .containsExactlyInAnyOrder(
+            new Fault.LargeRecords(), new Fault.FullDisk(Machine.of(Machine.Role.SYSTEM)));
+  }
+
+  @Test
+  void oftenCutsOffMostHostsFromASingleControlPlaneAndItsClient() {
+    assertThat(
+            LongStream.range(0, 100)
+                .mapToObj(seed -> ScheduleGenerator.single(seed, LENGTH, RANKS)))
+        .filteredOn(its -> its.steps().stream().anyMatch(ScheduleGeneratorTest::cutsOffMostHosts))
+        .hasSizeGreaterThan(50);
+  }
+
+  private static boolean cutsOffMostHosts(Step step) {
+    Set<Machine> side = step.fault().hurts();
+    return side.size() == 3
+        && side.containsAll(Set.of(Machine.S1, Machine.C1))
+        && step.length().toSeconds() > 30;
+  }
+
+  @Test
   void endsEveryFaultInTime() {
     assertThat(schedules())
         .allSatisfy(
@@ -124,6 +158,9 @@ class ScheduleGeneratorTest {
   @Test
   void hasFaultsOfEveryKindThatOverlap() {
     Set<Class<?>> kinds = new HashSet<>();
+    ScheduleGenerator.single(1, LENGTH, RANKS)
+        .solos()
+        .forEach(solo -> kinds.add(solo.fault().getClass()));
     int overlapping = 0;
     for (Schedule schedule : schedules()) {
       for (int i = 0; i < schedule.steps().size(); i++) {

@@ -1,5 +1,6 @@
 package io.rankmesh.chaos.workload;
 
+import akka.Done;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.Mesh;
@@ -15,15 +16,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The client of a run: a node that creates the worlds, creates them again after a loss, and casts
- * to them. Arguments: its address, its port, and the nodes to join. Ends with 0 after it has shut
- * down the mesh, and with 1 if the cluster has removed it or it has found no control plane.
+ * The client of a run: a node that creates the worlds, creates them again after a loss, casts to
+ * them, and runs each {@link Activity}. Arguments: its address, its port, and the nodes to join.
+ * Ends with 0 after it has shut down the mesh, and with 1 if the cluster has removed it or it has
+ * found no control plane.
  */
 public final class ClientMain {
   private static final String NAME = "client";
@@ -70,11 +74,18 @@ public final class ClientMain {
     log.add(new Fact.Started(self, "", 0, 0));
     ScheduledExecutorService beats = Executors.newSingleThreadScheduledExecutor();
     beats.scheduleWithFixedDelay(this::beat, 0, BEAT_MS, TimeUnit.MILLISECONDS);
-    mesh.events(SnapshotFilter.all(), this::onEvent).join();
+    subscribe().join();
     System.out.println("client is up at " + mesh.address());
+    List<Activity> activities =
+        List.of(
+            new NameReuse(mesh), new StaleHandles(mesh), new LargeWorlds(mesh), new Training(mesh));
+    List<Thread> threads = activities.stream().map(Activity::start).toList();
     while (Phase.now() != Phase.SHUT_DOWN) {
-      write(population.tend());
-      if (Phase.now() == Phase.REPORT && !isReported && population.report()) {
+      List<String> state = new ArrayList<>(population.tend());
+      activities.forEach(activity -> activity.unrest().ifPresent(state::add));
+      write(state);
+      boolean isDue = Phase.now() == Phase.REPORT && threads.stream().noneMatch(Thread::isAlive);
+      if (isDue && !isReported && population.report()) {
         isReported = true;
         log.add(new Fact.Reached(Milestone.REPORTED, "all lives that the control plane knows"));
       }
@@ -93,6 +104,18 @@ public final class ClientMain {
     } catch (RuntimeException e) { // otherwise the executor would stop silently
       e.printStackTrace();
     }
+  }
+
+  /** Replaces a subscription that fails, so that the next fault has one to test. */
+  private CompletableFuture<?> subscribe() {
+    return mesh.events(SnapshotFilter.all(), this::onEvent)
+        .thenAccept(events -> events.whenTerminated().exceptionally(this::resubscribe));
+  }
+
+  private Done resubscribe(Throwable failure) {
+    log.add(new Fact.GaveUp("events", failure.getMessage()));
+    subscribe();
+    return Done.getInstance();
   }
 
   private void onEvent(WorldEvent event) {

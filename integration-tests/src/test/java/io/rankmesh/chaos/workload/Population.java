@@ -11,8 +11,10 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.chaos.fact.Fact;
+import io.rankmesh.chaos.fact.Fact.Milestone;
 import io.rankmesh.chaos.fact.FactLog;
 import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
@@ -33,6 +35,8 @@ import java.util.stream.Collectors;
 /** Creates missing worlds, and starts a recorder on each of their procs. Blocks. */
 final class Population {
   private static final long PATIENCE_S = 8;
+  private static final SnapshotFilter WORLDS =
+      new SnapshotFilter(Worlds.ids(), Labels.none(), Labels.none());
 
   private final Mesh mesh;
   private final Casting casting;
@@ -51,10 +55,11 @@ final class Population {
    * @return the state of each world, such as {@code ring LIVE, 4 of 4 recorders}
    */
   List<String> tend() throws InterruptedException {
-    Optional<SystemSnapshot> snapshot = await("snapshot", mesh.snapshot(SnapshotFilter.all()));
+    Optional<SystemSnapshot> snapshot = await("snapshot", mesh.snapshot(WORLDS));
     if (snapshot.isEmpty()) {
       return Worlds.ids().stream().map(world -> world + ": no control plane answers").toList();
     }
+    log.add(new Fact.Reached(Milestone.ANSWERED, "snapshot"));
     for (Map.Entry<WorldId, WorldSpec> wanted : Worlds.specs().entrySet()) {
       if (Worlds.find(wanted.getKey(), snapshot.get()).isEmpty()) {
         await("request of world " + wanted.getKey(), mesh.requestWorld(wanted.getValue()));
@@ -133,7 +138,7 @@ final class Population {
    * answer.
    */
   boolean report() throws InterruptedException {
-    Optional<SystemSnapshot> snapshot = await("report", mesh.snapshot(SnapshotFilter.all()));
+    Optional<SystemSnapshot> snapshot = await("report", mesh.snapshot(WORLDS));
     snapshot.stream()
         .flatMap(system -> system.worlds().stream())
         .flatMap(world -> world.procs().stream())

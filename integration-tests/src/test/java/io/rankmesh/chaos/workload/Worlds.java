@@ -31,6 +31,9 @@ public final class Worlds {
 
   private static final int LOOP_SIZE = 3;
 
+  /** A world with one program, which is stopped and created again throughout the run. */
+  public static final WorldId REUSED = new WorldId("reused");
+
   /** A limit that no run reaches. */
   private static final int RESTARTS = 1000;
 
@@ -38,26 +41,23 @@ public final class Worlds {
 
   private Worlds() {}
 
-  /** Returns the specifications of the worlds. */
+  /** Returns the specifications of the worlds that run throughout, with a recorder on each rank. */
   static Map<WorldId, WorldSpec> specs() {
     return Map.of(
         RING,
-        WorldSpec.named(RING.name())
-            .shape("host=2,slot=2")
-            .jvm("-Xmx384m", "-XX:TieredStopAtLevel=1")
-            .respawn(RESTARTS, WINDOW),
+        restarting(RING.name()).shape("host=2,slot=2").jvm("-Xmx384m", "-XX:TieredStopAtLevel=1"),
         GRID,
-        WorldSpec.named(GRID.name())
-            .shape("row=2,column=4")
-            .procsPerHost(GRID_SIZE)
-            .local()
-            .respawn(RESTARTS, WINDOW),
+        restarting(GRID.name()).shape("row=2,column=4").procsPerHost(GRID_SIZE).local(),
         LOOP,
-        WorldSpec.named(LOOP.name())
+        restarting(LOOP.name())
             .shape("host=" + LOOP_SIZE)
             .procsPerHost(1)
-            .program("python3", "-c", RecorderProgram.SOURCE)
-            .respawn(RESTARTS, WINDOW));
+            .program("python3", "-c", RecorderProgram.SOURCE));
+  }
+
+  /** Returns a specification whose lost ranks are always restarted. */
+  static WorldSpec restarting(String name) {
+    return WorldSpec.named(name).respawn(RESTARTS, WINDOW);
   }
 
   /** Returns the world, if it exists. */
@@ -71,7 +71,7 @@ public final class Worlds {
 
   /** Returns whether the ranks of this world run actors, and so exchange messages. */
   public static boolean hasActors(WorldId world) {
-    return !world.equals(LOOP);
+    return !world.equals(LOOP) && !world.equals(REUSED);
   }
 
   /** Returns the number of ranks of this world. */

@@ -1,0 +1,117 @@
+package io.rankmesh.chaos.workload;
+
+import io.rankmesh.Mesh;
+import io.rankmesh.World;
+import io.rankmesh.WorldSpec;
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.chaos.fact.Fact;
+import io.rankmesh.chaos.fact.FactLog;
+import io.rankmesh.chaos.fact.InstanceId;
+import io.rankmesh.compute.Compute;
+import io.rankmesh.compute.Op;
+import io.rankmesh.compute.RankContext;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
+
+/**
+ * A job with checkpoints that runs until the instances stop sending. Its result depends on each
+ * step of each rank. Faults may fail it, and it is then run again with the same directory.
+ */
+public final class Training implements Activity {
+  private static final int RANKS = 2;
+  private static final long STEP_MS = 100;
+  private static final int STEPS_A_CHECKPOINT = 20;
+
+  private final Mesh mesh;
+  private final Path checkpoints = FactLog.directory().resolve("checkpoints");
+  private final FactLog log = FactLog.ofThisProcess();
+  private volatile boolean isRunning;
+  private boolean hasResult;
+
+  /** The state of one rank. */
+  record Model(long step, long value) implements MeshSerializable {
+    static Model initial(int rank) {
+      return new Model(0, rank + 1);
+    }
+
+    Model next(long sumOfAllRanks) {
+      return new Model(step + 1, (31 * value + sumOfAllRanks + step) % Integer.MAX_VALUE);
+    }
+  }
+
+  Training(Mesh mesh) {
+    this.mesh = mesh;
+  }
+
+  /** Returns the result of an undisturbed job with this many steps. */
+  public static long resultOf(long steps) {
+    List<Model> models = IntStream.range(0, RANKS).mapToObj(Model::initial).toList();
+    for (long step = 0; step < steps; step++) {
+      long sum = sumOf(models);
+      models = models.stream().map(model -> model.next(sum)).toList();
+    }
+    return sumOf(models);
+  }
+
+  private static long sumOf(List<Model> models) {
+    return models.stream().mapToLong(Model::value).sum();
+  }
+
+  @Override
+  public void round() throws InterruptedException {
+    WorldSpec spec = Worlds.restarting("training").shape("host=" + RANKS).procsPerHost(1);
+    mesh.stop(spec.id()).join();
+    World world = mesh.createWorld(spec).join();
+    String job = InstanceId.of("job");
+    var result = Compute.on(world).checkpoints(checkpoints).run(rank -> train(rank, job));
+    isRunning = true;
+    while (!result.isDone()) {
+      Thread.sleep(STEP_MS);
+      if (Order.LOSE_CHECKPOINTS.take()
+          && checkpoints.toFile().renameTo(new File(checkpoints + "-" + UUID.randomUUID()))) {
+        Population.await("restart of the job's ranks", world.restart());
+      }
+    }
+    isRunning = false;
+    try {
+      List<Model> models = result.join().values();
+      log.add(new Fact.Computed(job, models.get(0).step(), sumOf(models)));
+      hasResult = true;
+    } catch (CompletionException e) {
+      log.add(new Fact.GaveUp(job, e.getCause().toString()));
+      throw e;
+    }
+  }
+
+  @Override
+  public void finish() throws InterruptedException {
+    if (!hasResult) {
+      round();
+    }
+  }
+
+  @Override
+  public Optional<String> unrest() {
+    return isRunning ? Optional.empty() : Optional.of("the job is not running");
+  }
+
+  private static Model train(RankContext rank, String job) throws InterruptedException {
+    Model model = rank.restore(Model.class).orElse(Model.initial(rank.index()));
+    while (rank.allReduce(Phase.now().isSending() ? 0 : 1, Op.SUM) == 0) {
+      Thread.sleep(STEP_MS);
+      model = model.next(rank.allReduce(model.value(), Op.SUM));
+      if (model.step() % STEPS_A_CHECKPOINT == 0) {
+        rank.checkpoint(model);
+        if (rank.index() == 0) {
+          FactLog.ofThisProcess().add(new Fact.Checkpointed(job, rank.attempt(), model.step()));
+        }
+      }
+    }
+    return model;
+  }
+}
