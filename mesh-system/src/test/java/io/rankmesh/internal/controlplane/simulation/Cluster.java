@@ -55,6 +55,10 @@ final class Cluster {
     return false;
   }
 
+  boolean hasSoleVoter() {
+    return votersWanted == 1;
+  }
+
   boolean hasMajority() {
     return !majority.isEmpty();
   }
@@ -78,10 +82,21 @@ final class Cluster {
     return node.wasRemoved() && clock.now() - node.removedAt() > Times.QUARANTINE;
   }
 
-  /** Returns whether a host can renew its lease. Hosts extend it while a sole voter is down. */
+  /**
+   * Returns whether a host can renew its lease. Hosts extend it while they wait for a sole voter.
+   */
   boolean grantsLease(Node host, boolean hasLease) {
     return isMember(host)
-        && (reachesMajority(host) || votersWanted == 1 && hasLease && !hasMajority());
+        && (reachesMajority(host)
+            || votersWanted == 1 && hasLease && (!hasMajority() || hasLostMostHosts()));
+  }
+
+  /** Returns whether a sole voter is cut off from most hosts. It then removes none of them. */
+  private boolean hasLostMostHosts() {
+    return votersWanted == 1
+        && !network.isWhole()
+        && 2 * members.stream().filter(m -> m.node.isRunning() && !hasHeartbeat(m)).count()
+            > members.size() - 1;
   }
 
   /** Returns whether the node reaches more than half of all intended control-plane nodes. */
@@ -147,7 +162,7 @@ final class Cluster {
         clock.say("%s is %s", member.node, was ? "reachable again" : "unreachable");
       }
       allReachable &= !member.isUnreachable();
-      if (member.isToBeRemoved(clock.now())) {
+      if (member.isToBeRemoved(clock.now()) && !hasLostMostHosts()) {
         remove(member.node);
       }
     }
@@ -200,27 +215,29 @@ final class Cluster {
     return network.isOpenBothWays(one.node, other.node);
   }
 
-  /** No side has a majority, so all nodes end themselves. */
+  /** No side has a majority, so all nodes end themselves. They wait longer for a sole voter. */
   private void undecided() {
     if (members.isEmpty()) {
       return;
     }
     if (undecidedSince < 0) {
       undecidedSince = clock.now();
-    } else if (clock.now() - undecidedSince > UNDECIDED_MOST) {
+    } else if (clock.now() - undecidedSince
+        > (votersWanted == 1 ? Times.CONTROL_PLANE_GRACE : UNDECIDED_MOST)) {
       clock.say("no majority: all nodes end");
       List.copyOf(members).forEach(member -> remove(member.node));
       undecidedSince = -1;
     }
   }
 
-  /** Forms a new cluster when enough control-plane nodes are running. */
+  /** Forms a new cluster when enough control-plane nodes are running. Hosts rejoin a sole one. */
   private void form() {
     List<Node> voters =
         joining.stream()
             .filter(node -> node.role == Node.Role.CONTROL_PLANE && node.isRunning())
             .toList();
-    if (members.isEmpty() && 2 * voters.size() > votersWanted && network.isWhole()) {
+    boolean isVacant = hasSoleVoter() ? oldestVoter().isEmpty() : members.isEmpty();
+    if (isVacant && 2 * voters.size() > votersWanted && network.isWhole()) {
       voters.forEach(this::up);
     }
   }

@@ -1,18 +1,22 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Causes random faults, and repairs all of them at the end. */
 final class Faults {
   private static final long RESTART_MOST = 20_000;
+  private static final long LONG_OUTAGE_MOST = 200_000;
 
   private final Mesh mesh;
   private final VirtualClock clock;
   private final Set<Node> restarting = new HashSet<>();
   private boolean isOver;
+  private long outageEnd;
 
   Faults(Mesh mesh) {
     this.mesh = mesh;
@@ -70,13 +74,32 @@ final class Faults {
   }
 
   private void move() {
-    if (clock.chance(0.2)) {
+    if (mesh.cluster.hasSoleVoter() && clock.chance(0.15)) {
+      longOutage();
+    } else if (clock.chance(0.2)) {
       rollingRestart();
     } else if (clock.chance(0.6)) {
       mesh.singleton.current().ifPresent(plane -> leave(plane.node));
     } else {
       mesh.singleton.current().ifPresent(plane -> kill(plane.node));
     }
+  }
+
+  /** Takes the sole control-plane node away for longer than any timeout of the control plane. */
+  private void longOutage() {
+    Node node = anyOf(Node.Role.CONTROL_PLANE).get(0);
+    if (node.isAlive() && restarting.add(node)) {
+      mesh.seen.add("long outage");
+      kill(node);
+      long millis = clock.between(Times.EVICTION, LONG_OUTAGE_MOST);
+      outageEnd = clock.now() + millis;
+      clock.in(millis, () -> mesh.startNode(node.place, node.role));
+    }
+  }
+
+  /** Returns when the last long outage ends. */
+  long outageEnd() {
+    return outageEnd;
   }
 
   /** Stops causing faults and repairs the existing ones. */
@@ -160,8 +183,32 @@ final class Faults {
     for (int i = 0; i < count; i++) {
       some.add(clock.any(places));
     }
+    isolate(some);
+  }
+
+  /** Disconnects or kills hosts that run procs of the world. */
+  void hitHostsOf(WorldId world) {
+    List<Node> hosts =
+        mesh.runningProcs().stream()
+            .filter(proc -> proc.id().world().equals(world))
+            .map(proc -> proc.host.node)
+            .distinct()
+            .toList();
+    if (isOver || hosts.isEmpty() || mesh.faultLevel != FaultLevel.ALL) {
+      return;
+    }
+    if (clock.chance(0.3)) {
+      kill(clock.any(hosts));
+    } else {
+      isolate(
+          new TreeSet<>(
+              hosts.stream().limit(clock.between(1, 3)).map(host -> host.place).toList()));
+    }
+  }
+
+  private void isolate(Set<String> some) {
     clock.say("FAULT: %s are cut off", some);
-    for (String place : places) {
+    for (String place : places()) {
       if (!some.contains(place)) {
         some.forEach(other -> cut(place, other));
         some.forEach(other -> cut(other, place));

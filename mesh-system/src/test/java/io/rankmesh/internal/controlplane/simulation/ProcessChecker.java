@@ -27,6 +27,15 @@ final class ProcessChecker {
       if (other.world == world) {
         check(other.rank() != proc.rank(), "a rank runs twice: %s and %s", other, proc);
         onHost += other.host == proc.host ? 1 : 0;
+      } else if (other.id().equals(proc.id())) {
+        // Only a lease stops the procs of a host that was removed.
+        check(
+            !other.world.respawns() && other.host.node.wasRemoved(),
+            "a rank runs twice: %s of %s, and %s of %s",
+            other,
+            other.world,
+            proc,
+            world);
       }
     }
     check(onHost <= world.spec.procsPerHost(), "%s exceeds the capacity of its host", proc);

@@ -77,7 +77,8 @@ final class Simulation {
       burst(clock.between(5_000, faultsEnd));
     }
     clock.in(faultsEnd, faults::end);
-    clock.runUntil(faultsEnd + QUIET);
+    clock.runUntil(faultsEnd);
+    clock.runUntil(Math.max(faultsEnd, faults.outageEnd()) + QUIET);
     while (clock.silentMillis() < QUIET || !mesh.checker.changes.open().isEmpty()) {
       check(
           clock.now() < faultsEnd + SETTLING_MOST,
@@ -146,17 +147,32 @@ final class Simulation {
     clock.in(created, () -> user.create(spec(world)));
     if (clock.chance(0.3)) {
       long stopped = clock.between(created + 1_000, until);
-      clock.in(stopped, () -> stop(world));
+      clock.in(stopped, () -> stop(world, () -> {}));
       if (clock.chance(0.5)) {
         clock.in(clock.between(stopped + 20_000, until + 30_000), () -> createAgain(world));
       }
+    } else if (clock.chance(0.3)) {
+      clock.in(clock.between(created + 1_000, until), () -> replace(world));
     }
   }
 
+  /** Stops a world, often during a fault of its hosts, and uses its name again at once. */
+  private void replace(WorldId world) {
+    if (clock.chance(0.7)) {
+      faults.hitHostsOf(world);
+    }
+    if (clock.chance(0.3)) {
+      clock.in(clock.between(5_000, 15_000), faults::happenSoon);
+    }
+    clock.in(
+        clock.between(0, clock.any(List.of(500, 20_000))),
+        () -> stop(world, () -> user.createWhenFree(() -> spec(world))));
+  }
+
   /** Stops a world only after its creation was answered. Otherwise there may be nothing to stop. */
-  private void stop(WorldId world) {
+  private void stop(WorldId world, Runnable then) {
     if (user.unanswered().isEmpty()) {
-      user.stop(world, clock.chance(0.5));
+      user.stop(world, clock.chance(0.5), then);
     }
   }
 

@@ -39,6 +39,9 @@ final class Times {
   /** The maximum time from a decision to the arrival of its command, without faults. */
   static final long IN_TRANSIT_MOST = 5_000;
 
+  /** The time for which hosts wait for a sole control-plane node. */
+  static final long CONTROL_PLANE_GRACE = 600_000;
+
   static final long RESTART_WINDOW = 300_000;
   static final long RESTORE = 5_000;
   static final long SPAWN_ANSWER = 2_000;

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /** Creates and stops worlds, and repeats unanswered requests. */
 final class User {
@@ -25,13 +26,23 @@ final class User {
   }
 
   void create(WorldRequest spec) {
+    create(spec, () -> {});
+  }
+
+  /** Creates a world whose name was in use, and tries again as long as that is refused. */
+  void createWhenFree(Supplier<WorldRequest> spec) {
+    create(
+        spec.get(), () -> mesh.clock.in(mesh.clock.between(0, REPEAT), () -> createWhenFree(spec)));
+  }
+
+  private void create(WorldRequest spec, Runnable onRefusal) {
     mesh.checker.worlds.wanted(spec);
     mesh.clock.say("%s", spec);
-    ask("create " + spec.uid().value(), (plane, question) -> createBy(plane, spec, question));
+ask("create " + spec.uid().value(), (plane, question) -> createBy(plane, spec, question, onRefusal));
   }
 
   /** A creator follows the events of its world, and gives up when it is evicted. */
-  private void createBy(Plane plane, WorldRequest spec, String question) {
+  private void createBy(Plane plane, WorldRequest spec, String question, Runnable onRefusal) {
     if (mesh.checker.worlds.of(spec.labels()).evictedAt >= 0) {
       replied(plane, question, () -> {});
       return;
@@ -46,27 +57,28 @@ final class User {
                   mesh.clock.say("user hears %s of %s", reply, spec.uid().value());
                   if (reply instanceof UpsertWorldReply.Accepted) {
                     mesh.checker.worlds.acknowledged(spec);
+                  } else {
+                    onRefusal.run();
                   }
                 }));
   }
 
-  void stop(WorldId world, boolean awaitOutcome) {
+  void stop(WorldId world, boolean awaitOutcome, Runnable then) {
     mesh.checker.worlds.stopWanted(world);
-    stop(new StopScope.Worlds(List.of(world)), awaitOutcome);
+    stop(new StopScope.Worlds(List.of(world)), awaitOutcome, then);
   }
 
   void stopEverything(boolean awaitOutcome) {
     mesh.checker.worlds.everythingStopWanted();
-    stop(new StopScope.Everything(), awaitOutcome);
+    stop(new StopScope.Everything(), awaitOutcome, () -> {});
   }
 
-  private void stop(StopScope scope, boolean awaitOutcome) {
+  private void stop(StopScope scope, boolean awaitOutcome, Runnable then) {
     String name = "stop " + scope + " at " + mesh.clock.now();
     ask(
         name,
         (plane, question) ->
-            plane.onStop(
-                scope, STOP_TIMEOUT, awaitOutcome, () -> replied(plane, question, () -> {})));
+            plane.onStop(scope, STOP_TIMEOUT, awaitOutcome, () -> replied(plane, question, then)));
   }
 
   /** Returns the unanswered requests. */
