@@ -66,7 +66,7 @@ final class LiveWorld {
   /** Registers the hosts, creates the world and lets its procs join. */
   void start() {
     for (HostNode host : fleet.hosts()) {
-      worlds.hosts().arrived(host, NOW);
+      worlds.hosts().reported(host, List.of(), NOW);
       heed();
     }
     worlds.upsert(request(), NOW);

@@ -26,7 +26,7 @@ class TimeoutsTest {
       List.of(
           time -> new SystemMessage.Stop(new StopScope.Everything(), Optional.of(time), true, null),
           time -> new HostMessage.Stop(EPOCH, HostMessage.Extent.HOST, Optional.of(time), "", null),
-          time -> new HostMessage.StopWorld(EPOCH, new WorldId("train"), time, "", null),
+          time -> new HostMessage.StopWorld(EPOCH, new WorldId("train"), 1, time, "", null),
           time -> new HostMessage.StopProcs(EPOCH, null, time, ""),
           time -> new ProcMessage.Stop(EPOCH, new Incarnation(1, 1), time, "", null),
           time ->

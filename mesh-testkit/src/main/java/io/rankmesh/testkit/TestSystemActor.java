@@ -124,7 +124,7 @@ public final class TestSystemActor {
    *
    * @param host any name; snapshots show it as the address of the node. Reusing the name of a
    *     removed host creates a new incarnation.
-   * @return receives all further messages to the host
+   * @return receives all messages to the host, except the periodic {@code Announce}
    * @throws IllegalArgumentException if the host is already a member
    */
   public TestProbe<HostMessage> hostUp(String host) {
@@ -132,13 +132,21 @@ public final class TestSystemActor {
       throw new IllegalArgumentException("host " + host + " is already up; remove it first");
     }
     TestProbe<HostMessage> agent = kit.createTestProbe(HostMessage.class);
-    String path = ActorRefResolver.get(kit.system()).toSerializationFormat(agent.ref());
+
     Incarnation incarnation = new Incarnation(now().toEpochMilli(), ++lastNodeUid);
-    HostNode node = new HostNode(host, incarnation, Optional.empty(), new ProcAddress(path));
+    HostNode node = new HostNode(host, incarnation, Optional.empty(), addressOf(agent));
     String version = kit.system().settings().config().getString("mesh.release");
-    membership.publish(new MembershipEvent.HostUp(node.clusterNode(), node.agent(), version));
-    agent.expectMessageClass(HostMessage.Announce.class).replyTo().tell(node);
+    TestProbe<HostMessage> greeted = kit.createTestProbe(HostMessage.class);
+    membership.publish(new MembershipEvent.HostUp(node.clusterNode(), addressOf(greeted), version));
+    greeted
+        .expectMessageClass(HostMessage.Announce.class)
+        .replyTo()
+        .tell(new HostMessage.Announcement(node, List.of()));
     return agent;
+  }
+
+  private ProcAddress addressOf(TestProbe<HostMessage> agent) {
+    return new ProcAddress(ActorRefResolver.get(kit.system()).toSerializationFormat(agent.ref()));
   }
 
   /** Reports that the failure detector no longer receives heartbeats from a host. */

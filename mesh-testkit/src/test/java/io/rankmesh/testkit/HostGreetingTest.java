@@ -12,8 +12,8 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.internal.controlplane.MembershipEvent;
+import io.rankmesh.internal.controlplane.SystemSettings;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
@@ -21,6 +21,7 @@ import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,6 +63,22 @@ class HostGreetingTest {
     first.replyTo().tell(plane.announcement("h", Optional.empty(), agent));
     plane.timePasses(GREETING_INTERVAL.multipliedBy(3));
     plane.expectNoMessage(agent);
+  }
+
+  @Test
+  @DisplayName(
+      "SA-16: a host is asked for its procs at intervals, and those without a goal are stopped")
+  void stopsTheProcsThatAHostListsLater() {
+    hostIsUp("h");
+    HostMessage.Announcement idle = plane.announcement("h", Optional.empty(), agent);
+    greeting().replyTo().tell(idle);
+    ProcStarts unwanted = new ProcStarts(TRAIN, RankSet.range(0, 2), 1);
+
+    plane.timePasses(SystemSettings.from(KIT.system().settings().config()).hostReportInterval());
+    greeting().replyTo().tell(new HostMessage.Announcement(idle.host(), List.of(unwanted)));
+
+    assertThat(agent.expectMessageClass(HostMessage.TerminateProcs.class).procs())
+        .isEqualTo(unwanted);
   }
 
   @Test
@@ -150,7 +167,7 @@ class HostGreetingTest {
     return agent.expectMessageClass(HostMessage.Announce.class);
   }
 
-  private HostNode dedicated(String node, Optional<HostId> id) {
+  private HostMessage.Announcement dedicated(String node, Optional<HostId> id) {
     return plane.announcement(node, id, agent);
   }
 }

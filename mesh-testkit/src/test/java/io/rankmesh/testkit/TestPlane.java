@@ -127,8 +127,10 @@ final class TestPlane {
     return new ClusterNode(address, 1);
   }
 
-  HostNode announcement(String node, Optional<HostId> dedicated, TestProbe<HostMessage> agent) {
-    return new HostNode(node, life(start()), dedicated, addressOf(agent.ref()));
+  HostMessage.Announcement announcement(
+      String node, Optional<HostId> dedicated, TestProbe<HostMessage> agent) {
+    return new HostMessage.Announcement(
+        new HostNode(node, life(start()), dedicated, addressOf(agent.ref())), List.of());
   }
 
   private ProcAddress addressOf(ActorRef<?> agent) {
@@ -153,8 +155,9 @@ final class TestPlane {
 
   /** Adds a host that is up and announces itself. */
   void isGreeted(String node, TestProbe<HostMessage> agent) {
-    hostUp(node, agent);
-    HostMessage.Announce greeting = agent.expectMessageClass(HostMessage.Announce.class);
+    TestProbe<HostMessage> greeted = kit.createTestProbe(HostMessage.class);
+    hostUp(node, greeted);
+    HostMessage.Announce greeting = greeted.expectMessageClass(HostMessage.Announce.class);
     greeting.replyTo().tell(announcement(node, Optional.empty(), agent));
   }
 

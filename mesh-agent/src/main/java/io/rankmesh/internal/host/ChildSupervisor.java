@@ -23,6 +23,7 @@ import io.rankmesh.internal.host.core.HostLifecycle;
 import io.rankmesh.internal.host.core.SpawnPlanner;
 import io.rankmesh.internal.host.core.SpawnPlanner.Exited;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
+import io.rankmesh.internal.host.core.StoppedWorld;
 import io.rankmesh.internal.host.output.OutputStore;
 import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.internal.process.LeaseTerm;
@@ -282,7 +283,7 @@ final class ChildSupervisor {
 
   /** Stops procs on request. Reports those that have already exited, or have not been started. */
   void terminate(TerminateProcs end) {
-    String reason = "a user has restarted its rank";
+    String reason = "the control plane has asked for it";
     for (ProcStart proc : end.procs().stream().toList()) {
       planner.cancel(proc).ifPresentOrElse(this::report, () -> stopper.handOver(proc, reason));
     }
@@ -290,7 +291,7 @@ final class ChildSupervisor {
   }
 
   /** Cancels the waiting starts of the world, or all of them if {@code world} is empty. */
-  void cancelWaiting(Optional<WorldId> world) {
+  void cancelWaiting(Optional<StoppedWorld> world) {
     planner.stop(world).forEach(this::report);
   }
 

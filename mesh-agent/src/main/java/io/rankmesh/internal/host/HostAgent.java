@@ -17,6 +17,7 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.core.HostLifecycle;
 import io.rankmesh.internal.host.core.RecordCopies;
+import io.rankmesh.internal.host.core.StoppedWorld;
 import io.rankmesh.internal.host.output.OutputStore;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.link.Links;
@@ -255,9 +256,12 @@ public final class HostAgent {
         ignore(message, epochs.whyStale(command.epoch()));
         return;
       }
-      context
-          .getLog()
-          .info("host on {}: received {}, epoch {}", setup.node(), kind(message), command.epoch());
+      if (!(message instanceof HostMessage.Announce) || !command.epoch().equals(epochs.newest())) {
+        context
+            .getLog()
+            .info(
+                "host on {}: received {}, epoch {}", setup.node(), kind(message), command.epoch());
+      }
       observe(command.epoch());
     }
     handle(message);
@@ -299,8 +303,7 @@ public final class HostAgent {
 
   private void handle(HostMessage message) {
     if (message instanceof HostMessage.StopWorld stop) {
-      ports.onStopped(stop.world());
-      stops.stop(Optional.of(stop.world()), Optional.of(stop.gracePeriod()), stop.replyTo());
+      stopWorld(stop);
     } else if (message instanceof HostMessage.Stop stop) {
       lifecycle.stopRequested(stop.extent());
       stops.stop(Optional.empty(), stop.gracePeriod(), stop.replyTo());
@@ -326,7 +329,9 @@ public final class HostAgent {
       children.onReady(ready);
     } else if (message instanceof HostMessage.Announce announce) {
       servedSystem = Optional.of(announce.executionId());
-      announce.replyTo().tell(announcement());
+      transport.send(
+          announce.replyTo(),
+          new HostMessage.Announcement(identity(), ProcStarts.of(table.procs())));
     } else if (message instanceof HostMessage.KeepRecord keep) {
       records.keep(keep.copy(), keep.time(), setup.now());
     } else if (message instanceof HostMessage.ReadRecords read) {
@@ -355,13 +360,22 @@ public final class HostAgent {
     }
   }
 
+  private void stopWorld(HostMessage.StopWorld stop) {
+    StoppedWorld world = new StoppedWorld(stop.world(), stop.newestStart());
+    if (!table.hasSuccessor(world)) {
+      ports.onStopped(stop.world());
+      output.stopped(stop.world());
+    }
+    stops.stop(Optional.of(world), Optional.of(stop.gracePeriod()), stop.replyTo());
+  }
+
   private HostMessage.KeptRecords keptRecords() {
     Optional<String> served = table.procs().isEmpty() ? Optional.empty() : servedSystem;
     return new HostMessage.KeptRecords(
         setup.node(), epochs.newest(), served, records.all(setup.now()));
   }
 
-  private HostNode announcement() {
+  private HostNode identity() {
     ActorRefResolver resolver = ActorRefResolver.get(context.getSystem());
     return new HostNode(
         setup.node(),

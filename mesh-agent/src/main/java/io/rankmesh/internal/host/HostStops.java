@@ -9,11 +9,11 @@ import io.rankmesh.internal.host.HostAgent.StopReplySent;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.core.ChildTable.StopDone;
 import io.rankmesh.internal.host.core.HostLifecycle;
+import io.rankmesh.internal.host.core.StoppedWorld;
 import io.rankmesh.internal.host.output.OutputStore;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.protocol.ControlTransport;
 import io.rankmesh.protocol.host.HostStopResult;
-import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -59,8 +59,10 @@ final class HostStops {
 
   /** Stops the procs of the world, or all procs if {@code world} is empty. */
   void stop(
-      Optional<WorldId> world, Optional<Duration> gracePeriod, ActorRef<HostStopResult> caller) {
-    world.ifPresent(output::stopped);
+      Optional<StoppedWorld> world,
+      Optional<Duration> gracePeriod,
+      ActorRef<HostStopResult> caller) {
+
     children.cancelWaiting(world);
     long stop = table.stop(world);
     callers.put(stop, caller);

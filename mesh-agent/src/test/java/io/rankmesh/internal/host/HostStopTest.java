@@ -116,7 +116,8 @@ class HostStopTest extends HostTest {
     Epoch old = new Epoch(4);
 
     host.agent.tell(
-        new HostMessage.StopWorld(old, TRAIN, Duration.ZERO, "a test", caller.getRef()));
+        new HostMessage.StopWorld(
+            old, TRAIN, TestHost.START, Duration.ZERO, "a test", caller.getRef()));
     host.agent.tell(
         new HostMessage.Stop(
             old, HostMessage.Extent.HOST, Optional.of(Duration.ZERO), "a test", caller.getRef()));
@@ -182,6 +183,19 @@ class HostStopTest extends HostTest {
               host.agent.tell(new HostMessage.Refused(TestHost.EPOCH, refusal));
               return host.announce(TestHost.EPOCH);
             });
+  }
+
+  @Test
+  @DisplayName(
+      "SA-21: a late stop of a world leaves the procs of the next one with its name running")
+  void aLateStopSparesALaterWorld() {
+    ProcessHandle later = host.running(TestHost.sleep(), TRAIN);
+
+    host.stopWorld(TRAIN, TestHost.START - 1, Duration.ZERO).expectMessage(TestHost.ended());
+
+    assertThat(later.isAlive()).isTrue();
+    assertThat(host.announcement(TestHost.EPOCH).procs())
+        .containsExactly(new ProcStarts(TRAIN, RankSet.range(0, 1), TestHost.START));
   }
 
   @Test

@@ -19,7 +19,6 @@ import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.host.SpawnProcReply;
@@ -134,7 +133,9 @@ class ManyLocalProcsTest {
     messages = 0;
     epoch = new Epoch(6);
 
-    host.tell(new HostMessage.Announce(epoch, "run", kit.createTestProbe(HostNode.class).getRef()));
+    host.tell(
+        new HostMessage.Announce(
+            epoch, "run", kit.createTestProbe(HostMessage.Announcement.class).getRef()));
 
     awaitJoins(Optional.empty());
     assertThat(messages).isLessThan(PROCS);
@@ -211,7 +212,7 @@ class ManyLocalProcsTest {
     TestProbe<HostStopResult> end = kit.createTestProbe(HostStopResult.class);
     host.tell(
         new HostMessage.StopWorld(
-            TestHost.EPOCH, TestHost.TRAIN, TestHost.LONG, "a test", end.getRef()));
+            TestHost.EPOCH, TestHost.TRAIN, Long.MAX_VALUE, TestHost.LONG, "a test", end.getRef()));
     return end;
   }
 

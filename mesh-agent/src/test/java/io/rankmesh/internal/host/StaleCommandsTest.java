@@ -7,7 +7,6 @@ import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.RankSet;
@@ -27,7 +26,7 @@ class StaleCommandsTest extends HostTest {
   @DisplayName("SA-19: an Announce of an older control plane is not answered, and logged once")
   void anOlderAnnounceIsNotAnswered() {
     host.announce(NEW);
-    TestProbe<HostNode> older = host.probe(HostNode.class);
+    TestProbe<HostMessage.Announcement> older = host.probe(HostMessage.Announcement.class);
 
     LoggingTestKit.warn(
             "Announce is ignored: it is from epoch 5, but the control plane is now in epoch 6")

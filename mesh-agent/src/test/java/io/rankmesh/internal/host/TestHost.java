@@ -245,8 +245,13 @@ final class TestHost implements AutoCloseable {
   }
 
   TestProbe<HostStopResult> stopWorld(WorldId world, Duration timeout) {
+    return stopWorld(world, Long.MAX_VALUE, timeout);
+  }
+
+  TestProbe<HostStopResult> stopWorld(WorldId world, long newestStart, Duration timeout) {
     TestProbe<HostStopResult> caller = probe(HostStopResult.class);
-    agent.tell(new HostMessage.StopWorld(EPOCH, world, timeout, "a test", caller.getRef()));
+    agent.tell(
+        new HostMessage.StopWorld(EPOCH, world, newestStart, timeout, "a test", caller.getRef()));
     return caller;
   }
 
@@ -274,7 +279,11 @@ final class TestHost implements AutoCloseable {
   }
 
   HostNode announce(Epoch epoch) {
-    TestProbe<HostNode> caller = probe(HostNode.class);
+    return announcement(epoch).host();
+  }
+
+  HostMessage.Announcement announcement(Epoch epoch) {
+    TestProbe<HostMessage.Announcement> caller = probe(HostMessage.Announcement.class);
     agent.tell(new HostMessage.Announce(epoch, "run", caller.getRef()));
     return caller.receiveMessage();
   }

@@ -56,7 +56,10 @@ public record Bucket(Epoch epoch, long revision, List<WorldRecord> worlds) imple
     changed.forEach(record -> all.put(record.world(), record));
     all.values()
         .removeIf(
-            record -> record instanceof WorldRecord.Ended ended && ended.at().isBefore(forgotten));
+            record ->
+                record instanceof WorldRecord.Ended ended
+                    && ended.remains().isEmpty()
+                    && ended.at().isBefore(forgotten));
     return new Bucket(mine, revision + 1, List.copyOf(all.values()));
   }
 

@@ -107,7 +107,7 @@ final class Records {
   }
 
   static WorldRecord.Ended ended(String name, Instant at) {
-    return new WorldRecord.Ended(VERSION, new WorldId(name), 9, at, List.of());
+    return new WorldRecord.Ended(VERSION, new WorldId(name), 9, at, List.of(), Optional.empty());
   }
 
   private static WorldRecord.Host host(WorldId world, int rank) {

@@ -27,8 +27,9 @@ import java.util.Optional;
 /** All messages that a HostAgent handles. */
 public sealed interface HostMessage extends MeshSerializable {
   /**
-   * Asks a host to identify itself. The control plane sends this message to each host that it finds
-   * in the cluster, and repeats it until it receives a {@link HostNode}.
+   * Asks a host to identify itself and to list its procs. The control plane sends this message to
+   * each host in the cluster, at short intervals until the first {@link Announcement}, and at
+   * longer ones from then on.
    *
    * <p>The host does not reply to a message with an older epoch. When a host first sees a newer
    * epoch, in this message or in any other command, it makes its joined procs rejoin.
@@ -36,8 +37,15 @@ public sealed interface HostMessage extends MeshSerializable {
    * @param executionId identifies this run of the system; the host remembers it for {@link
    *     ReadRecords}
    */
-  record Announce(Epoch epoch, String executionId, ActorRef<HostNode> replyTo)
+  record Announce(Epoch epoch, String executionId, ActorRef<Announcement> replyTo)
       implements HostMessage, OfEpoch {}
+
+  /**
+   * Reply to {@link Announce}. The control plane stops those of the procs that have no goal.
+   *
+   * @param procs the starts that have not exited
+   */
+  record Announcement(HostNode host, List<ProcStarts> procs) implements MeshSerializable {}
 
   /**
    * Gives the host a copy of the record of a world, in case the control plane loses its own
@@ -248,10 +256,14 @@ public sealed interface HostMessage extends MeshSerializable {
    * still running when the grace period is over. It replies with {@link HostStopResult} when no
    * proc is left. The control plane repeats this message until the host replies; a repetition gets
    * the same kind of reply, but neither repeats a signal nor extends the grace period.
+   *
+   * @param newestStart procs with a higher start number belong to a later world of this name, and
+   *     keep running
    */
   record StopWorld(
       Epoch epoch,
       WorldId world,
+      long newestStart,
       Duration gracePeriod,
       String reason,
       ActorRef<HostStopResult> replyTo)
@@ -294,10 +306,10 @@ public sealed interface HostMessage extends MeshSerializable {
   }
 
   /**
-   * Terminates procs that will be restarted, here or on another host: each has the grace period of
-   * its world. The host replies with {@link Ack} and reports the exit of each proc. The control
-   * plane repeats this message until the host replies. On a repetition, the host reports again the
-   * procs that have exited.
+   * Terminates procs that will be restarted, or have no goal: each has the grace period of its
+   * world. The host replies with {@link Ack} and reports the exit of each proc. The control plane
+   * repeats this message until the host replies. On a repetition, the host reports again the procs
+   * that have exited.
    */
   record TerminateProcs(Epoch epoch, ProcStarts procs, ActorRef<Ack> replyTo)
       implements HostMessage, OfEpoch {}

@@ -7,7 +7,7 @@ import io.rankmesh.topology.ProcAddress;
 import java.util.Optional;
 
 /**
- * The identity of a host; the reply to Announce.
+ * The identity of a host.
  *
  * @param node address of the host's cluster node
  * @param incarnation start time in epoch milliseconds, and node uid

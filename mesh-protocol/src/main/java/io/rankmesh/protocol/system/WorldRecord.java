@@ -5,6 +5,7 @@ import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.protocol.RecordVersion;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.Rendezvous;
 import io.rankmesh.protocol.host.RestartCounts;
@@ -68,16 +69,38 @@ public sealed interface WorldRecord extends MeshSerializable {
    *
    * @param newestStart procs with this start number or an older one belonged to the world and may
    *     not join
-   * @param at time at which the world terminated. The record is kept for a limited time.
+   * @param at time at which the world terminated. The record is kept for a limited time, and as
+   *     long as it has {@code remains}.
    * @param changes its last changes, whose outcomes a client may still ask for
+   * @param remains present while procs of the world may still be running
    */
   record Ended(
       RecordVersion version,
       WorldId world,
       long newestStart,
       Instant at,
-      List<ChangeRecord> changes)
+      List<ChangeRecord> changes,
+      Optional<Remains> remains)
       implements WorldRecord {}
+
+  /**
+   * Where procs of a terminated world may still be running.
+   *
+   * @param hosts the hosts that have neither confirmed the stop nor been lost. They keep the name
+   *     taken.
+   * @param gracePeriod the grace period of the stop
+   * @param isHeld whether programs of a lost host are being killed, as in {@link Group}
+   */
+  record Remains(List<ClusterNode> hosts, Duration gracePeriod, boolean isHeld) {
+    public Remains without(ClusterNode host) {
+      return new Remains(
+          hosts.stream().filter(other -> !other.equals(host)).toList(), gracePeriod, isHeld);
+    }
+
+    public Remains withHold(boolean other) {
+      return new Remains(hosts, gracePeriod, other);
+    }
+  }
 
   /**
    * The state of the control plane itself, as world {@code system}: the whole system is being

@@ -3,7 +3,7 @@ package io.rankmesh.internal.controlplane;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.Worlds;
-import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.system.SystemMessage;
 import java.time.Instant;
 import java.util.Optional;
@@ -20,7 +20,7 @@ sealed interface Command {
   record MembershipChanged(MembershipEvent event) implements Command {}
 
   /** A host's reply to {@link Greet}. */
-  record HostAnnounced(HostNode host) implements Command {}
+  record HostAnnounced(HostMessage.Announcement announcement) implements Command {}
 
   /**
    * The outcome of an effect: a reply, a timeout or an expired deadline.
@@ -35,7 +35,7 @@ sealed interface Command {
   /** The stored state can't be used. */
   record Unusable(Throwable reason) implements Command {}
 
-  /** Asks a new host to announce itself. */
+  /** Asks a host to announce itself and its procs. */
   record Greet(MembershipEvent.HostUp host) implements Command {}
 
   record RestoreTimeout() implements Command {}

@@ -21,7 +21,6 @@ import io.rankmesh.topology.ProcAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import scala.reflect.ClassTag;
 
@@ -123,14 +122,15 @@ final class EffectRunner {
           stop,
           HostStopResult.class,
           reply ->
-              new HostMessage.StopWorld(epoch, stop.world(), stop.gracePeriod(), REASON, reply),
-          (worlds, result, now) -> worlds.hosts().stopped(Optional.of(stop.world()), result, now));
+              new HostMessage.StopWorld(
+                  epoch, stop.world(), stop.newestStart(), stop.gracePeriod(), REASON, reply),
+          (worlds, result, now) -> worlds.hosts().stopped(stop, result, now));
     } else if (effect instanceof Effect.StopHost stop) {
       ask(
           stop,
           HostStopResult.class,
           reply -> new HostMessage.Stop(epoch, stop.extent(), stop.gracePeriod(), REASON, reply),
-          (worlds, result, now) -> worlds.hosts().stopped(Optional.empty(), result, now));
+          (worlds, result, now) -> worlds.hosts().stopped(stop, result, now));
     } else if (effect instanceof Effect.StartDeadline start) {
       timers.startSingleTimer(
           start.deadline(),
@@ -232,8 +232,9 @@ final class EffectRunner {
   private void timedOut(Worlds worlds, Effect.HostRequest request) {
     if (request instanceof Effect.StopRequest) {
       context.getLog().warn("system: no reply to {}", request);
+    } else {
+      worlds.timedOut(request);
     }
-    worlds.timedOut(request);
   }
 
   /** Logs an event at INFO, or at DEBUG if it concerns a high rank. */

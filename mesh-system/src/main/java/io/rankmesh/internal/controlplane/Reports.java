@@ -10,6 +10,7 @@ import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ProcStarts;
@@ -27,6 +28,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,6 +36,8 @@ import java.util.TreeMap;
 /**
  * Passes what the cluster, hosts and procs report to {@link Worlds}. Reports are handled even
  * during a takeover, because they restore the state.
+ *
+ * @param greetings the timer message of each host that is a member
  */
 record Reports(
     ActorContext<Command> context,
@@ -41,7 +45,8 @@ record Reports(
     ControlPlaneSetup setup,
     WorldStore.StoredState term,
     Worlds worlds,
-    EffectRunner effects) {
+    EffectRunner effects,
+    Map<ClusterNode, Greet> greetings) {
   /** Handles a report. Returns the reply, which is sent once the consequences are stored. */
   Runnable handle(SystemMessage message) {
     if (message instanceof SystemMessage.Join join) {
@@ -145,6 +150,7 @@ record Reports(
     if (event instanceof MembershipEvent.HostUp up) {
       worlds.hosts().hasVersion(up.node(), up.version());
       Duration interval = setup.settings().greetingInterval();
+      greetings.put(up.node(), new Greet(up));
       timers.startTimerWithFixedDelay(up.node(), new Greet(up), Duration.ZERO, interval);
     } else if (event instanceof MembershipEvent.Members members) {
       worlds.hosts().present(members.nodes(), setup.now());
@@ -153,14 +159,15 @@ record Reports(
     } else if (event instanceof MembershipEvent.NodeReachable reachable) {
       worlds.hosts().reachable(reachable.node(), setup.now());
     } else if (event instanceof MembershipEvent.NodeRemoved removed) {
+      greetings.remove(removed.node());
       timers.cancel(removed.node());
       worlds.hosts().removed(removed.node(), setup.now());
     }
   }
 
   /**
-   * Repeated until the host replies, because a node can be up before its HostAgent has started, and
-   * because a request can be lost.
+   * Repeated as long as the host is a member, so that its procs are compared with the goals after
+   * any outage, also one that the failure detector has missed.
    */
   void onGreet(Greet greet) {
     effects
@@ -169,14 +176,17 @@ record Reports(
             new HostMessage.Announce(
                 term.epoch(),
                 term.executionId(),
-                context.messageAdapter(HostNode.class, HostAnnounced::new)));
+                context.messageAdapter(HostMessage.Announcement.class, HostAnnounced::new)));
   }
 
-  /** Ignores a repeated announcement, and that of a node that was removed in the meantime. */
-  void onHost(HostNode host) {
-    if (timers.isTimerActive(host.clusterNode())) {
-      timers.cancel(host.clusterNode());
-      worlds.hosts().arrived(host, setup.now());
+  /** Ignores the announcement of a node that was removed in the meantime. */
+  void onHost(HostMessage.Announcement announcement) {
+    HostNode host = announcement.host();
+    Greet greet = greetings.get(host.clusterNode());
+    if (greet != null) {
+      timers.startTimerWithFixedDelay(
+          host.clusterNode(), greet, setup.settings().hostReportInterval());
+      worlds.hosts().reported(host, announcement.procs(), setup.now());
     }
   }
 }

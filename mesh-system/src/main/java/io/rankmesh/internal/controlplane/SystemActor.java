@@ -28,6 +28,7 @@ import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.protocol.time.Timers;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -82,7 +83,7 @@ public final class SystemActor {
     this.subscriptions = new Subscriptions(context.getSelf(), timers, setup);
     this.effects = new EffectRunner(context, timers, setup, previous.epoch(), subscriptions);
     this.commits = new DurableCommits(worlds, this::store, effects::run);
-    this.reports = new Reports(context, timers, setup, previous, worlds, effects);
+    this.reports = new Reports(context, timers, setup, previous, worlds, effects, new HashMap<>());
     this.requests = new Requests(setup, previous, worlds, commits, effects, subscriptions);
   }
 
@@ -183,7 +184,7 @@ public final class SystemActor {
         .onMessage(Outcome.class, m -> handle(() -> m.input().accept(worlds, setup.now())))
         .onMessage(MembershipChanged.class, m -> handle(() -> reports.onMember(m.event())))
         .onMessage(Greet.class, m -> handle(() -> reports.onGreet(m)))
-        .onMessage(HostAnnounced.class, m -> handle(() -> reports.onHost(m.host())))
+        .onMessage(HostAnnounced.class, m -> handle(() -> reports.onHost(m.announcement())))
         .onMessage(SubscriptionExpired.class, m -> handle(() -> requests.onSubscriptionExpired(m)))
         .onMessage(CreatorProbed.class, m -> handle(() -> requests.onCreatorProbed(m)))
         .onMessage(EventReturned.class, m -> handle(() -> subscriptions.onReturned(m)))

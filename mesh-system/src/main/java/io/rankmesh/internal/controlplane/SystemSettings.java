@@ -10,6 +10,7 @@ import java.time.Duration;
  *
  * @param limits timeouts and limits for worlds and procs
  * @param greetingInterval interval between requests to a new host to announce itself
+ * @param hostReportInterval interval at which the procs of a host are compared with the goals
  * @param spawnReplyTimeout how long a host may take to reply to a start request before it is resent
  * @param restoreTime how long the control plane waits for procs to rejoin after a failover
  * @param subscriptionLease how long a subscription lasts without renewal
@@ -21,6 +22,7 @@ import java.time.Duration;
 public record SystemSettings(
     Limits limits,
     Duration greetingInterval,
+    Duration hostReportInterval,
     Duration spawnReplyTimeout,
     Duration subscriptionLease,
     Duration silentCreatorTimeout,
@@ -45,6 +47,7 @@ public record SystemSettings(
             in.positiveDuration("completed-world-retention"),
             in.positiveDurationOrAuto("change-timeout", derivedChangeTimeout(root))),
         in.positiveDuration("advanced.greeting-interval"),
+        in.positiveDuration("advanced.host-report-interval"),
         in.positiveDuration("advanced.spawn-retry-interval"),
         in.positiveDuration("subscription-lease"),
         in.duration("silent-creator-timeout"),

@@ -30,6 +30,7 @@ class SystemSettingsTest {
                     Duration.ofHours(1),
                     Duration.ofSeconds(55)),
                 Duration.ofMillis(200),
+                Duration.ofSeconds(10),
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(20),
                 Duration.ofHours(5),

@@ -42,7 +42,8 @@ public final class ChildTable {
   private final Map<WorldId, StartHistory> histories = new HashMap<>();
 
   /** A stop of one world, or of all worlds, and the procs whose exit it waits for. */
-  private record Stop(Optional<WorldId> world, Set<ProcId> awaited, List<ProcTermination> exited) {}
+  private record Stop(
+      Optional<StoppedWorld> world, Set<ProcId> awaited, List<ProcTermination> exited) {}
 
   /** A completed stop, with the exit of each proc that it waited for. */
   public record StopDone(long stop, List<ProcTermination> exited) {}
@@ -167,11 +168,11 @@ public final class ChildTable {
    * Adds a stop that waits for the exit of all procs of the world, or of all procs if {@code world}
    * is empty. The stop is complete immediately if no such proc is running.
    */
-  public long stop(Optional<WorldId> world) {
+  public long stop(Optional<StoppedWorld> world) {
     Stop stop = new Stop(world, new TreeSet<>(), new ArrayList<>());
     for (Child child : children.values()) {
       ProcId proc = child.proc().proc();
-      if (world.isEmpty() || world.get().equals(proc.world())) {
+      if (world.isEmpty() || world.get().contains(child.proc())) {
         child.stoppingBy(Step.STOPPED);
         stop.awaited().add(proc);
       }
@@ -193,10 +194,17 @@ public final class ChildTable {
     return done;
   }
 
-  private void forgetStarts(WorldId world) {
-    if (!history(world).retain(children.keySet())) {
-      histories.remove(world);
+  private void forgetStarts(StoppedWorld world) {
+    if (!history(world.name()).forget(world.newestStart(), children.keySet())) {
+      histories.remove(world.name());
     }
+  }
+
+  /** Returns whether a later world of the same name has begun to start procs. */
+  public boolean hasSuccessor(StoppedWorld world) {
+    return histories.containsKey(world.name())
+        && history(world.name()).newest.values().stream()
+            .anyMatch(start -> start.number() > world.newestStart());
   }
 
   private StartHistory history(WorldId world) {
@@ -287,9 +295,11 @@ public final class ChildTable {
       usedLocalRanks.clear(newest.get(proc).localRank());
     }
 
-    /** Forgets all procs but the given ones. Returns whether any is left. */
-    boolean retain(Set<ProcId> running) {
-      newest.keySet().retainAll(running);
+    /** Forgets the starts up to a number, except those that run. Returns whether any is left. */
+    boolean forget(long upTo, Set<ProcId> running) {
+      newest
+          .entrySet()
+          .removeIf(its -> its.getValue().number() <= upTo && !running.contains(its.getKey()));
       return !newest.isEmpty();
     }
   }

@@ -8,7 +8,6 @@ import io.rankmesh.protocol.host.ProcessGroup;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.Shape;
-import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -158,10 +157,10 @@ public final class SpawnPlanner {
   }
 
   /** Cancels the waiting starts of the world, or all waiting starts if {@code world} is empty. */
-  public List<Exited> stop(Optional<WorldId> world) {
+  public List<Exited> stop(Optional<StoppedWorld> world) {
     List<Launch> cancelled =
         waiting.values().stream()
-            .filter(next -> world.isEmpty() || world.get().equals(next.proc().proc().world()))
+            .filter(next -> world.isEmpty() || world.get().contains(next.proc()))
             .toList();
     cancelled.forEach(next -> waiting.remove(next.proc().proc()));
     String stopped = world.isEmpty() ? "its host" : "its world";

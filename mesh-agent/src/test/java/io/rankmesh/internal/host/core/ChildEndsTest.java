@@ -98,7 +98,7 @@ class ChildEndsTest {
     assertThat(table.giveUp(TRAIN0, GIVEN_UP)).isTrue();
     assertThat(table.giveUp(TRAIN0, GIVEN_UP)).isFalse();
     assertThat(table.joined(TRAIN0)).isFalse();
-    long stop = table.stop(Optional.of(TRAIN));
+    long stop = table.stop(Optional.of(new StoppedWorld(TRAIN, Long.MAX_VALUE)));
     table.stoppingBy(TRAIN0, Step.TERMINATED);
     ExitEffect exited = table.exited(TRAIN0, exit).orElseThrow();
 

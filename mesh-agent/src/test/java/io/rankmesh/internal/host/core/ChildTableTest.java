@@ -58,7 +58,7 @@ class ChildTableTest {
         table.launched(TRAIN0, 4711);
       }
       if (compareTo(STOPPING) >= 0) {
-        table.stop(Optional.of(TRAIN));
+        table.stop(Optional.of(new StoppedWorld(TRAIN, Long.MAX_VALUE)));
         if (compareTo(TERMINATED) >= 0) {
           table.stoppingBy(TRAIN0, Step.TERMINATED);
         }
@@ -103,7 +103,9 @@ class ChildTableTest {
     assertThat(stage.table().exited(TRAIN0, CLEAN).map(ExitEffect::stops))
         .isEqualTo(isThere ? Optional.of(done) : Optional.empty());
     assertThat(stage.table().exited(other, CLEAN)).isEmpty();
-    for (Optional<WorldId> scope : List.of(Optional.of(TRAIN), Optional.<WorldId>empty())) {
+    StoppedWorld train = new StoppedWorld(TRAIN, Long.MAX_VALUE);
+    for (Optional<StoppedWorld> scope :
+        List.of(Optional.of(train), Optional.<StoppedWorld>empty())) {
       ChildTable stopped = stage.table();
       long stop = stopped.stop(scope);
       assertThat(stopped.awaited(stop)).isEqualTo(waits ? List.of(TRAIN0) : List.of());
@@ -124,7 +126,7 @@ class ChildTableTest {
   @Test
   void theStopOfOneWorldDoesNotWaitForAnother() {
     begin(table, TRAIN0, TRAIN1, SERVE0);
-    long stop = table.stop(Optional.of(TRAIN));
+    long stop = table.stop(Optional.of(new StoppedWorld(TRAIN, Long.MAX_VALUE)));
 
     assertThat(table.launched(SERVE0, 1)).contains(ChildState.RUNNING);
     assertThat(end(SERVE0, CLEAN)).isEmpty();
@@ -151,7 +153,7 @@ class ChildTableTest {
   @Test
   void concurrentStopsEachReportTheirProcs() {
     begin(table, TRAIN0, SERVE0);
-    long train = table.stop(Optional.of(TRAIN));
+    long train = table.stop(Optional.of(new StoppedWorld(TRAIN, Long.MAX_VALUE)));
     long all = table.stop(Optional.empty());
     ProcTermination trainEnd = new ProcTermination(TRAIN0.proc(), CLEAN.outcome(), Step.STOPPED);
     ProcTermination serveEnd = new ProcTermination(SERVE0.proc(), TERM.outcome(), Step.STOPPED);
@@ -163,15 +165,15 @@ class ChildTableTest {
   @Test
   void oneEndCanCompleteTwoStops() {
     begin(table, TRAIN0);
-    long first = table.stop(Optional.of(TRAIN));
-    long second = table.stop(Optional.of(TRAIN));
+    long first = table.stop(Optional.of(new StoppedWorld(TRAIN, Long.MAX_VALUE)));
+    long second = table.stop(Optional.of(new StoppedWorld(TRAIN, Long.MAX_VALUE)));
 
     assertThat(end(TRAIN0, CLEAN)).extracting(StopDone::stop).containsExactly(first, second);
   }
 
   @Test
   void aStopWithoutProcsIsCompleteOnce() {
-    long stop = table.stop(Optional.of(TRAIN));
+    long stop = table.stop(Optional.of(new StoppedWorld(TRAIN, Long.MAX_VALUE)));
 
     assertThat(table.complete()).containsExactly(new StopDone(stop, List.of()));
     assertThat(table.complete()).isEmpty();
@@ -180,7 +182,7 @@ class ChildTableTest {
   @Test
   void awaitsOnlyRunningProcs() {
     begin(table, TRAIN0, TRAIN1, SERVE0);
-    long stop = table.stop(Optional.of(TRAIN));
+    long stop = table.stop(Optional.of(new StoppedWorld(TRAIN, Long.MAX_VALUE)));
     end(TRAIN0, CLEAN);
 
     assertThat(table.awaited(stop)).containsExactly(TRAIN1);
@@ -189,7 +191,7 @@ class ChildTableTest {
   @Test
   void reportsTheStrongestStepOfTwoStops() {
     begin(table, TRAIN0);
-    table.stop(Optional.of(TRAIN));
+    table.stop(Optional.of(new StoppedWorld(TRAIN, Long.MAX_VALUE)));
     table.stop(Optional.empty());
     table.stoppingBy(TRAIN0, Step.KILLED);
     table.stoppingBy(TRAIN0, Step.TERMINATED);
@@ -202,7 +204,7 @@ class ChildTableTest {
 
   @Test
   void aStopDoesNotWaitForLaterStarts() {
-    long stop = table.stop(Optional.of(TRAIN));
+    long stop = table.stop(Optional.of(new StoppedWorld(TRAIN, Long.MAX_VALUE)));
     begin(table, TRAIN0);
 
     assertThat(table.launched(TRAIN0, 1)).contains(ChildState.RUNNING);
@@ -216,7 +218,7 @@ class ChildTableTest {
     end(TRAIN0, CLEAN);
     ProcStart again = new ProcStart(TRAIN0.proc(), 6);
     begin(table, again);
-    long stop = table.stop(Optional.of(TRAIN));
+    long stop = table.stop(Optional.of(new StoppedWorld(TRAIN, Long.MAX_VALUE)));
 
     assertThat(end(TRAIN0, TERM)).isEmpty();
     assertThat(table.procs()).containsExactly(again);
@@ -248,7 +250,7 @@ class ChildTableTest {
       begin(table, other);
       end(other, CLEAN);
     }
-    table.stop(Optional.of(TRAIN));
+    table.stop(Optional.of(new StoppedWorld(TRAIN, Long.MAX_VALUE)));
     begin(table, TRAIN1);
     assertThat(table.hasBegun(TRAIN0)).isTrue();
 

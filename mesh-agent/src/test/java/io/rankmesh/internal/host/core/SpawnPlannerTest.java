@@ -146,7 +146,7 @@ class SpawnPlannerTest {
     spawn(serve);
     String why = " was stopped before its previous start had exited";
 
-    assertThat(planner.stop(Optional.of(TRAIN)))
+    assertThat(planner.stop(Optional.of(new StoppedWorld(TRAIN, Long.MAX_VALUE))))
         .containsExactly(over(train(6), new Outcome.NotStarted("its world" + why)));
     table.exited(train(5).proc(), BAD);
     assertThat(planner.exited(train(5).proc().proc(), NOW)).isEmpty();

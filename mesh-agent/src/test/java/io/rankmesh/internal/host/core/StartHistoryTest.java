@@ -30,7 +30,7 @@ class StartHistoryTest {
   void localRanksOfRunningProcsStayInUse() {
     history.begin(start(3, 1));
 
-    assertThat(history.retain(Set.of(start(3, 1).proc()))).isTrue();
+    assertThat(history.forget(1, Set.of(start(3, 1).proc()))).isTrue();
 
     assertThat(history.begin(start(4, 1))).isEqualTo(1);
   }

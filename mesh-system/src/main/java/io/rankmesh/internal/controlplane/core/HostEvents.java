@@ -15,16 +15,19 @@ import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostStopResult;
+import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Handles hosts and nodes that arrive, become unreachable or are removed. */
+/** Handles hosts and nodes that report, become unreachable or are removed. */
 public record HostEvents(
     MeshState state,
     Takeover takeover,
@@ -38,18 +41,17 @@ public record HostEvents(
   /** The guard of a lost host kills its programs within 4 s. JVM procs exit immediately. */
   private static final Duration PROGRAMS_KILLED_WITHIN = Duration.ofSeconds(5);
 
-  /** Returns the nodes of all known hosts. */
+  /** Returns the nodes of all hosts that may be running procs. */
   public Set<ClusterNode> nodes() {
-    return state.hosts().all().stream().map(HostNode::clusterNode).collect(Collectors.toSet());
+    return Stream.concat(
+            state.hosts().all().stream().map(HostNode::clusterNode),
+            state.remains().values().stream().flatMap(remains -> remains.hosts().stream()))
+        .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
   /** Sets the members of the cluster. Removes all other hosts before anything starts on them. */
   public void present(Set<ClusterNode> members, Instant now) {
-    for (HostNode host : state.hosts().all()) {
-      if (!members.contains(host.clusterNode())) {
-        removed(host.clusterNode(), now);
-      }
-    }
+    nodes().stream().filter(node -> !members.contains(node)).forEach(node -> removed(node, now));
     takeover.clusterIsKnown();
   }
 
@@ -59,19 +61,27 @@ public record HostEvents(
   }
 
   /**
-   * Handles the announcement of a host. A repeated announcement changes nothing. A new incarnation
-   * of the host on the same node replaces the old one.
+   * Handles the announcement of a host, and stops whatever should not be running there. A new
+   * incarnation of the host on the same node replaces the old one.
    */
-  public void arrived(HostNode host, Instant now) {
+  public void reported(HostNode host, List<ProcStarts> procs, Instant now) {
     Optional<HostNode> known = state.hosts().on(host.node());
-    if (state.isRemoved(host.clusterNode())
-        || known.filter(k -> !host.incarnation().isNewerThan(k.incarnation())).isPresent()) {
-      if (takeover.confirm(host.clusterNode())) {
-        repeatRequests(host);
-      }
+    if (state.isRemoved(host.clusterNode())) {
       return;
     }
-    known.ifPresent(before -> removed(before.clusterNode(), now));
+    if (takeover.confirm(host.clusterNode())) {
+      returned(host);
+    }
+    shutdowns.repeatTo(host);
+    procs.forEach(some -> launcher.terminateUnwanted(host, some));
+    if (!shutdowns.isShuttingDown(host)
+        && known.stream().allMatch(old -> host.incarnation().isNewerThan(old.incarnation()))) {
+      known.ifPresent(old -> removed(old.clusterNode(), now));
+      arrived(host);
+    }
+  }
+
+  private void arrived(HostNode host) {
     if (state.isShuttingDown()) {
       state.hosts().add(host);
       shutdowns.stopWithSystem(host, Optional.empty());
@@ -93,7 +103,8 @@ public record HostEvents(
    */
   public void reachable(ClusterNode node, Instant now) {
     if (state.hosts().isUnreachable(node) && !takeover.awaits(node)) {
-      state.hosts().on(node).ifPresent(this::repeatRequests);
+      state.hosts().on(node).ifPresent(this::returned);
+      state.hosts().on(node).ifPresent(shutdowns::repeatTo);
     }
     state.hosts().reachable(node, true);
     supervision.nodeReported(node, new ProcHealth.Alive(), now);
@@ -101,25 +112,21 @@ public record HostEvents(
   }
 
   /** The host ignores duplicate requests, and reports the state of its procs again. */
-  private void repeatRequests(HostNode host) {
+  private void returned(HostNode host) {
     for (WorldState world : state.worldsOn(host)) {
       if (world.isConverging()) {
         launcher.repeat(world, world.hosts().processesOn(host));
       } else if (world.request().isPresent()) {
-        shutdowns.repeatToHost(world.id(), host);
+        shutdowns.restartDeadlines(world.id());
       }
     }
   }
 
-  /**
-   * Handles a host's reply to a stop request.
-   *
-   * @param world the world whose procs it was asked to stop; empty if it was asked to shut down
-   */
-  public void stopped(Optional<WorldId> world, HostStopResult result, Instant now) {
-    shutdowns.hostReplied(world, result);
+  /** Handles a host's reply to a stop request. */
+  public void stopped(Effect.StopRequest request, HostStopResult result, Instant now) {
+    shutdowns.hostReplied(request, result);
     Optional<HostNode> drained = state.hosts().on(result.node()).filter(state.hosts()::isDraining);
-    if (drained.isPresent() && world.isEmpty() && result.ignored().isEmpty()) {
+    if (drained.isPresent() && request instanceof Effect.StopHost && result.ignored().isEmpty()) {
       gone(drained.get(), now); // its node may have other roles
     }
   }
@@ -132,6 +139,10 @@ public record HostEvents(
     state.hosts().reachable(node, true); // forgets the node
     supervision.nodeReported(node, new ProcHealth.Expired(), now);
     routing.detachedLost(node);
+    for (WorldId world : state.remainsOn(node)) {
+      hold(world, true);
+      state.remains(world, state.remains().get(world).without(node));
+    }
     shutdowns.nodeGone(node);
   }
 
@@ -143,7 +154,7 @@ public record HostEvents(
       List<ProcSlot> own = world.hosts().processesOn(host);
       procs.addAll(own);
       if (world.runsPrograms() && !own.isEmpty()) {
-        hold(world);
+        hold(world.id(), true);
       }
       evictions.hostGone(world, now);
     }
@@ -153,10 +164,17 @@ public record HostEvents(
     drains.hostGone(host);
   }
 
-  /** Lets no rank of the world start until the programs of a lost host have been killed. */
-  void hold(WorldState world) {
-    world.group(world.group().withHold(true));
-    state.emit(
-        new Effect.StartDeadline(new Deadline.ProgramsKilled(world.id()), PROGRAMS_KILLED_WITHIN));
+  /**
+   * Begins or ends the time in which the programs of a lost host are being killed. No rank starts
+   * then, neither of their world nor of the next one with its name.
+   */
+  void hold(WorldId id, boolean isHeld) {
+    Optional.ofNullable(state.remains().get(id))
+        .ifPresentOrElse(
+            remains -> state.remains(id, remains.withHold(isHeld)),
+            () -> state.world(id).ifPresent(world -> world.group(world.group().withHold(isHeld))));
+    if (isHeld) {
+      state.emit(new Effect.StartDeadline(new Deadline.ProgramsKilled(id), PROGRAMS_KILLED_WITHIN));
+    }
   }
 }

@@ -48,7 +48,13 @@ record WorldRecords(MeshState state) {
           : new WorldRecord.Draining(version, id, drains, changes);
     }
     if (state.world(id).flatMap(WorldState::request).isEmpty()) {
-      return new WorldRecord.Ended(version, id, state.newestStartOfStopped(id), now, changes);
+      return new WorldRecord.Ended(
+          version,
+          id,
+          state.newestStartOfStopped(id),
+          now,
+          changes,
+          Optional.ofNullable(state.remains().get(id)));
     }
     WorldState world = state.world(id).orElseThrow();
     List<WorldRecord.Host> hosts = new ArrayList<>();
@@ -85,6 +91,7 @@ record WorldRecords(MeshState state) {
       load(record.world(), created.changes());
     } else if (record instanceof WorldRecord.Ended ended) {
       state.worldStopped(ended.world(), ended.newestStart());
+      ended.remains().ifPresent(remains -> state.remains(ended.world(), remains));
       load(record.world(), ended.changes());
     } else if (record instanceof WorldRecord.Draining draining) {
       load(record.world(), draining.changes());

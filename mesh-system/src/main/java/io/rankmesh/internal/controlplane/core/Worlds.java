@@ -135,9 +135,17 @@ public final class Worlds {
   public void restore(List<WorldRecord> records, Instant now) {
     takeover.restore(records, node -> hosts.removed(node, now), now);
     drains.restartDeadline();
+    state
+        .remains()
+        .forEach(
+            (world, remains) -> {
+              if (remains.isHeld()) {
+                hosts.hold(world, true);
+              }
+            });
     for (WorldState world : state.worlds()) {
       if (world.group().isHeld()) {
-        hosts.hold(world);
+        hosts.hold(world.id(), true);
       }
       if (!world.changes().open().isEmpty()) {
         changes.restartDeadline(world);
@@ -172,11 +180,7 @@ public final class Worlds {
 
   /** Repeats a request that a host has not replied to in time, as far as it is still needed. */
   public void timedOut(Effect.HostRequest request) {
-    if (request instanceof Effect.StopRequest stop) {
-      shutdowns.timedOut(stop);
-    } else {
-      launcher.timedOut(request);
-    }
+    launcher.timedOut(request);
   }
 
   // Worlds and procs
@@ -188,7 +192,7 @@ public final class Worlds {
 
   /** Compares a request with the existing world of its name. */
   public WorldComparison compare(WorldRequest wanted) {
-    if (state.isStopping(wanted.world())) {
+    if (state.isStopping(wanted.world()) || !state.unconfirmedHosts(wanted.world()).isEmpty()) {
       return new WorldComparison.Stopping();
     }
     return state
@@ -248,6 +252,8 @@ public final class Worlds {
       state.emit(new Effect.StartDeadline(deadline, state.limits().retry()));
     } else if (deadline instanceof Deadline.StopTimeout) {
       shutdowns.deadlineExpired(deadline.world());
+    } else if (deadline instanceof Deadline.ProgramsKilled) {
+      hosts.hold(deadline.world(), false);
     } else if (deadline.world().equals(WorldId.SYSTEM)) {
       drains.stalled();
     } else {
@@ -256,9 +262,7 @@ public final class Worlds {
   }
 
   private void deadlineExpired(Deadline deadline, WorldState world, Instant now) {
-    if (deadline instanceof Deadline.ProgramsKilled) {
-      world.group(world.group().withHold(false));
-    } else if (deadline instanceof Deadline.Stalled) {
+    if (deadline instanceof Deadline.Stalled) {
       changes.stalled(world);
     } else {
       evictions.deadlineExpired(world, now);

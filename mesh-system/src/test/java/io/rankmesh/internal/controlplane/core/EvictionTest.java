@@ -59,7 +59,9 @@ class EvictionTest {
         .extracting(Effect.StopProc::proc)
         .containsExactly(SECOND);
     assertThat(scene.all(Effect.StopWorldOnHost.class))
-        .containsExactly(new Effect.StopWorldOnHost(poolHost("p"), TRAIN, Given.GRACE_PERIOD));
+        .containsExactly(
+            new Effect.StopWorldOnHost(
+                poolHost("p"), TRAIN, scene.startOf(TRAIN.proc(0)), Given.GRACE_PERIOD));
   }
 
   @Test

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.ProcId;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -61,32 +60,6 @@ class HostLossTest {
 
     scene.reachable("q");
     assertThat(scene.spawned()).as("it was not out of reach").hasSize(1);
-  }
-
-  @Test
-  @DisplayName("SA-16: a host that does not confirm a stop receives the request again")
-  void anUnansweredStopIsRepeated() {
-    scene.stop(TRAIN);
-    Effect.StopWorldOnHost stop = scene.all(Effect.StopWorldOnHost.class).get(1);
-    assertThat(scene.effectsOf(worlds -> worlds.timedOut(stop))).isEqualTo(List.of(stop));
-
-    scene.graceIsOver(TRAIN);
-    assertThat(scene.effectsOf(worlds -> worlds.timedOut(stop)))
-        .as("the world has ended")
-        .isEqualTo(List.of(stop));
-    scene.removed("q");
-    assertThat(scene.effectsOf(worlds -> worlds.timedOut(stop))).isEmpty();
-  }
-
-  @Test
-  @DisplayName("SA-16: a repeated stop does not affect a newer world of that name")
-  void aNewWorldIsNotStopped() {
-    scene.stop(TRAIN);
-    Effect.StopWorldOnHost stop = scene.all(Effect.StopWorldOnHost.class).get(0);
-    scene.graceIsOver(TRAIN);
-    scene.create(respawning(TRAIN, 2, 1));
-
-    assertThat(scene.effectsOf(worlds -> worlds.timedOut(stop))).isEmpty();
   }
 
   @Test

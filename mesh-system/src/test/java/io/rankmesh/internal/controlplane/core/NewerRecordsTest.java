@@ -8,6 +8,7 @@ import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +36,7 @@ class NewerRecordsTest {
 
   private static WorldRecord record(String world, long epoch, long revision) {
     RecordVersion version = new RecordVersion(new Epoch(epoch), revision);
-    return new WorldRecord.Ended(version, new WorldId(world), 1, Instant.EPOCH, List.of());
+    return new WorldRecord.Ended(
+        version, new WorldId(world), 1, Instant.EPOCH, List.of(), Optional.empty());
   }
 }

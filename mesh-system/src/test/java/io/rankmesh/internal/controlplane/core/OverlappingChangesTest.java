@@ -5,6 +5,7 @@ import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.protocol.host.HostNode;
@@ -108,6 +109,29 @@ class OverlappingChangesTest {
 
     assertThat(scene.spawned()).endsWith(Q + ": train[1]");
     assertThat(scene.failure(move)).contains("the new host of train[1] was lost");
+  }
+
+  @Test
+  @DisplayName(
+      "SA-26: a rank that crashes while its restart lacks a host starts the eviction deadline")
+  void aCrashDuringAStalledRestartStartsTheDeadline() {
+    scene.poolHosts(P, Q);
+    twoPrograms(new Recovery.Respawn(1, Duration.ofMinutes(1), true));
+    scene.portIsFound(29_500);
+    join(0, 1);
+    scene.exits(TRAIN.proc(1), 0);
+    scene.unreachable(Q);
+    scene.restart(TRAIN, 0);
+    assertThat(scene.ended()).as("rank 1 lacks a host").isEmpty();
+    scene.removed(Q);
+
+    scene.exits(TRAIN.proc(0), 1);
+
+    assertThat(scene.status(TRAIN)).isInstanceOf(WorldStatus.Unhealthy.class);
+    assertThat(scene.deadlines()).contains(new Deadline.Eviction(TRAIN));
+    scene.evictionIsDue(TRAIN);
+    assertThat(scene.recordOf(TRAIN).ending().orElseThrow().evictedFor().orElseThrow().lines())
+        .anyMatch(cause -> cause.contains("exited with code 1"));
   }
 
   @Test

@@ -216,7 +216,7 @@ class RankStateTest {
     scene.endAndJoin(TRAIN, 0);
     ChangeReply interrupted = scene.restart(TRAIN, 1);
     scene.stop(TRAIN);
-    scene.graceIsOver(TRAIN);
+    scene.hostsConfirmStop(TRAIN);
     scene.movesControlPlane();
     scene.poolHosts(HOST);
     scene.create(TRAIN, 2, 2);

@@ -126,7 +126,7 @@ class RequestedRestartTest {
   @DisplayName("SA-26: requested restarts do not count against the restart limit")
   void theyDoNotCount() {
     scene.stop(TRAIN);
-    scene.graceIsOver(TRAIN);
+    scene.hostsConfirmStop(TRAIN);
     scene.create(respawning(TRAIN, 4, 2));
     scene.join(TRAIN, 4);
     for (int i = 0; i < 5; i++) {
@@ -176,7 +176,7 @@ class RequestedRestartTest {
   @DisplayName("SA-26: all ranks of a world that restarts jointly end before they start again")
   void jointRestart() {
     scene.stop(TRAIN);
-    scene.graceIsOver(TRAIN);
+    scene.hostsConfirmStop(TRAIN);
     scene.create(with(spec(TRAIN, 4, 2), new Recovery.Respawn(1, Duration.ofMinutes(1), true)));
     scene.join(TRAIN, 4);
     scene.forgetEffects();

@@ -19,8 +19,10 @@ import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.FindPortReply;
+import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostStopResult;
+import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.ChangeReply;
@@ -91,16 +93,8 @@ final class Scene {
     worlds = new Worlds(epoch, LIMITS, transitions::add);
     effects.clear();
     worlds.restore(List.copyOf(records.values()), now);
-    worlds.hosts().present(recordedHosts(), now);
+    worlds.hosts().present(worlds.hosts().nodes(), now);
     keep();
-  }
-
-  private Set<ClusterNode> recordedHosts() {
-    return records.values().stream()
-        .filter(WorldRecord.Created.class::isInstance)
-        .flatMap(record -> ((WorldRecord.Created) record).hosts().stream())
-        .map(host -> host.host().clusterNode())
-        .collect(Collectors.toSet());
   }
 
   void present(String... nodes) {
@@ -134,7 +128,7 @@ final class Scene {
 
   Optional<Refusal> arrives(HostNode host) {
     int before = all(Effect.RefuseHost.class).size();
-    worlds.hosts().arrived(host, now);
+    worlds.hosts().reported(host, List.of(), now);
     keep();
     return all(Effect.RefuseHost.class).stream().skip(before).map(its -> its.refusal()).findFirst();
   }
@@ -149,8 +143,26 @@ final class Scene {
     }
   }
 
+  /** Lets a pool host list these procs, and returns the effects. */
+  List<Effect> lists(String node, ProcStart... procs) {
+    return effectsOf(
+        its -> its.hosts().reported(Given.poolHost(node), ProcStarts.of(List.of(procs)), now));
+  }
+
+  /** Answers the newest stop of a world or, if it is empty, of the host. */
   void hostAnswers(String node, Optional<WorldId> world, ProcTermination... ended) {
-    worlds.hosts().stopped(world, HostStopResult.of(node, List.of(ended)), now);
+    HostNode host = Given.poolHost(node);
+    hostAnswers(
+        world
+            .<Effect.StopRequest>map(
+                id -> new Effect.StopWorldOnHost(host, id, Long.MAX_VALUE, PROC_TIMEOUT))
+            .orElse(
+                new Effect.StopHost(host, HostMessage.Extent.HOST, Optional.empty(), PROC_TIMEOUT)),
+        ended);
+  }
+
+  void hostAnswers(Effect.StopRequest request, ProcTermination... ended) {
+    worlds.hosts().stopped(request, HostStopResult.of(request.host().node(), List.of(ended)), now);
     keep();
   }
 
@@ -315,6 +327,14 @@ final class Scene {
     graceTimerExpires(world); // extends the deadline if a process has exited
     passes(LIMITS.stopMargin());
     graceTimerExpires(world);
+  }
+
+  /** Ends a stopping world: its procs stay silent, and its hosts confirm the stop. */
+  void hostsConfirmStop(WorldId world) {
+    graceIsOver(world);
+    all(Effect.StopWorldOnHost.class).stream()
+        .filter(stop -> stop.world().equals(world))
+        .forEach(this::hostAnswers);
   }
 
   void graceTimerExpires(WorldId world) {

@@ -78,7 +78,7 @@ class SpawnAnswerTest {
   void anObsoleteRequestIsNotRepeated() {
     scene.stop(TRAIN);
     assertThat(scene.effectsOf(worlds -> worlds.timedOut(spawn))).isEmpty();
-    scene.graceIsOver(TRAIN);
+    scene.hostsConfirmStop(TRAIN);
     assertThat(scene.effectsOf(worlds -> worlds.timedOut(spawn))).isEmpty();
 
     scene.create(TRAIN, 2, 2);

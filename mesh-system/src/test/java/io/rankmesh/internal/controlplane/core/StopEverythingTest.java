@@ -222,7 +222,8 @@ class StopEverythingTest {
     scene.arrives(poolHost("q"));
     assertThat(scene.all(Effect.StopHost.class))
         .extracting(Effect.StopHost::host)
-        .containsExactly(poolHost("q"));
+        .as("once for each report")
+        .containsExactly(poolHost("q"), poolHost("q"));
     scene.hostAnswers("p", Optional.empty());
     assertThat(scene.all(Effect.TerminateSystem.class)).isEmpty();
     scene.hostAnswers("q", Optional.empty());

@@ -110,8 +110,8 @@ class StopHostsTest {
         .containsExactly("p: train[0] train[1]", "q: eval[0]", "p: other[0]");
     scene.forgetEffects();
     scene.stop(TRAIN, new WorldId("other"));
-    scene.graceIsOver(TRAIN);
-    scene.graceIsOver(new WorldId("other"));
+    scene.hostsConfirmStop(TRAIN);
+    scene.hostsConfirmStop(new WorldId("other"));
 
     scene.create(TRAIN, 1, 1);
     assertThat(scene.spawned()).containsExactly("p: train[0]");

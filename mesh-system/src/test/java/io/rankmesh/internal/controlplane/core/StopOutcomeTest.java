@@ -128,10 +128,10 @@ class StopOutcomeTest {
     Effect.StopHost stop = scene.all(Effect.StopHost.class).get(0);
     scene.forgetEffects();
 
-    assertThat(scene.effectsOf(worlds -> worlds.timedOut(stop))).containsExactly(stop);
+    assertThat(scene.lists("p")).containsExactly(stop);
 
     scene.removed("p");
-    assertThat(scene.effectsOf(worlds -> worlds.timedOut(stop))).isEmpty();
+    assertThat(scene.lists("p")).isEmpty();
   }
 
   @Test

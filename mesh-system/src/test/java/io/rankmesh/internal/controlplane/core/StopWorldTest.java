@@ -48,7 +48,7 @@ class StopWorldTest {
         .containsExactlyInAnyOrder(
             stopProc(FIRST, start),
             stopProc(SECOND, start),
-            new Effect.StopWorldOnHost(poolHost("p"), TRAIN, PROC_TIMEOUT),
+            new Effect.StopWorldOnHost(poolHost("p"), TRAIN, start, PROC_TIMEOUT),
             new Effect.StartDeadline(
                 new Deadline.StopTimeout(TRAIN), Scene.LIMITS.stopTimeout(PROC_TIMEOUT)));
   }
@@ -219,6 +219,7 @@ class StopWorldTest {
     scene.join(TRAIN, 2);
     long earlier = scene.startOf(FIRST);
     scene.stop(TRAIN);
+    scene.hostAnswers("p", Optional.of(TRAIN));
     scene.graceIsOver(TRAIN);
     scene.create(TRAIN, 1, 1);
     scene.join(TRAIN, 1);

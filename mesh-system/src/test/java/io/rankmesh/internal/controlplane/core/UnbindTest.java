@@ -103,13 +103,13 @@ class UnbindTest {
   @DisplayName("RT-3: the end of a LOCAL proc does not end the node of its host")
   void theNodeOfALocalProcStays() {
     scene.stop(EVAL);
-    scene.graceIsOver(EVAL);
+    scene.hostsConfirmStop(EVAL);
     worlds.begin(new Environment.Local());
     scene.asks(ASKER, FIRST);
     scene.asks(ASKER, SECOND);
     scene.exits(FIRST, 1);
     scene.stop(EVAL);
-    scene.graceIsOver(EVAL);
+    scene.hostsConfirmStop(EVAL);
 
     assertThat(scene.notifications())
         .containsExactly(

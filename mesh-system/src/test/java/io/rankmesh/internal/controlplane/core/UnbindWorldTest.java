@@ -79,7 +79,7 @@ class UnbindWorldTest {
     scene.asks(ASKER, FIRST);
     scene.asks(FIRST, ASKER);
     scene.stop(EVAL);
-    scene.graceIsOver(EVAL);
+    scene.hostsConfirmStop(EVAL);
     scene.create(EVAL, 2, 2);
     scene.forgetEffects();
     scene.join(EVAL, 2);
@@ -97,7 +97,7 @@ class UnbindWorldTest {
     ProcId proc = EVAL.proc(2);
     scene.joinDetached(proc, 1);
     scene.stop(EVAL);
-    scene.graceIsOver(EVAL);
+    scene.hostsConfirmStop(EVAL);
     assertThat(scene.worlds.lookup(proc)).isEmpty();
 
     scene.create(EVAL, 3, 3);

@@ -1,14 +1,14 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.protocol.host.ClusterNode;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 
-/** Requests each new host to announce itself, until it does. */
+/** Requests each host to announce itself, less often once it has done so. */
 final class AnnounceRequests {
   private final Mesh mesh;
   private final Plane plane;
-  private final Set<Long> waiting = new HashSet<>();
+  private final Map<Long, Long> intervals = new HashMap<>();
 
   AnnounceRequests(Mesh mesh, Plane plane) {
     this.mesh = mesh;
@@ -16,24 +16,24 @@ final class AnnounceRequests {
   }
 
   void greet(ClusterNode node) {
-    waiting.add(node.uid());
+    intervals.put(node.uid(), Times.GREETING);
     ask(node);
   }
 
   void forget(ClusterNode node) {
-    waiting.remove(node.uid());
+    intervals.remove(node.uid());
   }
 
-  /** Returns false if the host was not requested to announce itself, or has already done so. */
+  /** Returns false if the host is not a member. */
   boolean hasAnswered(long uid) {
-    return waiting.remove(uid);
+    return intervals.replace(uid, Times.HOST_REPORT) != null;
   }
 
   private void ask(ClusterNode node) {
     SimulatedHost host = mesh.hosts.get(node.uid());
-    if (waiting.contains(node.uid()) && host != null) {
+    if (intervals.containsKey(node.uid()) && host != null) {
       mesh.network.send(plane.node, host.node, () -> host.announce(plane));
-      plane.node.later(Times.GREETING, () -> ask(node));
+      plane.node.later(intervals.get(node.uid()), () -> ask(node));
     }
   }
 }

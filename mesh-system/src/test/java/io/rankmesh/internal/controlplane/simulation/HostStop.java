@@ -3,23 +3,21 @@ package io.rankmesh.internal.controlplane.simulation;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.protocol.host.HostStopResult;
-import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /** A stop request to a host. Answered when the procs concerned have ended. */
 final class HostStop {
-  final Optional<WorldId> world;
+
   private final Set<SimulatedProc> awaited;
   private final Consumer<HostStopResult> reply;
   private final List<ProcTermination> ends = new ArrayList<>();
 
-  HostStop(Optional<WorldId> world, List<SimulatedProc> awaited, Consumer<HostStopResult> reply) {
-    this.world = world;
+  HostStop(List<SimulatedProc> awaited, Consumer<HostStopResult> reply) {
+
     this.awaited = new HashSet<>(awaited);
     this.reply = reply;
   }

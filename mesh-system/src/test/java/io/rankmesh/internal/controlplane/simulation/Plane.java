@@ -8,6 +8,7 @@ import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.ChangeReply;
 import io.rankmesh.protocol.system.Generation;
@@ -208,9 +209,9 @@ final class Plane {
     }
   }
 
-  void onHost(HostNode host) {
+  void onHost(HostNode host, List<ProcStarts> procs) {
     if (announceRequests.hasAnswered(host.incarnation().nodeUid())) {
-      worlds.hosts().arrived(host, now());
+      worlds.hosts().reported(host, procs, now());
       commit();
     }
   }

@@ -7,14 +7,11 @@ import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.protocol.host.FindPortReply;
 import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.topology.WorldId;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -88,12 +85,12 @@ final class PlaneEffects {
       mesh.network.send(
           plane.node, host.node, () -> host.stopProcs(plane, stop.procs(), stop.timeout()));
     } else if (effect instanceof Effect.StopWorldOnHost stop) {
-      askToStop(stop, stop.host(), Optional.of(stop.world()), stop.gracePeriod());
+      askToStop(stop);
     } else if (effect instanceof Effect.StopHost stop) {
       if (plane.isNewest()) {
         mesh.checker.changes.stopping(hostOf(stop.host()));
       }
-      askToStop(stop, stop.host(), Optional.empty(), stop.longest());
+      askToStop(stop);
 
     } else if (effect instanceof Effect.StartDeadline start) {
       Object timer = new Object();
@@ -175,33 +172,21 @@ final class PlaneEffects {
     plane.node.later(Times.SPAWN_ANSWER, () -> once.accept(onTimeout));
   }
 
-  private void askToStop(
-      Effect.StopRequest stop, HostNode at, Optional<WorldId> world, Duration timeout) {
-    SimulatedHost host = hostOf(at);
-
-    boolean[] isOver = {false};
+  private void askToStop(Effect.StopRequest stop) {
+    SimulatedHost host = hostOf(stop.host());
+    long deadline = mesh.clock.now() + Times.LIMITS.stopTimeout(stop.longest()).toMillis();
     mesh.network.send(
         plane.node,
         host.node,
         () ->
             host.stop(
                 plane,
-                world,
-                timeout.toMillis(),
+                stop,
                 result -> {
-                  if (!isOver[0]) {
-                    isOver[0] = true;
-                    plane.on((worlds, now) -> worlds.hosts().stopped(world, result, now));
+                  if (mesh.clock.now() < deadline) {
+                    plane.on((worlds, now) -> worlds.hosts().stopped(stop, result, now));
                   }
                 }));
-    plane.node.later(
-        Times.LIMITS.stopTimeout(timeout).toMillis(),
-        () -> {
-          if (!isOver[0]) {
-            isOver[0] = true;
-            plane.on((worlds, now) -> worlds.timedOut(stop));
-          }
-        });
   }
 
   private SimulatedHost hostOf(HostNode host) {

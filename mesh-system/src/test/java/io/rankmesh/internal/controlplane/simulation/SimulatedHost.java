@@ -69,7 +69,9 @@ final class SimulatedHost {
 
   void announce(Plane plane) {
     if (!isOld(plane)) {
-      mesh.network.send(node, plane.node, () -> plane.onHost(id));
+      List<ProcStarts> procs =
+          ProcStarts.of(children.values().stream().map(child -> child.start).toList());
+      mesh.network.send(node, plane.node, () -> plane.onHost(id, procs));
     }
   }
 
@@ -276,22 +278,23 @@ final class SimulatedHost {
     }
   }
 
-  void stop(Plane plane, Optional<WorldId> world, long timeout, Consumer<HostStopResult> replyTo) {
+  void stop(Plane plane, Effect.StopRequest request, Consumer<HostStopResult> replyTo) {
     Consumer<HostStopResult> reply =
         result -> mesh.network.send(node, plane.node, () -> replyTo.accept(result));
     if (isOld(plane)) {
       reply.accept(HostStopResult.ignored(id.node(), "a newer control plane is there"));
       return;
     }
-    isShuttingDown |= world.isEmpty();
-    Predicate<ProcId> isMeant = proc -> world.isEmpty() || proc.world().equals(world.get());
-    List.copyOf(waiting.keySet()).stream()
+    isShuttingDown |= request instanceof Effect.StopHost;
+    Predicate<ProcStart> isMeant = start -> request.covers(start.proc().world(), start.start());
+    List.copyOf(waiting.values()).stream()
+        .map(Launch::start)
         .filter(isMeant)
-        .forEach(proc -> cancel(proc, "it was stopped"));
+        .forEach(start -> cancel(start.proc(), "it was stopped"));
     List<SimulatedProc> awaited =
-        children.values().stream().filter(child -> isMeant.test(child.id())).toList();
-    awaited.forEach(child -> child.stopWithin(timeout, "stop"));
-    stops.add(new HostStop(world, awaited, reply));
+        children.values().stream().filter(child -> isMeant.test(child.start)).toList();
+    awaited.forEach(child -> child.stopWithin(request.longest().toMillis(), "stop"));
+    stops.add(new HostStop(awaited, reply));
     finishStops();
   }
 

@@ -38,7 +38,9 @@ final class User {
   private void create(WorldRequest spec, Runnable onRefusal) {
     mesh.checker.worlds.wanted(spec);
     mesh.clock.say("%s", spec);
-ask("create " + spec.uid().value(), (plane, question) -> createBy(plane, spec, question, onRefusal));
+    ask(
+        "create " + spec.uid().value(),
+        (plane, question) -> createBy(plane, spec, question, onRefusal));
   }
 
   /** A creator follows the events of its world, and gives up when it is evicted. */

@@ -12,6 +12,7 @@ import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState.Completed;
 import io.rankmesh.internal.controlplane.core.state.RankState.Failed;
 import io.rankmesh.internal.controlplane.core.state.RankState.Lost;
+import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
 import io.rankmesh.internal.controlplane.core.state.RankState.Running;
 import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
 import io.rankmesh.internal.controlplane.core.state.RankState.Unknown;
@@ -110,7 +111,19 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
 
   private static boolean hasLostRanks(WorldState world) {
     return world.ranks().count(Lost.class) + world.ranks().count(Failed.class) > 0
-        || world.goal().isRecovering();
+        || world.goal().isRecovering()
+        || isStranded(world);
+  }
+
+  /**
+   * A planned restart replaces the recovery of a lost rank, but only if it has its hosts. A rank
+   * that was stopped on request may wait for them.
+   */
+  private static boolean isStranded(WorldState world) {
+    return world.lacksHosts()
+        && world.goal().isRestarting()
+        && world.ranks().in(Pending.class).stream()
+            .anyMatch(slot -> slot.start() != ProcSlot.NEVER && slot.lostStart() == slot.start());
   }
 
   private Duration recoveryTime(WorldState world) {

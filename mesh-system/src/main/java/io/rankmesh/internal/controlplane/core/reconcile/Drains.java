@@ -224,7 +224,7 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
   private static boolean isMoveBlocked(WorldState world) {
     return world.goal().isMoving()
         && (world.restartsJointly()
-            ? Reconciler.lacksHosts(world)
+            ? world.lacksHosts()
             : world.goal().restarting().stream()
                 .map(ProcSlot::rank)
                 .anyMatch(world.queue().needHost()::contains));

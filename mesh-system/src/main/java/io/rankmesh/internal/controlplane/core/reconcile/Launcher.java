@@ -113,6 +113,36 @@ public record Launcher(MeshState state) {
     state.emitToHosts(slots, Effect.TerminateProcs::new);
   }
 
+  /**
+   * Terminates those of a host's procs that have no goal: their world has ended, or their start was
+   * replaced or given up. A start never gets a goal again, so the host's list may be outdated.
+   */
+  public void terminateUnwanted(HostNode host, ProcStarts running) {
+    Optional<WorldState> world =
+        state.world(running.world()).filter(its -> its.request().isPresent());
+    RankSet unwanted =
+        RankSet.of(
+            running.ranks().stream()
+                .filter(
+                    rank -> world.filter(its -> isWanted(its, rank, running.start())).isEmpty()));
+    if (!unwanted.isEmpty()) {
+      state.emit(
+          new Effect.TerminateProcs(
+              host, new ProcStarts(running.world(), unwanted, running.start())));
+    }
+  }
+
+  /**
+   * A start that is newer than its slot was decided in a write that the store has lost. It may
+   * rejoin.
+   */
+  private boolean isWanted(WorldState world, int rank, long start) {
+    return start > state.newestStartOfStopped(world.id())
+        && world.hasRank(rank)
+        && world.ranks().get(rank).stream()
+            .allMatch(slot -> start > slot.start() || start == slot.start() && slot.hasProcess());
+  }
+
   // Repetitions
 
   /** Repeats the requests for these ranks. A host that has them already reports again. */

@@ -49,7 +49,7 @@ public record Reconciler(
       if (world.isConverging()) {
         reconcile(world, now);
         boolean isDraining = areHostsKnown && drains.evacuate(world);
-        state.needsHosts(world, isDraining || lacksHosts(world));
+        state.needsHosts(world, isDraining || world.lacksHosts());
         evictions.review(world, now);
       }
     }
@@ -196,7 +196,7 @@ public record Reconciler(
   private void launch(WorldState world, Instant now) {
     WorkQueue queue = world.queue();
     boolean isJoint = world.restartsJointly() && world.goal().isRestarting();
-    if (isJoint && lacksHosts(world)) {
+    if (isJoint && world.lacksHosts()) {
       return;
     }
     launcher.stop(world, world.ranks().get(queue.readyToStop().take()));
@@ -204,9 +204,5 @@ public record Reconciler(
     if (!world.group().isHeld() && !(isJoint && isStopping)) {
       launcher.start(world, world.ranks().get(queue.readyToStart().take()), now);
     }
-  }
-
-  static boolean lacksHosts(WorldState world) {
-    return world.ranks().countUnplaced() > 0 || !world.queue().needHost().isEmpty();
   }
 }

@@ -3,24 +3,31 @@ package io.rankmesh.internal.controlplane.core.reconcile;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.core.health.Causes;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Limits;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.UpsertWorldReply;
+import io.rankmesh.protocol.system.WorldRecord.Remains;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** Admits new worlds, and the hosts that were started for them. */
 public record WorldAdmission(MeshState state) {
   /** Limit for procs inside a host's JVM. Any {@link RankSet} of them fits into one message. */
   private static final int MAX_LOCAL_PROCS_PER_HOST = 100_000;
+
+  /** Maximum number of hosts that a refusal lists. */
+  private static final int MAX_LISTED = 5;
 
   // Worlds
 
@@ -35,6 +42,11 @@ public record WorldAdmission(MeshState state) {
     }
     WorldState world = state.worldOrAwaiting(request.world());
     world.request(request);
+    Remains before = state.remains().get(world.id());
+    if (before != null) { // the new world takes over the hold, whose deadline is running
+      world.group(world.group().withHold(true));
+      state.remains(world.id(), before.withHold(false));
+    }
     world.status(new WorldStatus.Unhealthy(now));
     request.owner().ifPresent(owner -> state.emit(new Effect.AwaitOwner(owner)));
     world.publish(new WorldEvent.Created(world.id(), request.uid(), request.shape()));
@@ -60,6 +72,14 @@ public record WorldAdmission(MeshState state) {
     Shape shape = request.shape();
     if (state.isStopping(id)) {
       return stopping(id);
+    }
+    List<String> silent = state.unconfirmedHosts(id).stream().map(ClusterNode::address).toList();
+    if (!silent.isEmpty()) {
+      return refuse(
+          id,
+          "the previous world of this name may still be running on hosts that have not confirmed its stop: "
+              + String.join(", ", Causes.first(MAX_LISTED, silent)),
+          "try again when they are back or have been removed from the cluster, or choose another name");
     }
     if (id.isReserved()) {
       return refuse(

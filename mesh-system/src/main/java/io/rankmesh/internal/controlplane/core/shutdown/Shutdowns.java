@@ -20,13 +20,15 @@ import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.system.LastState;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.WorldRecord.Ending;
+import io.rankmesh.protocol.system.WorldRecord.Remains;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -37,14 +39,18 @@ import java.util.stream.Stream;
 /**
  * Stops worlds or the whole system.
  *
- * <p>Each proc and host is asked to stop once. While the whole system stops, the state has a
- * shutdown of the world {@code system}, which waits for all hosts and completes last.
+ * <p>Each proc is asked to stop once, and each host whenever it reports, until it confirms the
+ * stop. A world ends at its deadline even if hosts are silent. These hosts then stay in its {@link
+ * Remains}.
+ *
+ * <p>While the whole system stops, the state has a shutdown of the world {@code system}, which
+ * waits for all hosts and completes last.
  */
 public final class Shutdowns {
   private final MeshState state;
   private final Routing routing;
   private final Function<WorldState, WorldSnapshot> snapshots;
-  private final Set<ClusterNode> hostsShuttingDown = new HashSet<>();
+  private final Map<ClusterNode, Effect.StopHost> hostsShuttingDown = new HashMap<>();
   private final List<Waiter> waiters = new ArrayList<>();
 
   /** A caller that gets one reply, when the last of its worlds has stopped. */
@@ -119,17 +125,19 @@ public final class Shutdowns {
     WorldShutdown shutdown = begin(world.id(), ending, false);
     shutdown.before(snapshots.apply(world));
     stopProcs(world, shutdown);
-    world.hosts().byRank().values().forEach(host -> stopOnHost(host, world.id(), ending));
+    world.hosts().byRank().values().forEach(host -> stopOnHost(host, shutdown));
   }
 
   /** Gives the procs of a stopping world at most this much more time. */
   private void shorten(WorldState world, Duration gracePeriod) {
     if (gracePeriod.compareTo(state.gracePeriod(world)) < 0) {
-      state.shutdown(world.id()).orElseThrow().gracePeriod(gracePeriod);
+      WorldShutdown shutdown = state.shutdown(world.id()).orElseThrow();
+      shutdown.gracePeriod(gracePeriod);
       world.changed();
       startDeadline(world.id());
       for (HostNode host : world.hosts().byRank().values()) {
-        state.emit(new Effect.StopWorldOnHost(host, world.id(), gracePeriod));
+        state.emit(
+            new Effect.StopWorldOnHost(host, world.id(), shutdown.newestStart(), gracePeriod));
       }
     }
   }
@@ -169,7 +177,8 @@ public final class Shutdowns {
    * Begins or restores a shutdown. It fails the changes in progress and awaits the world's hosts.
    */
   private WorldShutdown begin(WorldId id, Ending ending, boolean isRestored) {
-    WorldShutdown shutdown = new WorldShutdown(id, ending, isRestored);
+    long newestStart = state.world(id).map(state::newestStart).orElse(ProcSlot.NEVER);
+    WorldShutdown shutdown = new WorldShutdown(id, newestStart, ending, isRestored);
     state.changes(id).orElseThrow().fail(any -> true, shutdown.interruption());
     state.add(shutdown);
     startDeadline(id);
@@ -215,26 +224,31 @@ public final class Shutdowns {
    * Asks the host to stop its procs of the world. The host itself also shuts down if the whole
    * system stops, or if the host was started for this world and the world was not evicted.
    */
-  private void stopOnHost(HostNode host, WorldId world, Ending ending) {
+  private void stopOnHost(HostNode host, WorldShutdown shutdown) {
+    WorldId world = shutdown.world();
+    Ending ending = shutdown.ending();
     boolean stopsWithTheWorld = host.dedicated().isPresent() && ending.evictedFor().isEmpty();
     if (ending.everything() || stopsWithTheWorld) {
       shutDownHost(host, ending.everything() ? Extent.SYSTEM : Extent.HOST, ending.gracePeriod());
     } else {
-      state.emit(new Effect.StopWorldOnHost(host, world, gracePeriod(world)));
+      state.emit(
+          new Effect.StopWorldOnHost(host, world, shutdown.newestStart(), gracePeriod(world)));
     }
   }
 
   /** Asks the host to shut down, at most once per host. */
   public void shutDownHost(HostNode host, Extent extent, Optional<Duration> gracePeriod) {
-    if (hostsShuttingDown.add(host.clusterNode())) {
+    if (!isShuttingDown(host)) {
       Duration longest = gracePeriod.orElseGet(this::longestGracePeriod);
-      state.emit(new Effect.StopHost(host, extent, gracePeriod, longest));
+      Effect.StopHost request = new Effect.StopHost(host, extent, gracePeriod, longest);
+      hostsShuttingDown.put(host.clusterNode(), request);
+      state.emit(request);
     }
   }
 
   /** Returns whether the host was asked to shut down. */
   public boolean isShuttingDown(HostNode host) {
-    return hostsShuttingDown.contains(host.clusterNode());
+    return hostsShuttingDown.containsKey(host.clusterNode());
   }
 
   // Resending
@@ -248,26 +262,26 @@ public final class Shutdowns {
   }
 
   /**
-   * Resends the stop request to a host that has reported. The deadlines start again, because the
-   * grace period of its procs may begin only now.
+   * Starts the deadlines again, because the grace period of a returning host may begin only now.
    */
-  public void repeatToHost(WorldId world, HostNode host) {
-    WorldShutdown shutdown =
-        state.shutdown(world).or(() -> state.shutdown(WorldId.SYSTEM)).orElseThrow();
-    stopOnHost(host, world, shutdown.ending());
+  public void restartDeadlines(WorldId world) {
     Stream.of(world, WorldId.SYSTEM)
         .filter(id -> state.shutdown(id).isPresent())
         .forEach(this::startDeadline);
   }
 
-  /** Resends a stop request until the host is gone, or a new world has the same name. */
-  public void timedOut(Effect.StopRequest request) {
-    boolean isWanted =
-        request instanceof Effect.StopWorldOnHost stop
-            ? state.world(stop.world()).isEmpty() || state.isStopping(stop.world())
-            : isShuttingDown(request.host());
-    if (isWanted && state.hosts().contains(request.host())) {
-      state.emit(request);
+  /** Sends a host the stops that it has not confirmed. */
+  public void repeatTo(HostNode host) {
+    ClusterNode node = host.clusterNode();
+    Optional.ofNullable(hostsShuttingDown.get(node)).ifPresent(state::emit);
+    state.worldsOn(host).stream()
+        .flatMap(world -> state.shutdown(world.id()).stream())
+        .filter(shutdown -> shutdown.awaitedHosts().contains(node))
+        .forEach(shutdown -> stopOnHost(host, shutdown));
+    for (WorldId world : state.remainsOn(node)) {
+      Duration gracePeriod = state.remains().get(world).gracePeriod();
+      state.emit(
+          new Effect.StopWorldOnHost(host, world, state.newestStartOfStopped(world), gracePeriod));
     }
   }
 
@@ -283,15 +297,22 @@ public final class Shutdowns {
   }
 
   /**
-   * Handles a host's reply. If {@code world} is empty, the host itself has shut down, and the reply
-   * counts for all worlds.
+   * Handles a host's reply. If the host itself has shut down, the reply counts for all worlds. The
+   * reply for an earlier world of the same name counts for none.
    */
-  public void hostReplied(Optional<WorldId> world, HostStopResult result) {
-    if (world.isPresent()) {
-      progress(world.get(), shutdown -> shutdown.hostReplied(result));
-    } else {
-      progressAll(shutdown -> shutdown.hostReplied(result));
+  public void hostReplied(Effect.StopRequest request, HostStopResult result) {
+    ClusterNode node = request.host().clusterNode();
+    for (WorldId world : state.remainsOn(node)) {
+      if (result.ignored().isEmpty() && request.covers(world, state.newestStartOfStopped(world))) {
+        state.remains(world, state.remains().get(world).without(node));
+      }
     }
+    progressAll(
+        shutdown -> {
+          if (request.covers(shutdown.world(), shutdown.newestStart())) {
+            shutdown.hostReplied(result);
+          }
+        });
   }
 
   /** Stops waiting for a removed node. A new host on the same node will be asked to stop, too. */
@@ -341,9 +362,10 @@ public final class Shutdowns {
 
   private void finish(WorldShutdown shutdown) {
     WorldId id = shutdown.world();
+    Duration gracePeriod = gracePeriod(id);
     state.remove(shutdown);
     state.emit(new Effect.CancelDeadline(new Deadline.StopTimeout(id)));
-    state.world(id).ifPresent(world -> remove(world, shutdown));
+    state.world(id).ifPresent(world -> remove(world, shutdown, gracePeriod));
     for (Waiter waiter : waiters) {
       if (waiter.remaining().remove(id)) {
         waiter.parts().add(shutdown.outcome());
@@ -358,9 +380,11 @@ public final class Shutdowns {
   }
 
   /** The hosts that have stopped with the world are forgotten, unless a drain still awaits them. */
-  private void remove(WorldState world, WorldShutdown shutdown) {
+  private void remove(WorldState world, WorldShutdown shutdown, Duration gracePeriod) {
     WorldSnapshot last = LastStates.of(shutdown, snapshots.apply(world));
     if (world.request().isPresent()) {
+      List<ClusterNode> silent = List.copyOf(shutdown.awaitedHosts());
+      state.remains(world.id(), new Remains(silent, gracePeriod, world.group().isHeld()));
       state.emit(new Effect.Archive(new LastState(last)));
     }
     routing.worldRemoved(world);

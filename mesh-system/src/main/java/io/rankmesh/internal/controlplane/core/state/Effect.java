@@ -27,15 +27,27 @@ import java.util.function.Consumer;
 
 /** An action that the core has decided on; {@code EffectRunner} runs it. */
 public sealed interface Effect {
-  /** A request that a host replies to. If it does not in time, call {@code Worlds.timedOut}. */
+  /**
+   * A request that a host replies to. If it does not in time, call {@code Worlds.timedOut}, except
+   * for a {@link StopRequest}.
+   */
   sealed interface HostRequest extends Effect {
     HostNode host();
   }
 
-  /** A request that the host replies to when its procs have stopped. */
+  /**
+   * A request that the host replies to when its procs have stopped. It is repeated whenever the
+   * host reports.
+   */
   sealed interface StopRequest extends HostRequest {
     /** Returns the longest grace period that one of the procs may have. */
     Duration longest();
+
+    /** Returns whether it stops the procs of a world that has this newest start number. */
+    default boolean covers(WorldId world, long newestStart) {
+      return !(this instanceof StopWorldOnHost stop)
+          || stop.world().equals(world) && stop.newestStart() >= newestStart;
+    }
   }
 
   /** Asks the host to start these procs and awaits its reply. */
@@ -57,7 +69,7 @@ public sealed interface Effect {
   /** Notifies the host that no world uses it. */
   record RefuseHost(HostNode host, Refusal refusal) implements Effect {}
 
-  /** Asks the host to terminate procs that are being restarted. */
+  /** Asks the host to terminate procs that are being restarted, or have no goal. */
   record TerminateProcs(HostNode host, ProcStarts procs) implements HostRequest {}
 
   /**
@@ -79,8 +91,11 @@ public sealed interface Effect {
   /** Notifies the host that the creator of a world with an output reader is gone. */
   record AbandonOutput(HostNode host, WorldId world, String reader) implements Effect {}
 
-  /** Asks the host to stop its procs of this world. */
-  record StopWorldOnHost(HostNode host, WorldId world, Duration gracePeriod)
+  /**
+   * Asks the host to stop its procs of this world, which have start numbers up to {@code
+   * newestStart}.
+   */
+  record StopWorldOnHost(HostNode host, WorldId world, long newestStart, Duration gracePeriod)
       implements StopRequest {
     @Override
     public Duration longest() {

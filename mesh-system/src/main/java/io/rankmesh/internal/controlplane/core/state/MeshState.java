@@ -6,6 +6,7 @@ import io.rankmesh.protocol.RecordVersion;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ProcStarts;
+import io.rankmesh.protocol.system.WorldRecord.Remains;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
@@ -45,6 +46,7 @@ public final class MeshState {
   private final HostPool hosts = new HostPool();
   private final Map<ClusterNode, Boolean> removedNodes = new Latest<>();
   private final Map<WorldId, StoppedWorld> stoppedWorlds = new Latest<>();
+  private final Map<WorldId, Remains> remains = new TreeMap<>();
   private final ChangeLog hostChanges = newLog(WorldId.SYSTEM);
   private final NavigableSet<WorldId> awake = new TreeSet<>();
   private final Set<WorldId> needHosts = new HashSet<>();
@@ -238,9 +240,7 @@ public final class MeshState {
   /** Removes a world with its slots and supervision, and releases its hosts. */
   public void remove(WorldState world) {
     world.changed();
-    long newestStart =
-        world.ranks().all().stream().mapToLong(ProcSlot::start).max().orElse(ProcSlot.NEVER);
-    worldStopped(world.id(), newestStart);
+    worldStopped(world.id(), newestStart(world));
     worlds.remove(world.id());
     awake.remove(world.id());
     needHosts.remove(world.id());
@@ -277,6 +277,33 @@ public final class MeshState {
     return isShuttingDown() || shutdowns.containsKey(world);
   }
 
+  // Worlds that have stopped, but whose procs may still be running
+
+  public Map<WorldId, Remains> remains() {
+    return Collections.unmodifiableMap(remains);
+  }
+
+  /** Sets what is left of a stopped world. It is forgotten when no proc can be running. */
+  public void remains(WorldId world, Remains left) {
+    remains.put(world, left);
+    if (left.hosts().isEmpty() && !left.isHeld()) {
+      remains.remove(world);
+    }
+    changed.add(world);
+  }
+
+  /** Returns the stopped worlds whose procs the host on this node may still be running. */
+  public List<WorldId> remainsOn(ClusterNode node) {
+    return remains.keySet().stream()
+        .filter(world -> unconfirmedHosts(world).contains(node))
+        .toList();
+  }
+
+  /** Returns the hosts that keep a name taken, because they may run procs of the stopped world. */
+  public List<ClusterNode> unconfirmedHosts(WorldId world) {
+    return remains.containsKey(world) ? remains.get(world).hosts() : List.of();
+  }
+
   // Hosts that are being drained
 
   public void drain(HostNode host, boolean isForced) {
@@ -311,6 +338,12 @@ public final class MeshState {
     stoppedWorlds.put(
         world, new StoppedWorld(newest, changes(world).orElseGet(() -> newLog(world))));
     numberUsed(newestStart);
+  }
+
+  /** Returns the newest start number of this world and of the earlier ones with its name. */
+  public long newestStart(WorldState world) {
+    long own = world.ranks().all().stream().mapToLong(ProcSlot::start).max().orElse(ProcSlot.NEVER);
+    return Math.max(own, newestStartOfStopped(world.id()));
   }
 
   /** Returns the newest start number of the stopped worlds with this name, or -1. */

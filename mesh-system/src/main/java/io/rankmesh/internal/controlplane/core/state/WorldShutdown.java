@@ -17,6 +17,8 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,6 +31,7 @@ import java.util.TreeMap;
 public final class WorldShutdown {
   private final WorldId world;
 
+  private final long newestStart;
   private final boolean isRestored;
   private final Map<ProcId, Incarnation> requested = new HashMap<>();
   private final Map<ProcId, ClusterNode> awaitedProcs = new TreeMap<>();
@@ -42,10 +45,12 @@ public final class WorldShutdown {
   private boolean hasProgress;
 
   /**
+   * @param newestStart the newest start number of the world's procs
    * @param isRestored whether the stop began under a previous control plane. Which procs and hosts
    *     were notified is then unknown.
    */
-  public WorldShutdown(WorldId world, Ending ending, boolean isRestored) {
+  public WorldShutdown(WorldId world, long newestStart, Ending ending, boolean isRestored) {
+    this.newestStart = newestStart;
     this.world = world;
     this.ending = ending;
     this.isRestored = isRestored;
@@ -53,6 +58,10 @@ public final class WorldShutdown {
 
   public WorldId world() {
     return world;
+  }
+
+  public long newestStart() {
+    return newestStart;
   }
 
   public Ending ending() {
@@ -109,6 +118,11 @@ public final class WorldShutdown {
 
   public void awaitHost(ClusterNode node) {
     awaitedHosts.put(node.address(), node);
+  }
+
+  /** Returns the hosts that have not replied. */
+  public Collection<ClusterNode> awaitedHosts() {
+    return Collections.unmodifiableCollection(awaitedHosts.values());
   }
 
   /** Handles a proc's reply. Replies from other incarnations are ignored. */

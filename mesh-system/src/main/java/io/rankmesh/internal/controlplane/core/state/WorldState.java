@@ -221,6 +221,11 @@ public final class WorldState {
     return runsPrograms() && !restartsJointly();
   }
 
+  /** Returns whether the next start of a rank has no usable host. */
+  public boolean lacksHosts() {
+    return ranks.countUnplaced() > 0 || !queue.needHost().isEmpty();
+  }
+
   public Optional<ProcSlot> slot(ProcId proc) {
     return ranks.get(proc.rank().value());
   }

@@ -1,0 +1,15 @@
+package io.rankmesh.internal.host.core;
+
+import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.WorldId;
+
+/**
+ * A world that the control plane stops.
+ *
+ * @param newestStart higher start numbers belong to later worlds of the same name
+ */
+public record StoppedWorld(WorldId name, long newestStart) {
+  boolean contains(ProcStart proc) {
+    return proc.proc().world().equals(name) && proc.start() <= newestStart;
+  }
+}
