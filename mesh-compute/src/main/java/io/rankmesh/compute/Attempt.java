@@ -6,13 +6,12 @@ import io.rankmesh.compute.JobMember.Outcome;
 import io.rankmesh.compute.JobMember.Params;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** One call of a job's function on one rank. */
 final class Attempt {
   private final int number;
   private final Params params;
-  private final Consumer<Path> onCommitted;
+  private final Checkpoints.Driver driver;
   private final ClassLoader loader;
   private final Endpoint endpoint;
   private final Group group;
@@ -23,10 +22,10 @@ final class Attempt {
       SpawnContext spawn,
       Params params,
       int number,
-      Consumer<Path> onCommitted) {
+      Checkpoints.Driver driver) {
     this.number = number;
     this.params = params;
-    this.onCommitted = onCommitted;
+    this.driver = driver;
     this.loader = system.dynamicAccess().classLoader();
     this.endpoint = Endpoint.open(system, spawn, "attempt-" + number, true);
     this.group = Group.of(spawn.members(), spawn.rank());
@@ -58,9 +57,7 @@ final class Attempt {
     Object function = params.function().restore(endpoint.codec(), loader);
     Communicator ranks = new Communicator(endpoint, group, Optional.of(Thread.currentThread()));
     Optional<Checkpoints> checkpoints =
-        params
-            .checkpoints()
-            .map(path -> Checkpoints.open(ranks, endpoint, Path.of(path), onCommitted));
+        params.checkpoints().map(path -> Checkpoints.open(ranks, endpoint, Path.of(path), driver));
     byte[] result = apply(function, new RankContext(endpoint, group, number, checkpoints));
     checkpoints.ifPresent(Checkpoints::close);
     return result;

@@ -138,6 +138,22 @@ final class CheckpointDirectory {
     }
   }
 
+  /**
+   * Checks that a job finds the checkpoint that it has last reported, or the next one, which it may
+   * have committed just before it was lost.
+   */
+  void requireLast(long reported, Claim claim) {
+    if (claim.number() < reported || claim.number() > reported + 1) {
+      throw new CheckpointException(
+          "the job has reached %s, but finds %s in %s; put the directory on a file system that all hosts share, and let nothing else change it"
+              .formatted(describe(reported), describe(claim.number()), root));
+    }
+  }
+
+  private static String describe(long number) {
+    return number == 0 ? "no checkpoint" : "checkpoint " + number;
+  }
+
   /** Prepares a checkpoint. Only one rank does so, and so a fenced checkpoint never reappears. */
   void begin(String staging, long number) {
     try {

@@ -6,7 +6,9 @@ import io.rankmesh.compute.CheckpointDirectory.Part;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -19,10 +21,20 @@ final class Checkpoints {
   private final Communicator ranks;
   private final Endpoint endpoint;
   private final CheckpointDirectory directory;
-  private final Consumer<Path> onCommitted;
+  private final Driver driver;
   private final String staging;
   private long number; // of the last committed checkpoint, or 0
   private Optional<Part> own;
+
+  /**
+   * The first rank's connection to the driver of the job.
+   *
+   * @param known the number of the last checkpoint that an earlier attempt has reported
+   * @param report tells the driver a number; the latch opens when the driver has it
+   * @param onCommitted gets the directory of each checkpoint after its commit
+   */
+  record Driver(
+      Optional<Long> known, LongFunction<CountDownLatch> report, Consumer<Path> onCommitted) {}
 
   /** What the first rank has found in the directory, for one rank. */
   private record Start(String staging, long number, Optional<Part> part)
@@ -32,32 +44,44 @@ final class Checkpoints {
       Communicator ranks,
       Endpoint endpoint,
       CheckpointDirectory directory,
-      Consumer<Path> onCommitted,
+      Driver driver,
       Start start) {
     this.ranks = ranks;
     this.endpoint = endpoint;
     this.directory = directory;
-    this.onCommitted = onCommitted;
+    this.driver = driver;
     this.staging = start.staging();
     this.number = start.number();
     this.own = start.part();
   }
 
-  /**
-   * Takes over a directory. A collective.
-   *
-   * @param onCommitted gets the directory of each checkpoint after its commit, on the first rank
-   */
-  static Checkpoints open(
-      Communicator ranks, Endpoint endpoint, Path path, Consumer<Path> onCommitted) {
+  /** Takes over a directory. A collective. */
+  static Checkpoints open(Communicator ranks, Endpoint endpoint, Path path, Driver driver) {
     CheckpointDirectory directory = new CheckpointDirectory(path);
     ranks.synchronize("the start of the job"); // no rank is still in an earlier attempt
-    List<Start> starts =
-        ranks.index() == ROOT ? starts(directory.claim(ranks.size()), ranks.size()) : List.of();
+    List<Start> starts = List.of();
+    if (ranks.index() == ROOT) {
+      Claim claim = directory.claim(ranks.size());
+      driver.known().ifPresent(known -> directory.requireLast(known, claim));
+      starts = starts(claim, ranks.size());
+    }
     Start start = ranks.scatter(starts, ROOT);
     directory.requireShared(start.staging());
+    Checkpoints checkpoints = new Checkpoints(ranks, endpoint, directory, driver, start);
+    if (ranks.index() == ROOT) {
+      checkpoints.report(start.number());
+    }
     ranks.synchronize("the check of the checkpoint directory");
-    return new Checkpoints(ranks, endpoint, directory, onCommitted, start);
+    return checkpoints;
+  }
+
+  private void report(long checkpoint) {
+    try {
+      driver.report().apply(checkpoint).await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      endpoint.fail(Fault.of(endpoint.proc(), "was interrupted while it reported a checkpoint"));
+    }
   }
 
   private static List<Start> starts(Claim claim, int size) {
@@ -106,7 +130,8 @@ final class Checkpoints {
     List<Part> parts = ranks.gather(part, ROOT);
     if (ranks.index() == ROOT) {
       directory.commit(staging, next, parts);
-      onCommitted.accept(directory.directory(next));
+      driver.onCommitted().accept(directory.directory(next));
+      report(next);
     }
     ranks.synchronize("the commit of checkpoint()");
     return part;

@@ -17,8 +17,8 @@ import io.rankmesh.MeshFailure;
 import io.rankmesh.Reply;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.actor.FailureKind;
-import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.compute.JobMember.Outcome;
+import io.rankmesh.compute.JobMember.Report;
 import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcId;
 import java.io.PrintWriter;
@@ -52,13 +52,7 @@ final class Job {
 
   sealed interface Command {}
 
-  /**
-   * The first rank has committed a checkpoint. It says so at once, because an attempt that loses
-   * all ranks has no outcome. If this is lost, the attempt may count as one without a checkpoint.
-   */
-  record Committed() implements Command, MeshSerializable {}
-
-  private record Replied(int attempt, int index, Reply<Outcome> reply) implements Command {}
+  private record Replied(int attempt, int index, Reply<Report> reply) implements Command {}
 
   private record MemberLost(MemberFailure failure) implements Command {}
 
@@ -144,7 +138,6 @@ final class Job {
     }
     return Behaviors.receive(Command.class)
         .onMessage(Replied.class, this::onReplied)
-        .onMessage(Committed.class, committed -> onCommitted())
         .onMessage(MemberLost.class, lost -> onMemberLost(lost.failure()))
         .onMessage(MemberRestarted.class, restarted -> onMemberRestarted(restarted.replacement()))
         .onMessage(GraceExpired.class, expired -> onGraceExpired(expired.attempt()))
@@ -163,11 +156,11 @@ final class Job {
 
   private void ask(int index) {
     int attempt = state.attempt();
-    ActorRef<Committed> self = context.getSelf().narrow();
-    CompletableFuture<Gathered<Outcome>> reply =
+    Optional<Long> checkpoint = state.checkpoint();
+    CompletableFuture<Gathered<Report>> reply =
         members
             .at(index)
-            .ask(Outcome.class, replyTo -> new JobMember.Run(attempt, self, replyTo))
+            .ask(Report.class, replyTo -> new JobMember.Run(attempt, checkpoint, replyTo))
             .within(POLL)
             .gather();
     context.pipeToSelf(
@@ -180,9 +173,9 @@ final class Job {
 
   private Behavior<Command> onReplied(Replied replied) {
     int index = replied.index();
-    if (replied.reply() instanceof Reply.Value<Outcome> value) {
-      state.onOutcome(replied.attempt(), index, value.value());
-    } else if (replied.reply() instanceof Reply.Failure<Outcome> failure
+    if (replied.reply() instanceof Reply.Value<Report> value) {
+      onReport(replied.attempt(), index, value.value());
+    } else if (replied.reply() instanceof Reply.Failure<Report> failure
         && state.awaits(replied.attempt(), index)) {
       if (failure.kind() == FailureKind.STOPPED_ON_REQUEST) {
         onStoppedOnRequest(index);
@@ -195,8 +188,17 @@ final class Job {
     return advance();
   }
 
+  private void onReport(int attempt, int index, Report report) {
+    if (report instanceof Outcome outcome) {
+      state.onOutcome(attempt, index, outcome);
+    } else if (report instanceof JobMember.AtCheckpoint at && state.awaits(attempt, index)) {
+      state.onCheckpoint(at.number());
+      ask(index);
+    }
+  }
+
   /** Returns empty if the function is still running. */
-  private Optional<Fault> faultOf(int index, Reply.Failure<Outcome> failure) {
+  private Optional<Fault> faultOf(int index, Reply.Failure<Report> failure) {
     ProcId proc = ranks.id().proc(members.slice().baseRank(index));
     return switch (failure.kind()) {
       case NO_REPLY -> Optional.empty();
@@ -205,11 +207,6 @@ final class Job {
       case UNDELIVERABLE, ACTOR_TERMINATED, PROC_LOST, STOPPED_ON_REQUEST, REPLY_LOST ->
           Optional.of(Fault.lost(proc, failure.cause()));
     };
-  }
-
-  private Behavior<Command> onCommitted() {
-    state.onCommitted();
-    return Behaviors.same();
   }
 
   private Behavior<Command> onMemberLost(MemberFailure failure) {

@@ -9,11 +9,10 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
-import java.util.function.Consumer;
 
 /** Runs the function of a job on one rank, one attempt at a time, each with its own endpoint. */
 final class JobMember {
@@ -34,11 +33,12 @@ final class JobMember {
   sealed interface Command extends MeshSerializable {}
 
   /**
-   * Starts an attempt once the previous one has ended, and replies when it has ended too. If the
+   * Starts an attempt once the previous one has ended, and replies with its next report. If the
    * {@link Job} repeats it, only the last one gets the reply.
+   *
+   * @param checkpoint the last {@link AtCheckpoint} that the job has received
    */
-  record Run(int attempt, ActorRef<Job.Committed> job, ActorRef<Outcome> replyTo)
-      implements Command {}
+  record Run(int attempt, Optional<Long> checkpoint, ActorRef<Report> replyTo) implements Command {}
 
   /** Fails the communication of an attempt, and then interrupts its function. Replies at once. */
   record Abort(int attempt, Fault fault, ActorRef<Acknowledged> replyTo) implements Command {}
@@ -51,8 +51,19 @@ final class JobMember {
 
   private record Ended(Outcome outcome) implements Command {}
 
+  /** The function waits for {@code confirmed} until the job knows of its checkpoint. */
+  private record Confirm(long checkpoint, CountDownLatch confirmed) implements Command {}
+
+  sealed interface Report extends MeshSerializable {}
+
+  /**
+   * The first rank has found or committed this checkpoint, or 0 for none. The attempt continues
+   * when a {@link Run} confirms the number, so the job knows it even if all ranks are then lost.
+   */
+  record AtCheckpoint(long number) implements Report {}
+
   /** How an attempt has ended on one rank. */
-  sealed interface Outcome extends MeshSerializable {}
+  sealed interface Outcome extends Report {}
 
   /** {@code result} is serialized, and empty for a procedure. */
   record Returned(byte[] result) implements Outcome {}
@@ -64,6 +75,7 @@ final class JobMember {
   private final TimerScheduler<Command> timers;
   private final SpawnContext spawn;
   private final Params params;
+  private Optional<Confirm> unconfirmed = Optional.empty();
 
   private JobMember(
       ActorContext<Command> context,
@@ -92,18 +104,23 @@ final class JobMember {
   }
 
   private Behavior<Command> start(Run run) {
-    Consumer<Path> onCommitted = checkpoint -> onCommitted(run, checkpoint);
-    Attempt attempt = new Attempt(context.getSystem(), spawn, params, run.attempt(), onCommitted);
     ActorRef<Command> self = context.getSelf();
+    Checkpoints.Driver driver =
+        new Checkpoints.Driver(
+            run.checkpoint(),
+            number -> confirm(self, number),
+            path -> spawn.runtime().reportCheckpoint(path.toString()));
+    Attempt attempt = new Attempt(context.getSystem(), spawn, params, run.attempt(), driver);
     Future<?> thread =
         spawn.runtime().runBlocking("its function", () -> self.tell(new Ended(attempt.run())));
     return running(attempt, thread, run);
   }
 
   /** Runs on the thread of the function. */
-  private void onCommitted(Run run, Path checkpoint) {
-    spawn.runtime().reportCheckpoint(checkpoint.toString());
-    run.job().tell(new Job.Committed());
+  private static CountDownLatch confirm(ActorRef<Command> member, long checkpoint) {
+    CountDownLatch confirmed = new CountDownLatch(1);
+    member.tell(new Confirm(checkpoint, confirmed));
+    return confirmed;
   }
 
   /** {@code latest} is the last request, which may be for a later attempt. */
@@ -111,6 +128,7 @@ final class JobMember {
     return Behaviors.receive(Command.class)
         .onMessage(Run.class, run -> onRunDuring(attempt, thread, latest, run))
         .onMessage(Abort.class, abort -> onAbort(attempt, abort))
+        .onMessage(Confirm.class, confirm -> onConfirm(attempt, latest, confirm))
         .onMessage(Interrupt.class, interrupt -> onInterrupt(attempt, thread))
         .onMessage(Remind.class, remind -> onRemind())
         .onMessage(Ended.class, ended -> onEnded(attempt, ended.outcome(), latest))
@@ -123,7 +141,28 @@ final class JobMember {
     if (run.attempt() > attempt.number()) {
       abort(attempt, Fault.of(spawn.proc(), "is resuming from the last checkpoint"));
     }
+    reportCheckpoint(attempt, run);
     return running(attempt, thread, run.attempt() < latest.attempt() ? latest : run);
+  }
+
+  private Behavior<Command> onConfirm(Attempt attempt, Run latest, Confirm confirm) {
+    unconfirmed = Optional.of(confirm);
+    reportCheckpoint(attempt, latest);
+    return Behaviors.same();
+  }
+
+  /** Lets the function continue if the request has its checkpoint, and otherwise reports that. */
+  private void reportCheckpoint(Attempt attempt, Run run) {
+    if (unconfirmed.isEmpty() || run.attempt() != attempt.number()) {
+      return;
+    }
+    Confirm confirm = unconfirmed.get();
+    if (run.checkpoint().equals(Optional.of(confirm.checkpoint()))) {
+      confirm.confirmed().countDown();
+      unconfirmed = Optional.empty();
+    } else {
+      run.replyTo().tell(new AtCheckpoint(confirm.checkpoint()));
+    }
   }
 
   private Behavior<Command> onAbort(Attempt attempt, Abort abort) {
@@ -172,6 +211,7 @@ final class JobMember {
 
   private Behavior<Command> onEnded(Attempt attempt, Outcome outcome, Run latest) {
     timers.cancelAll();
+    unconfirmed = Optional.empty();
     return onRunAfter(attempt, outcome, latest);
   }
 

@@ -37,6 +37,7 @@ final class JobState {
   private Phase phase = Phase.RUNNING;
   private int attempt = 1;
   private Optional<Fault> fault = Optional.empty();
+  private Optional<Long> checkpoint = Optional.empty();
   private boolean hasLostMember; // in this attempt
   private boolean hasStoppedMember; // on request, in this attempt
   private boolean isGraceOver;
@@ -60,6 +61,11 @@ final class JobState {
 
   int attempt() {
     return attempt;
+  }
+
+  /** Returns the number of the last known checkpoint; empty until the directory has been read. */
+  Optional<Long> checkpoint() {
+    return checkpoint;
   }
 
   /** Returns the root cause, once the attempt has one. */
@@ -163,8 +169,12 @@ final class JobState {
     }
   }
 
-  void onCommitted() {
-    attemptsWithoutCheckpoint = 0;
+  /** Records the checkpoint that the attempt has found or committed. */
+  void onCheckpoint(long number) {
+    if (number > checkpoint.orElse(number)) {
+      attemptsWithoutCheckpoint = 0;
+    }
+    checkpoint = Optional.of(number);
   }
 
   void onMemberRestarted(int index) {

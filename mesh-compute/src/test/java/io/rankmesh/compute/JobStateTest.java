@@ -190,14 +190,16 @@ class JobStateTest {
   @Test
   @DisplayName("a job fails after ten attempts in a row without a new checkpoint")
   void givesUpWithoutProgress() {
+    job.onCheckpoint(3);
     for (int i = 0; i < 9; i++) {
       failByALink();
       resume();
     }
-    job.onCommitted();
+    job.onCheckpoint(4);
     for (int i = 0; i < 10; i++) {
       loseAMember();
       resume();
+      job.onCheckpoint(4);
     }
     loseAMember();
 

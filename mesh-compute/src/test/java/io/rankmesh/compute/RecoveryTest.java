@@ -378,6 +378,29 @@ class RecoveryTest {
   }
 
   @Test
+  @DisplayName("CO-11: a job fails if it does not find the checkpoint that it has reached")
+  void neverResumesFromAnEarlierCheckpoint() throws IOException {
+    world = mesh.world(WORLD.respawn());
+    Path checkpoints = directory.resolve("job");
+    Path elsewhere = directory.resolve("elsewhere");
+
+    // The first job has committed the checkpoint, and the second one has only restored it.
+    for (int run = 0; run < 2; run++) {
+      BLOCKED.clear();
+      CompletableFuture<?> job = start(SMALL, 0, 4);
+      Waiting.until("attempt 1", () -> BLOCKED.contains(1));
+      Files.move(checkpoints, elsewhere);
+      mesh.kill(world, 0);
+
+      assertThat(failureOf(job))
+          .hasMessageContaining(
+              "has reached checkpoint 2, but finds no checkpoint in " + checkpoints);
+      Files.move(checkpoints, directory.resolve("empty-" + run));
+      Files.move(elsewhere, checkpoints);
+    }
+  }
+
+  @Test
   @DisplayName("CO-11: damage and another type fail the job, which does not start afresh")
   void failsWithADamagedCheckpoint() throws IOException {
     world = mesh.world(WORLD.respawn());
