@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
  * Downs a cluster that this control plane node has created if no majority of the control plane
  * nodes joins it in time. They may have joined surviving members that this node did not know. Such
  * a cluster has never stored anything or started a rank, so its members can restart and join again.
+ *
+ * <p>The creator may exit before the other members have learned of that. So each of them also
+ * leaves such a cluster by itself, when it has no reachable control plane node.
  */
 public final class NewClusterWatch {
   private static final Logger LOG = LoggerFactory.getLogger(NewClusterWatch.class);
@@ -59,8 +62,48 @@ public final class NewClusterWatch {
           if (members.isEmpty()) {
             return Behaviors.same();
           }
+          if (!cluster.selfMember().hasRole(MeshRoles.SYSTEM)) {
+            return awaitingUp(timers, true);
+          }
           return isCreator(members) ? awaitingMajority(timers) : Behaviors.stopped();
         });
+  }
+
+  private Behavior<Tick> awaitingUp(Timers<Tick> timers, boolean hadControlPlaneNode) {
+    return Behaviors.receiveMessage(
+        tick -> {
+          if (members().stream().anyMatch(NewClusterWatch::isUpControlPlaneNode)) {
+            return Behaviors.stopped();
+          }
+          if (hasControlPlaneNode()) {
+            timers.cancel(Tick.DEADLINE);
+            return awaitingUp(timers, true);
+          }
+          if (hadControlPlaneNode) {
+            timers.startSingleTimer(Tick.DEADLINE, settings.silence());
+          }
+          return tick == Tick.DEADLINE ? onCreatorLost() : awaitingUp(timers, false);
+        });
+  }
+
+  private Behavior<Tick> onCreatorLost() {
+    LOG.warn(
+        "{}: leaving the new cluster, whose control plane nodes are gone; restart this node", name);
+    cluster.manager().tell(new Down(cluster.selfMember().address()));
+    return Behaviors.stopped();
+  }
+
+  private boolean hasControlPlaneNode() {
+    return members().stream()
+        .filter(
+            member -> member.hasRole(MeshRoles.SYSTEM) && member.status() != MemberStatus.down())
+        .anyMatch(member -> !cluster.state().getUnreachable().contains(member));
+  }
+
+  private static boolean isUpControlPlaneNode(Member member) {
+    return member.hasRole(MeshRoles.SYSTEM)
+        && member.status() != MemberStatus.joining()
+        && member.status() != MemberStatus.down();
   }
 
   private Behavior<Tick> awaitingMajority(Timers<Tick> timers) {

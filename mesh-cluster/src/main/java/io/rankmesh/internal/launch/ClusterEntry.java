@@ -38,6 +38,7 @@ public final class ClusterEntry {
 
   private final Config config;
   private final DiscoverySettings settings;
+  private final boolean isControlPlane;
   private final boolean isForced;
   private final Optional<Path> store;
   private final Optional<LastMembers> file;
@@ -54,7 +55,7 @@ public final class ClusterEntry {
    * @throws io.rankmesh.MeshException if the stored members can't be read
    */
   public ClusterEntry(Config config) {
-    boolean isControlPlane = config.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM);
+    this.isControlPlane = config.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM);
     this.config = config;
     this.settings = DiscoverySettings.from(config);
     this.isForced = isControlPlane && config.getBoolean(FORCE);
@@ -145,7 +146,11 @@ public final class ClusterEntry {
   public void start(ActorSystem<?> system, String name) {
     file.ifPresent(its -> MemberRecorder.start(system, its, former, restart));
     JoinReporter.start(system, name, settings, !former.members().isEmpty());
-    if (isGuarded && settings.nodes() > 1 && (discovers() || !seeds().isEmpty())) {
+    boolean mayBeAbandoned =
+        isControlPlane
+            ? isGuarded && settings.nodes() > 1
+            : DiscoverySettings.isStandalone(config) && DiscoverySettings.seedIndex(config) != 0;
+    if (mayBeAbandoned && (discovers() || !seeds().isEmpty())) {
       NewClusterWatch.start(system, name, settings);
     }
     if (isForced) {

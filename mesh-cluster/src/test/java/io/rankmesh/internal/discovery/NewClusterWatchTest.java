@@ -43,6 +43,7 @@ class NewClusterWatchTest {
     Waiting.until(
         "the creator sees the host", () -> Cluster.get(creator).state().members().size() == 2);
 
+    NewClusterWatch.start(host, "host", THREE_NODES);
     NewClusterWatch.start(creator, "system", THREE_NODES);
 
     for (ActorSystem<Void> node : nodes) {
@@ -50,6 +51,22 @@ class NewClusterWatchTest {
       assertThat(CoordinatedShutdown.get(node).getShutdownReason())
           .hasValue(CoordinatedShutdown.clusterDowningReason());
     }
+  }
+
+  @Test
+  @DisplayName("SY-8: a host leaves a new cluster whose creator has gone without telling it")
+  void aHostLeavesAnAbandonedCluster() {
+    ActorSystem<Void> creator = node(MeshRoles.SYSTEM);
+    ActorSystem<Void> host = node(MeshRoles.HOST);
+    join(creator, creator);
+    join(host, creator);
+    NewClusterWatch.start(host, "host", THREE_NODES);
+
+    creator.terminate();
+
+    Waiting.get(host.getWhenTerminated());
+    assertThat(CoordinatedShutdown.get(host).getShutdownReason())
+        .hasValue(CoordinatedShutdown.clusterDowningReason());
   }
 
   private ActorSystem<Void> node(String role) {
