@@ -355,9 +355,10 @@ public final class ActorMesh<M> {
   }
 
   /**
-   * Stops the members and completes when the outcome for each member is known. Members that do not
-   * stop within {@code mesh.client.stop-timeout} are interrupted. A member that ignores the
-   * interrupt keeps running and is reported as such.
+   * Stops the members and completes when the outcome for each member is known. Members first handle
+   * the messages that the caller has sent before. Those that have not stopped within {@code
+   * mesh.client.stop-timeout} are interrupted, and their remaining messages are returned. A member
+   * that ignores the interrupt keeps running and is reported as such.
    *
    * @return the outcome for each member
    */

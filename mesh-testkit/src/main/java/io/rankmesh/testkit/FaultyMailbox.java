@@ -52,7 +52,7 @@ final class FaultyMailbox implements MailboxType, ProducesMessageQueue<MessageQu
         return null;
       }
       faults.awaitResumed();
-      return faults.takeFailure()
+      return !Delivery.isMarker(peek().message()) && faults.takeFailure()
           ? new Envelope(new Failure(), ActorRef.noSender())
           : super.dequeue();
     }

@@ -33,6 +33,11 @@ public abstract class Delivery { // a class: instanceof is faster than for an in
     return new Marker(onReached);
   }
 
+  /** Returns true for the result of {@link #marker}. */
+  public static boolean isMarker(Object message) {
+    return message instanceof Marker;
+  }
+
   private static final class Marker extends Delivery implements DeadLetterSuppression {
     private final Runnable onReached;
 

@@ -103,7 +103,8 @@ public sealed interface MeshAgentMessage extends ProcMessage {
   }
 
   /**
-   * Stops one actor. Sent by clients; the reply is {@link StopActorResult}.
+   * Stops one actor after the messages in its mailbox. Sent by clients; the reply is {@link
+   * StopActorResult}.
    *
    * <p>The agent interrupts the actor when {@code timeout} has expired, and replies when the actor
    * has stopped. If the actor does not stop even then, the agent replies a while later. If the

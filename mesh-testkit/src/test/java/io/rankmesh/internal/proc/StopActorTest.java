@@ -112,6 +112,20 @@ class StopActorTest {
   }
 
   @Test
+  @DisplayName("AM-3: an actor handles the messages in its mailbox before it stops")
+  void anActorFinishesItsMailbox() {
+    TestProbe<Worker.Place> replies = proc.probe(Worker.Place.class);
+    proc.stubbornWorker("trainer").tell(new Worker.Report(replies.getRef()));
+    TestProbe<StopActorResult> caller = proc.stopActor(TRAINER, SECOND);
+    assertThat(proc.actors()).containsExactly(TRAINER); // the agent has handled the stop
+
+    proc.release();
+
+    caller.expectMessage(new Success(TRAINER));
+    replies.receiveMessage(Duration.ZERO);
+  }
+
+  @Test
   @DisplayName("PA-5: the agent keeps running while an actor does not stop")
   void theAgentKeepsRunningWhileAnActorDoesNotStop() {
     proc.wedgedWorker("trainer");

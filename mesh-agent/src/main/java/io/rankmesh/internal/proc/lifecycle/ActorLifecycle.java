@@ -11,6 +11,7 @@ import io.rankmesh.actor.ActorRuntime;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
 import io.rankmesh.admin.ActorChildren;
+import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.Command.Resume;
 import io.rankmesh.internal.proc.ProcMode;
@@ -239,19 +240,21 @@ public final class ActorLifecycle {
   }
 
   /**
-   * Stops an actor, and replies when the actor has stopped or did not stop in time. If several
-   * callers wait for the same actor, the first timeout interrupts it for all of them.
+   * Stops an actor after the messages in its mailbox, and replies when the actor has stopped or did
+   * not stop in time. If several callers wait for the same actor, the first timeout interrupts it
+   * for all of them.
    */
   public void stop(StopActor stop) {
     ActorId actor = stop.actor();
     if (ledger.isRunning(actor, stop.spawnId())) {
-      beginStop(stop);
+      ActorRef<Object> ref = beginStop(stop).ref();
+      ref.tell(Delivery.marker(() -> context.getSelf().tell(new Resume(() -> context.stop(ref)))));
     } else {
       stop.replyTo().tell(new StopActorResult.NotFound(actor));
     }
   }
 
-  private void beginStop(StopActor stop) {
+  private Child beginStop(StopActor stop) {
     ActorId actor = stop.actor();
     context.getLog().debug("{}: stopping: {}", actor, stop.reason());
     Child child = children.get(actor);
@@ -261,7 +264,7 @@ public final class ActorLifecycle {
     timers.startSingleTimer(request, onTimeout, stop.timeout());
     ledger.stop(actor, stop.reason(), setup.now());
     leases.release(actor);
-    context.stop(child.ref());
+    return child;
   }
 
   /** Stops an actor for a reason of the agent itself, with the default timeout. */
@@ -281,6 +284,7 @@ public final class ActorLifecycle {
   private void onStopTimeout(Child child, StopRequest request) {
     StopActor stop = request.stop();
     ledger.interrupted(stop.actor(), stop.timeout(), setup.now());
+    context.stop(child.ref());
     interrupt(stop.actor());
     Resume afterGrace =
         new Resume(
@@ -303,7 +307,7 @@ public final class ActorLifecycle {
     for (LeaseExpired expired : leases.expire(setup.awakeTime())) {
       ActorId orphan = expired.actor();
       context.getLog().info("{}: stopping, because its owner has not renewed its lease", orphan);
-      beginStop(ownRequest(orphan, ORPHANED));
+      context.stop(beginStop(ownRequest(orphan, ORPHANED)).ref());
     }
   }
 
