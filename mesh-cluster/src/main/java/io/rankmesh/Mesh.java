@@ -25,7 +25,7 @@ import io.rankmesh.internal.launch.ProcHost;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.recorder.Recorder;
-import io.rankmesh.protocol.system.StopScope;
+import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
@@ -303,17 +303,24 @@ public final class Mesh implements Extension, AutoCloseable {
    * @param gracePeriod from 0 to 10 days; a stop that is in progress can only be shortened
    */
   public CompletableFuture<ShutdownReport> stop(List<WorldId> worlds, Duration gracePeriod) {
-    return client.stop(new StopScope.Worlds(worlds), Optional.of(gracePeriod));
+    return client.stop(named(worlds), Optional.of(gracePeriod));
   }
 
   /**
-   * Stops worlds: their actors, their procs, and the hosts that were started for them. Each rank
-   * has the {@linkplain WorldSpec#gracePeriod(Duration) grace period} of its world.
+   * Stops the worlds that have these names now: their actors, their procs, and the hosts that were
+   * started for them. Each rank has the {@linkplain WorldSpec#gracePeriod(Duration) grace period}
+   * of its world.
    *
    * @return the outcome, once the worlds have stopped; omits unknown worlds
    */
   public CompletableFuture<ShutdownReport> stop(WorldId... worlds) {
-    return client.stop(new StopScope.Worlds(List.of(worlds)));
+    return client.stop(named(List.of(worlds)), Optional.empty());
+  }
+
+  /** A filter without names would select all worlds, whereas {@code system} selects none. */
+  private static SnapshotFilter named(List<WorldId> worlds) {
+    return new SnapshotFilter(
+        worlds.isEmpty() ? List.of(WorldId.SYSTEM) : worlds, Labels.none(), Labels.none());
   }
 
   /** Returns the operational API: inspection, output, restarts, drains and shutdown. */

@@ -239,7 +239,7 @@ public final class MeshAdmin {
    *     mesh.system.change-timeout} plus the grace period
    */
   public CompletableFuture<List<ProcInfo>> restart(SliceName ranks) {
-    return new Rollouts(client).restart(ranks, some -> new Change.Restart(ranks.world(), some));
+    return new Rollouts(client).restart(ranks, Change.Restart::new);
   }
 
   /**
@@ -252,7 +252,7 @@ public final class MeshAdmin {
    *     WorldSpec#procsPerHost} ranks of a world.
    */
   public CompletableFuture<List<ProcInfo>> move(SliceName ranks, Optional<String> node) {
-    return new Rollouts(client).restart(ranks, some -> new Change.Move(ranks.world(), some, node));
+    return new Rollouts(client).restart(ranks, (world, some) -> new Change.Move(world, some, node));
   }
 
   /**
@@ -301,10 +301,7 @@ public final class MeshAdmin {
 
   /** Stops the matching worlds like {@link Mesh#stop(WorldId...)}. */
   public CompletableFuture<ShutdownReport> stop(SnapshotFilter worlds) {
-    return client
-        .awaitSnapshot(worlds)
-        .thenApply(state -> state.worlds().stream().map(WorldSnapshot::world).toList())
-        .thenCompose(found -> client.stop(new StopScope.Worlds(found)));
+    return client.stop(worlds, Optional.empty());
   }
 
   /**

@@ -10,7 +10,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A world whose procs are running and accept actors. Thread-safe. */
+/**
+ * A world whose procs are running and accept actors. Thread-safe.
+ *
+ * <p>This object, its slices and its actor meshes never refer to a later world of the same name.
+ */
 public final class World extends WorldSlice {
   World(WorldClient client) {
     super(client, new ConcurrentHashMap<>(), Slice.all(client.shape()));
@@ -41,10 +45,10 @@ public final class World extends WorldSlice {
   /**
    * Stops this world: its actors, its procs, and the hosts that were started for it.
    *
-   * @return the report, once the world has stopped
+   * @return the report, once the world has stopped; it is empty if the world has already terminated
    */
   public CompletableFuture<ShutdownReport> stop() {
-    return client().controlPlaneClient().stop(id());
+    return client().controlPlaneClient().stop(client().ref());
   }
 
   @Override

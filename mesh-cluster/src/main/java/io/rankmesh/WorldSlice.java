@@ -20,13 +20,14 @@ import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * A subset of a world's ranks on which actors can be spawned. Thread-safe.
@@ -57,6 +58,11 @@ public sealed class WorldSlice permits World {
   /** Returns the name of the world. */
   public WorldId id() {
     return client.id();
+  }
+
+  /** Returns what distinguishes the world from other worlds of its name. */
+  public WorldRef ref() {
+    return client.ref();
   }
 
   /** Returns the ActorSystem through which this application uses the world. */
@@ -183,7 +189,7 @@ public sealed class WorldSlice permits World {
    *     the actor's name, a colon, and a stack trace.
    */
   public void reportResult(Optional<String> failure) {
-    client.controlPlaneClient().reportResult(id(), failure);
+    client.controlPlaneClient().reportResult(ref(), failure);
   }
 
   /**
@@ -193,22 +199,22 @@ public sealed class WorldSlice permits World {
    * @return the new procs, once all have joined
    */
   public CompletableFuture<List<ProcInfo>> restart() {
-    return restart(ranks -> new Change.Restart(client.id(), ranks));
+    return restart(Change.Restart::new);
   }
 
   /** Moves the ranks of this slice to other hosts, as {@link MeshAdmin#move} does. */
   public CompletableFuture<List<ProcInfo>> move() {
-    return restart(ranks -> new Change.Move(client.id(), ranks, Optional.empty()));
+    return restart((world, ranks) -> new Change.Move(world, ranks, Optional.empty()));
   }
 
   /** Moves the ranks of this slice to the host at this address, as {@link MeshAdmin#move} does. */
   public CompletableFuture<List<ProcInfo>> moveTo(String node) {
-    return restart(ranks -> new Change.Move(client.id(), ranks, Optional.of(node)));
+    return restart((world, ranks) -> new Change.Move(world, ranks, Optional.of(node)));
   }
 
-  private CompletableFuture<List<ProcInfo>> restart(Function<RankSet, Change> change) {
+  private CompletableFuture<List<ProcInfo>> restart(BiFunction<WorldRef, RankSet, Change> change) {
     Ranks ranks = new Ranks(slice.baseRanks().boxed().toList());
-    return new Rollouts(client.controlPlaneClient()).restart(client.id(), found -> ranks, change);
+    return new Rollouts(client.controlPlaneClient()).restart(ref(), ranks, change);
   }
 
   /**

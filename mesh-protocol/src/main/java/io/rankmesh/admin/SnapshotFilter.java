@@ -2,6 +2,7 @@ package io.rankmesh.admin;
 
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
 import io.rankmesh.topology.WorldUid;
 import java.util.List;
 import java.util.Optional;
@@ -36,8 +37,9 @@ public record SnapshotFilter(
   }
 
   /** Returns a filter that selects one world and all its procs, and no other world of its name. */
-  public static SnapshotFilter world(WorldId world, WorldUid uid) {
-    return new SnapshotFilter(List.of(world), Optional.of(uid), Labels.none(), Labels.none());
+  public static SnapshotFilter world(WorldRef world) {
+    return new SnapshotFilter(
+        List.of(world.name()), Optional.of(world.uid()), Labels.none(), Labels.none());
   }
 
   public boolean matches(WorldSnapshot world) {

@@ -8,6 +8,7 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
 import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.List;
@@ -84,6 +85,10 @@ public record WorldSnapshot(
   public WorldProblems causes() {
     boolean hasRecovered = status.isUp() || status instanceof WorldStatus.Completed;
     return hasRecovered ? WorldProblems.none().with(problems.others()) : problems;
+  }
+
+  public WorldRef ref() {
+    return new WorldRef(world, uid);
   }
 
   /** Returns a part of the same world, with these hosts and ranks and without its problems. */

@@ -213,7 +213,7 @@ public final class TestMesh implements AutoCloseable {
   private ProcInfo proc(World world, int rank) {
     ProcId proc = world.id().proc(rank);
     ProcInfo found =
-        value(mesh().snapshot(SnapshotFilter.world(world.id()))).worlds().stream()
+        value(mesh().snapshot(SnapshotFilter.world(world.ref()))).worlds().stream()
             .flatMap(snapshot -> snapshot.procs().stream())
             .filter(info -> info.proc().equals(proc))
             .findFirst()

@@ -81,7 +81,7 @@ class SubscriptionTest {
     subscribe(new SnapshotFilter(List.of(), team, Labels.none()));
     plane.create(TRAIN, 1);
     plane.create(TestPlane.upsert(EVAL, 1, team));
-    plane.stop(TestPlane.worlds(TRAIN, EVAL), true);
+    plane.stop(plane.worlds(TRAIN, EVAL), true);
 
     assertThat(current().snapshot().worlds()).isEmpty();
     expectCreated(EVAL);

@@ -15,6 +15,7 @@ import io.rankmesh.protocol.system.Generation;
 import io.rankmesh.protocol.system.HistoryQuery;
 import io.rankmesh.protocol.system.HostReport;
 import io.rankmesh.protocol.system.ProcSupervisionState;
+import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
@@ -22,6 +23,8 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -45,19 +48,21 @@ class SystemMessageCoverageTest {
   }
 
   static Stream<SystemMessage> handled() {
+    WorldRef train = new WorldRef(TRAIN, WorldUid.NONE);
     return Stream.of(
         PLANE.join(PROC, "n", anyone(), anyone()),
         TestPlane.upsert(TRAIN, 1, Labels.none()).apply(anyone()),
         new SystemMessage.CompareWorld(
             TestPlane.upsert(TRAIN, 1, Labels.none()).apply(anyone()).request(), anyone()),
         new SystemMessage.Snapshot(SnapshotFilter.all(), anyone()),
-        new SystemMessage.Stop(TestPlane.worlds(TRAIN), Optional.of(Duration.ZERO), true, anyone()),
-        new SystemMessage.ApplyChange("id", new Change.Restart(TRAIN, RankSet.none()), anyone()),
+        new SystemMessage.Stop(
+            new StopScope.Worlds(List.of(train)), Optional.of(Duration.ZERO), true, anyone()),
+        new SystemMessage.ApplyChange("id", new Change.Restart(train, RankSet.none()), anyone()),
         new SystemMessage.GetProgress(new Generation(TRAIN, 1), anyone()),
         new SystemMessage.Subscribe(SnapshotFilter.all(), false, anyone()),
         new SystemMessage.Unsubscribe(anyone()),
         new SystemMessage.MarkFailed("id", "why"),
-        new SystemMessage.ReportResult(TRAIN, Optional.empty()),
+        new SystemMessage.ReportResult(train, Optional.empty()),
         new SystemMessage.ReadHistory(new HistoryQuery.AllFinished(), anyone()),
         new SystemMessage.JoinLocal(
             ONE,

@@ -5,7 +5,6 @@ import static io.rankmesh.testkit.TestPlane.GRACE;
 import static io.rankmesh.testkit.TestPlane.PROC_TIMEOUT;
 import static io.rankmesh.testkit.TestPlane.TRAIN;
 import static io.rankmesh.testkit.TestPlane.life;
-import static io.rankmesh.testkit.TestPlane.worlds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
@@ -69,7 +68,7 @@ class SystemStopTest {
 
     other.system.tell(
         new SystemMessage.Stop(
-            worlds(TRAIN), Optional.of(PROC_TIMEOUT), false, all.ref().narrow()));
+            other.worlds(TRAIN), Optional.of(PROC_TIMEOUT), false, all.ref().narrow()));
 
     all.expectMessageClass(ProcMessage.Stop.class);
     all.expectMessage(new StopReply.Stopping(List.of(TRAIN)));
@@ -78,7 +77,7 @@ class SystemStopTest {
   @Test
   @DisplayName("SA-16: procs and hosts receive the stop timeout of the caller")
   void theStopRequestsHaveTheTimeoutOfTheCaller() {
-    plane.stop(worlds(TRAIN), false);
+    plane.stop(plane.worlds(TRAIN), false);
 
     ProcMessage.Stop toProc = agent.expectMessageClass(ProcMessage.Stop.class);
     assertThat(toProc.epoch()).isEqualTo(EPOCH);
@@ -93,7 +92,7 @@ class SystemStopTest {
   @Test
   @DisplayName("SA-16: a caller that waits gets its reply when the proc and the host have replied")
   void aCallerThatWaitsReceivesTheResult() {
-    TestProbe<StopReply> caller = plane.stop(worlds(TRAIN), true);
+    TestProbe<StopReply> caller = plane.stop(plane.worlds(TRAIN), true);
     procResponsiveness();
     plane.expectNoMessage(caller);
     worldStopped(stopWorld());
@@ -108,7 +107,7 @@ class SystemStopTest {
   void aRepetitionIsConfirmed() {
     TestProbe<StopReply> caller = KIT.createTestProbe();
     SystemMessage stop =
-        new SystemMessage.Stop(worlds(TRAIN), Optional.empty(), true, caller.ref());
+        new SystemMessage.Stop(plane.worlds(TRAIN), Optional.empty(), true, caller.ref());
 
     plane.system.tell(stop);
     plane.system.tell(stop);
@@ -124,7 +123,7 @@ class SystemStopTest {
   @DisplayName(
       "SA-16: after the grace period, the world is removed and the result lists missing replies")
   void theGraceEndsIt() {
-    TestProbe<StopReply> caller = plane.stop(worlds(TRAIN), true);
+    TestProbe<StopReply> caller = plane.stop(plane.worlds(TRAIN), true);
     stopWorld();
     plane.timePasses(GRACE.minusMillis(1));
     assertThat(plane.snapshot().worlds()).hasSize(1);
@@ -140,8 +139,8 @@ class SystemStopTest {
   void aHostAnswersForEachWorld() {
     plane.create(EVAL, 1);
     host.expectMessageClass(HostMessage.SpawnProc.class);
-    TestProbe<StopReply> caller = plane.stop(worlds(TRAIN, EVAL), true);
-    TestProbe<StopReply> callerForEval = plane.stop(worlds(EVAL), true);
+    TestProbe<StopReply> caller = plane.stop(plane.worlds(TRAIN, EVAL), true);
+    TestProbe<StopReply> callerForEval = plane.stop(plane.worlds(EVAL), true);
     HostMessage.StopWorld train = stopWorld();
     HostMessage.StopWorld eval = stopWorld();
     procResponsiveness();
@@ -190,11 +189,12 @@ class SystemStopTest {
     plane.system.tell(
         new SystemMessage.Subscribe(SnapshotFilter.all(), true, recorder.ref().narrow()));
     recorder.expectMessageClass(WorldEvent.Current.class);
-    SystemMessage result = new SystemMessage.ReportResult(TRAIN, Optional.of("interrupted"));
+    SystemMessage result =
+        new SystemMessage.ReportResult(plane.ref(TRAIN), Optional.of("interrupted"));
     plane.system.tell(result);
     recorder.expectMessage(result);
 
-    plane.stop(worlds(TRAIN), false);
+    plane.stop(plane.worlds(TRAIN), false);
     plane.system.tell(result);
     procResponsiveness();
     worldStopped(stopWorld());

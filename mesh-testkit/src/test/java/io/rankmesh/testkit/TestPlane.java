@@ -11,6 +11,7 @@ import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.ClusterNode;
@@ -33,6 +34,7 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
 import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.Arrays;
@@ -249,8 +251,16 @@ final class TestPlane {
     return caller;
   }
 
-  static StopScope worlds(WorldId... ids) {
-    return new StopScope.Worlds(List.of(ids));
+  /** Looks up a name, as a client does. */
+  WorldRef ref(WorldId name) {
+    return snapshot(SnapshotFilter.world(name)).worlds().stream()
+        .findFirst()
+        .map(WorldSnapshot::ref)
+        .orElse(new WorldRef(name, WorldUid.NONE));
+  }
+
+  StopScope worlds(WorldId... names) {
+    return new StopScope.Worlds(Arrays.stream(names).map(this::ref).toList());
   }
 
   // Procs

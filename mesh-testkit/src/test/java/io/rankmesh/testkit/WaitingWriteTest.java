@@ -46,7 +46,7 @@ class WaitingWriteTest {
     plane.proc(TRAIN.proc(0), "n");
     var before = plane.snapshot();
     CompletableFuture<Void> saved = plane.store.hold();
-    plane.stop(TestPlane.worlds(TRAIN), false);
+    plane.stop(plane.worlds(TRAIN), false);
     requestEval();
     plane.timePasses(OVERDUE);
 
@@ -65,7 +65,7 @@ class WaitingWriteTest {
     TestProbe<UpsertWorldReply> first = requestEval();
     plane.timePasses(OVERDUE);
 
-    TestProbe<StopReply> stop = plane.stop(TestPlane.worlds(TRAIN), false);
+    TestProbe<StopReply> stop = plane.stop(plane.worlds(TRAIN), false);
 
     List<?> replies = stop.receiveSeveralMessages(1);
     assertThat(replies).hasOnlyElementsOfType(Unavailable.class);

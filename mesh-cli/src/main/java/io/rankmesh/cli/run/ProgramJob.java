@@ -11,6 +11,7 @@ import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.cli.client.PendingRanks;
+import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.io.File;
@@ -25,6 +26,8 @@ final class ProgramJob implements Job {
   private static final int MAX_NAME_LENGTH = 64;
 
   private final WorldSpec spec;
+  private final SnapshotFilter
+      own; // by the label of the job, which a later world of the name lacks
   private final boolean failFast;
   private final Messages messages;
   private final RankFailures failures;
@@ -39,6 +42,7 @@ final class ProgramJob implements Job {
    */
   ProgramJob(WorldSpec spec, boolean failFast, Messages messages) {
     this.spec = spec;
+    this.own = new SnapshotFilter(List.of(spec.id()), spec.labels(), Labels.none());
     this.failFast = failFast;
     this.messages = messages;
     this.failures = new RankFailures(spec, failFast, messages);
@@ -69,7 +73,7 @@ final class ProgramJob implements Job {
     if (isTerminated) {
       return CompletableFuture.completedFuture(StopRequest.TERMINATION.exitCode());
     }
-    return mesh.events(SnapshotFilter.world(spec.id()), this::onEvent)
+    return mesh.events(own, this::onEvent)
         .thenCompose(
             subscription -> {
               events.complete(subscription);
@@ -100,9 +104,9 @@ final class ProgramJob implements Job {
 
   private void onAccepted(Mesh mesh) {
     accepted.complete(Done.getInstance());
-    PendingRanks.report(mesh, SnapshotFilter.world(spec.id()), failures.exitCode(), messages::say);
+    PendingRanks.report(mesh, own, failures.exitCode(), messages::say);
     if (failFast) {
-      failures.whenFailed().thenRun(() -> mesh.stop(spec.id()));
+      failures.whenFailed().thenRun(() -> mesh.admin().stop(own));
     }
     if (hasInput()) {
       new RankInput(mesh, spec.id().proc(0), failures.exitCode()).start();
@@ -131,7 +135,7 @@ final class ProgramJob implements Job {
     isTerminated = true;
     failures.onTerminating();
     accepted
-        .thenCompose(done -> mesh.stop(spec.id()))
+        .thenCompose(done -> mesh.admin().stop(own))
         .thenApply(ShutdownReport::exited)
         .exceptionally(failure -> List.of()) // the run tries again, and reports a failure
         .thenAccept(failures::onTerminated);

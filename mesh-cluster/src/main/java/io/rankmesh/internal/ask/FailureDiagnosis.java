@@ -43,7 +43,7 @@ record FailureDiagnosis(WorldClient world, Recipients recipients) {
   private CompletionStage<Map<ProcId, ProcHealth>> deadProcs() {
     return world
         .controlPlaneClient()
-        .snapshot(SnapshotFilter.world(world.id()))
+        .snapshot(SnapshotFilter.world(world.ref()))
         .thenApply(FailureDiagnosis::dead)
         .exceptionally(unknown -> Map.of())
         .toCompletableFuture()

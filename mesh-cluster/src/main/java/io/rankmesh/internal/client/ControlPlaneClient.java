@@ -39,6 +39,7 @@ import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
 import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
@@ -81,9 +82,9 @@ public final class ControlPlaneClient {
   private final ClientSettings settings;
   private final Outage outage;
   private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
-  private final Set<WorldId> stopped = new LinkedHashSet<>(); // guarded by itself
-  private boolean hasStoppedAll; // guarded by "stopped"
-  private final Set<WorldId> owned = ConcurrentHashMap.newKeySet();
+  private final Set<WorldRef> stopped = new LinkedHashSet<>(); // guarded by itself
+  private volatile boolean hasStoppedAll;
+  private final Set<WorldRef> owned = ConcurrentHashMap.newKeySet();
   private volatile boolean isTerminated;
 
   public ControlPlaneClient(ActorSystem<?> system, ActorRef<SystemMessage> controlPlane) {
@@ -204,10 +205,18 @@ public final class ControlPlaneClient {
     return request(snapshotRequest(filter, settings.controlPlaneTimeout()).outlasting(outage));
   }
 
-  /** Returns the state of one world; empty if it does not exist. */
-  CompletableFuture<Optional<WorldSnapshot>> snapshot(WorldId world) {
-    return snapshot(SnapshotFilter.world(world))
-        .thenApply(all -> all.worlds().stream().findFirst());
+  /** Returns the state of the world that has this name now; empty if there is none. */
+  CompletableFuture<Optional<WorldSnapshot>> snapshot(WorldId name) {
+    return first(SnapshotFilter.world(name));
+  }
+
+  /** Returns the state of a world; empty if it has terminated. */
+  CompletableFuture<Optional<WorldSnapshot>> snapshot(WorldRef world) {
+    return first(SnapshotFilter.world(world));
+  }
+
+  private CompletableFuture<Optional<WorldSnapshot>> first(SnapshotFilter filter) {
+    return snapshot(filter).thenApply(all -> all.worlds().stream().findFirst());
   }
 
   private static Request<SystemSnapshot> snapshotRequest(SnapshotFilter filter, Duration timeout) {
@@ -254,7 +263,7 @@ public final class ControlPlaneClient {
   public CompletableFuture<UpsertWorldReply> upsert(
       WorldSpec spec, WorldUid uid, Optional<ActorRef<WorldEvent>> owner) {
     WorldRequest world = worldRequest(spec, uid, owner);
-    forgetStop(spec.id());
+    hasStoppedAll = false;
     return request(
         new Request<>(
             "the request to create a world",
@@ -330,8 +339,7 @@ public final class ControlPlaneClient {
    *
    * @param gracePeriod replaces the grace periods of the worlds
    */
-  public CompletableFuture<ShutdownReport> stop(StopScope scope, Optional<Duration> gracePeriod) {
-    gracePeriod.ifPresent(Timeouts::check);
+  private CompletableFuture<ShutdownReport> stop(StopScope scope, Optional<Duration> gracePeriod) {
     rememberStop(scope);
     Request<StopReply> stop =
         new Request<>(
@@ -343,8 +351,20 @@ public final class ControlPlaneClient {
         .thenApply(reply -> ((StopReply.Stopped) reply).report());
   }
 
-  public CompletableFuture<ShutdownReport> stop(WorldId world) {
+  public CompletableFuture<ShutdownReport> stop(WorldRef world) {
     return stop(new StopScope.Worlds(List.of(world)));
+  }
+
+  /**
+   * Stops the worlds that match now. It looks them up first, so that a repetition of the stop can't
+   * hit a later world.
+   */
+  public CompletableFuture<ShutdownReport> stop(
+      SnapshotFilter filter, Optional<Duration> gracePeriod) {
+    gracePeriod.ifPresent(Timeouts::check);
+    return awaitSnapshot(filter)
+        .thenApply(found -> found.worlds().stream().map(WorldSnapshot::ref).toList())
+        .thenCompose(worlds -> stop(new StopScope.Worlds(worlds), gracePeriod));
   }
 
   CompletableFuture<ChangeReply> apply(Change change) {
@@ -367,7 +387,7 @@ public final class ControlPlaneClient {
   }
 
   /** Tells the recorders how a job has ended, at most once. */
-  public void reportResult(WorldId world, Optional<String> failure) {
+  public void reportResult(WorldRef world, Optional<String> failure) {
     controlPlane.tell(new SystemMessage.ReportResult(world, failure.map(ControlPlaneClient::cut)));
   }
 
@@ -416,7 +436,7 @@ public final class ControlPlaneClient {
    * Returns why a world is missing, as far as this client knows. If the control plane fails over
    * during a stop, there may be no event that says why the world terminated.
    */
-  TerminationCause whyMissing(WorldId world) {
+  TerminationCause whyMissing(WorldRef world) {
     synchronized (stopped) {
       return hasStoppedAll || stopped.contains(world)
           ? TerminationCause.STOPPED
@@ -425,7 +445,7 @@ public final class ControlPlaneClient {
   }
 
   /** Stops a world when this node shuts down, until the returned action is run. */
-  Runnable own(WorldId world) {
+  Runnable own(WorldRef world) {
     owned.add(world);
     Cancellable stopAtShutdown =
         CoordinatedShutdown.get(system)
@@ -443,7 +463,7 @@ public final class ControlPlaneClient {
    * Returns the default lease of this client's actors in a world. If the world stops with this
    * client, they can't outlive it anyway, and survive its pauses for as long as the world does.
    */
-  public Duration actorLease(WorldId world) {
+  public Duration actorLease(WorldRef world) {
     return owned.contains(world)
         ? Collections.max(List.of(settings.actorLease(), settings.silentCreatorTimeout()))
         : settings.actorLease();
@@ -459,14 +479,6 @@ public final class ControlPlaneClient {
       } else {
         hasStoppedAll = true;
       }
-    }
-  }
-
-  /** Forgets a stop, because a new world of the same name is about to be created. */
-  private void forgetStop(WorldId world) {
-    synchronized (stopped) {
-      stopped.remove(world);
-      hasStoppedAll = false;
     }
   }
 

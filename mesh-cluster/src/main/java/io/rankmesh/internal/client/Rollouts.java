@@ -10,47 +10,43 @@ import io.rankmesh.protocol.system.ChangeReply;
 import io.rankmesh.protocol.system.Generation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.SliceName;
-import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * Sends a {@link Change} and waits until the control plane has reached its generation, like {@code
  * kubectl rollout status}. It decides nothing, so the change does not depend on this client.
  */
 public record Rollouts(ControlPlaneClient client) {
-  /** Restarts or moves the ranks of a slice. */
+  /** Restarts or moves ranks of the world that has this name now. */
   public CompletableFuture<List<ProcInfo>> restart(
-      SliceName where, Function<RankSet, Change> change) {
-    return restart(where.world(), found -> Ranks.of(where, found), change);
+      SliceName where, BiFunction<WorldRef, RankSet, Change> change) {
+    return new WorldLookup(client)
+        .find(where.world())
+        .thenCompose(found -> restart(found, Ranks.of(where, found), change));
   }
 
-  /**
-   * Restarts or moves ranks.
-   *
-   * @param select selects the ranks of the world
-   * @param change builds the change of these ranks
-   * @return the new procs of all ranks that were restarted
-   */
+  /** Restarts or moves ranks. Returns the new procs of all ranks that were restarted. */
   public CompletableFuture<List<ProcInfo>> restart(
-      WorldId world, Function<WorldSnapshot, Ranks> select, Function<RankSet, Change> change) {
-    WorldLookup lookup = new WorldLookup(client);
-    return lookup
-        .find(world)
-        .thenCompose(
-            before -> {
-              RankSet ranks = RankSet.of(select.apply(before).requireAllIn(before).chosen());
-              Change edit = change.apply(ranks);
-              String subject = ranks.isEmpty() ? "world " + world : world + "[" + ranks + "]";
-              String noun = edit instanceof Change.Move ? "move" : "restart";
-              String watch = client.commands().line("world show", world);
-              return apply(edit, new Rollout(subject, noun, watch, idleTimeout(List.of(before))));
-            })
+      WorldRef world, Ranks ranks, BiFunction<WorldRef, RankSet, Change> change) {
+    return new WorldLookup(client).find(world).thenCompose(found -> restart(found, ranks, change));
+  }
+
+  private CompletableFuture<List<ProcInfo>> restart(
+      WorldSnapshot before, Ranks selected, BiFunction<WorldRef, RankSet, Change> change) {
+    WorldRef world = before.ref();
+    RankSet ranks = RankSet.of(selected.requireAllIn(before).chosen());
+    Change edit = change.apply(world, ranks);
+    String subject = ranks.isEmpty() ? "world " + world : world + "[" + ranks + "]";
+    String noun = edit instanceof Change.Move ? "move" : "restart";
+    String watch = client.commands().line("world show", world.name());
+    return apply(edit, new Rollout(subject, noun, watch, idleTimeout(List.of(before))))
         .thenApply(restarted -> new Ranks(restarted.stream().boxed().toList()))
-        .thenCompose(restarted -> lookup.find(world).thenApply(restarted::joined));
+        .thenCompose(restarted -> new WorldLookup(client).find(world).thenApply(restarted::joined));
   }
 
   /** Drains a host, and waits until it has shut down. */

@@ -14,6 +14,7 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueMesh;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,10 +26,14 @@ import java.util.function.Supplier;
 /**
  * A client's connection to one world. Knows where the procs run; all actor meshes and requests of
  * the client share its {@link WorldWatch}. Thread-safe.
+ *
+ * <p>All that the client learns about the world is selected by {@link #ref}, so the placement never
+ * has a proc of a later world. Messages address the starts in the placement, which no later world
+ * reuses.
  */
 public final class WorldClient {
   private final ControlPlaneClient controlPlane;
-  private final WorldId id;
+  private final WorldRef ref;
   private final Shape shape;
   private final boolean restartsLostRanks;
   private volatile Placement placement; // many threads read, the watch updates
@@ -36,7 +41,7 @@ public final class WorldClient {
 
   public WorldClient(ControlPlaneClient controlPlane, WorldSnapshot snapshot) {
     this.controlPlane = controlPlane;
-    this.id = snapshot.world();
+    this.ref = snapshot.ref();
     this.shape = snapshot.shape();
     this.restartsLostRanks = snapshot.restartsLostRanks();
     String self = controlPlane.system().address().toString();
@@ -52,7 +57,11 @@ public final class WorldClient {
   }
 
   public WorldId id() {
-    return id;
+    return ref.name();
+  }
+
+  public WorldRef ref() {
+    return ref;
   }
 
   public Shape shape() {
@@ -130,7 +139,7 @@ public final class WorldClient {
     CompletableFuture<TerminationCause> termination = watch().termination();
     RunningRanks goal =
         new RunningRanks(
-            id,
+            id(),
             ranks,
             this::placement,
             () -> termination.getNow(TerminationCause.GONE),
@@ -151,8 +160,8 @@ public final class WorldClient {
 
   /** Completes when all programs have exited. */
   public CompletableFuture<ValueMesh<ProcExit>> exits() {
-    ProgramExits goal = new ProgramExits(id, shape.size(), () -> controlPlane.whyMissing(id));
-    return WorldWaiter.follow(id, waitFor(goal));
+    ProgramExits goal = new ProgramExits(id(), shape.size(), () -> controlPlane.whyMissing(ref));
+    return WorldWaiter.follow(SnapshotFilter.world(ref), waitFor(goal));
   }
 
   private <T> WorldWaiter.Wait<Optional<WorldSnapshot>, T> waitFor(
@@ -162,7 +171,7 @@ public final class WorldClient {
         goal,
         () ->
             controlPlane
-                .awaitSnapshot(SnapshotFilter.world(id))
+                .awaitSnapshot(SnapshotFilter.world(ref))
                 .thenApply(all -> all.worlds().stream().findFirst()));
   }
 

@@ -5,12 +5,14 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import io.rankmesh.MeshException;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.client.Verdict.Reached;
 import io.rankmesh.internal.client.WorldWaiter.Wait;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldComparison;
+import io.rankmesh.topology.WorldRef;
 import io.rankmesh.topology.WorldUid;
 import java.time.Instant;
 import java.util.Optional;
@@ -40,11 +42,11 @@ public record WorldCreator(ControlPlaneClient client) {
 
   /** Returns the behavior that completes the result of {@link #create}. */
   Behavior<?> creation(WorldSpec spec, CompletableFuture<WorldSnapshot> result) {
+    WorldRef ref = new WorldRef(spec.id(), WorldUid.random());
     WorldCreation goal = new WorldCreation(spec, client.settings());
     Wait<Optional<WorldSnapshot>, WorldSnapshot> wait =
-        new Wait<>(client, goal, () -> client.snapshot(spec.id()), new CompletableFuture<>());
+        new Wait<>(client, goal, () -> client.snapshot(ref), new CompletableFuture<>());
     CompletableFuture<Done> accepted = new CompletableFuture<>();
-    WorldUid uid = WorldUid.random();
     wait.result()
         .whenComplete(
             (world, failure) -> {
@@ -52,25 +54,27 @@ public record WorldCreator(ControlPlaneClient client) {
                 result.complete(world);
                 return;
               }
-              CompletableFuture<?> stopped = stopIfAccepted(spec, accepted);
+              CompletableFuture<?> stopped = stopIfAccepted(ref, accepted);
               if (accepted.isDone() && !goal.hasTimedOutInSilence()) {
                 stopped.whenComplete((report, notStopped) -> result.completeExceptionally(failure));
               } else {
                 result.completeExceptionally(failure); // the stop may never get a reply
               }
             });
-    return WorldWaiter.ofNewWorld(spec, uid, owner -> upsert(spec, uid, owner, accepted), wait);
+    return WorldWaiter.ofNewWorld(
+        spec, ref.uid(), owner -> upsert(spec, ref.uid(), owner, accepted), wait);
   }
 
   /** Completes when the control plane has accepted the world. */
   public CompletableFuture<Done> request(WorldSpec spec) {
+    WorldRef ref = new WorldRef(spec.id(), WorldUid.random());
     Acceptance goal = new Acceptance(Deadlines.ofCreation(spec, client.settings()));
     Wait<Done, Done> wait = new Wait<>(client, goal, client::ping);
     CompletableFuture<Done> accepted = new CompletableFuture<>();
-    WorldUid uid = WorldUid.random();
-    wait.result().exceptionallyCompose(failure -> stopIfAccepted(spec, accepted));
+    wait.result().exceptionallyCompose(failure -> stopIfAccepted(ref, accepted));
     client.start(
-        WorldWaiter.ofNewWorld(spec, uid, owner -> upsert(spec, uid, owner, accepted), wait),
+        WorldWaiter.ofNewWorld(
+            spec, ref.uid(), owner -> upsert(spec, ref.uid(), owner, accepted), wait),
         "create");
     return wait.result().copy();
   }
@@ -92,12 +96,9 @@ public record WorldCreator(ControlPlaneClient client) {
             });
   }
 
-  /**
-   * The control plane may accept a world after its creation has failed. Until it does, a world of
-   * that name belongs to another application.
-   */
-  private CompletableFuture<Done> stopIfAccepted(WorldSpec spec, CompletableFuture<Done> accepted) {
-    return accepted.thenCompose(done -> client.stop(spec.id()).thenApply(report -> done));
+  /** The control plane may accept a world after its creation has failed. */
+  private CompletableFuture<Done> stopIfAccepted(WorldRef world, CompletableFuture<Done> accepted) {
+    return accepted.thenCompose(done -> client.stop(world).thenApply(report -> done));
   }
 
   /**
@@ -106,7 +107,8 @@ public record WorldCreator(ControlPlaneClient client) {
    */
   public CompletableFuture<WorldSnapshot> getOrCreate(WorldSpec spec) {
     WorldAcquisition goal = new WorldAcquisition(spec, client.settings());
-    return WorldWaiter.follow(spec.id(), new Wait<>(client, goal, () -> existing(spec)))
+    return WorldWaiter.follow(
+            SnapshotFilter.world(spec.id()), new Wait<>(client, goal, () -> existing(spec)))
         .thenCompose(
             found ->
                 found.map(CompletableFuture::completedFuture).orElseGet(() -> createShared(spec)));

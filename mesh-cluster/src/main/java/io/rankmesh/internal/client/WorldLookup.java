@@ -9,6 +9,7 @@ import io.rankmesh.internal.client.Deadlines.Timeout;
 import io.rankmesh.internal.client.Verdict.Pending;
 import io.rankmesh.internal.client.Verdict.Reached;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -54,9 +55,10 @@ public record WorldLookup(ControlPlaneClient client) {
     if (!isRestartingAsPlanned(found)) {
       return CompletableFuture.completedFuture(found);
     }
-    WorldId world = found.world();
+    WorldRef world = found.ref();
     Settled goal = new Settled(Deadlines.total(new Rollouts(client).idleTimeout(List.of(found))));
-    return WorldWaiter.follow(world, new WorldWaiter.Wait<>(client, goal, () -> find(world)));
+    return WorldWaiter.follow(
+        SnapshotFilter.world(world), new WorldWaiter.Wait<>(client, goal, () -> find(world)));
   }
 
   /** Returns the world's snapshot. Fails with {@link MeshException} if the world does not exist. */
@@ -68,6 +70,18 @@ public record WorldLookup(ControlPlaneClient client) {
                 found
                     .map(CompletableFuture::completedFuture)
                     .orElseGet(() -> missing(world).thenCompose(CompletableFuture::failedFuture)));
+  }
+
+  /** Returns the world's snapshot. Fails with {@link MeshException} if the world has terminated. */
+  CompletableFuture<WorldSnapshot> find(WorldRef world) {
+    return client
+        .snapshot(world)
+        .thenApply(
+            found ->
+                found.orElseThrow(
+                    () ->
+                        new MeshException(
+                            "world " + world + ": it " + client.whyMissing(world).how())));
   }
 
   private CompletableFuture<MeshException> missing(WorldId world) {

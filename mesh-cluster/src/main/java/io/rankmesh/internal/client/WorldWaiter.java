@@ -19,6 +19,7 @@ import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
 import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,7 +60,7 @@ final class WorldWaiter<S, T> {
   private final long startedAtNanos = AwakeClock.nanos();
   private Supplier<Duration> readDelay = this::growingDelay;
   private Optional<WorldSubscription<Command>> subscription = Optional.empty();
-  private Optional<WorldId> worldToOwn = Optional.empty();
+  private Optional<WorldRef> worldToOwn = Optional.empty();
   private Optional<List<String>> remaining = Optional.empty();
   private Optional<Timeout> expired = Optional.empty();
   private Optional<String> failing = Optional.empty();
@@ -115,7 +116,7 @@ final class WorldWaiter<S, T> {
   }
 
   /** Waits with a subscription to the events of a world. */
-  static <S, T> CompletableFuture<T> follow(WorldId world, Wait<S, T> wait) {
+  static <S, T> CompletableFuture<T> follow(SnapshotFilter world, Wait<S, T> wait) {
     return start(
         wait,
         waiter -> {
@@ -170,8 +171,7 @@ final class WorldWaiter<S, T> {
 
   // Changes
 
-  private ActorRef<WorldEvent> subscribe(WorldId world) {
-    SnapshotFilter filter = SnapshotFilter.world(world);
+  private ActorRef<WorldEvent> subscribe(SnapshotFilter filter) {
     subscription =
         Optional.of(new WorldSubscription<>(context, timers, wait.client(), filter, Received::new));
     readDelay = settings::subscriptionRenewal;
@@ -194,9 +194,7 @@ final class WorldWaiter<S, T> {
             .map(WorldSubscription.Update::changes)
             .orElse(List.of());
     for (WorldEvent.Change change : changes) {
-      if (change instanceof WorldEvent.Created) {
-        hasWorldTerminated = false;
-      } else if (change instanceof WorldEvent.Stopped || change instanceof WorldEvent.Evicted) {
+      if (change instanceof WorldEvent.Stopped || change instanceof WorldEvent.Evicted) {
         hasWorldTerminated = true;
       }
     }
@@ -209,8 +207,9 @@ final class WorldWaiter<S, T> {
       WorldSpec spec,
       WorldUid uid,
       Function<Optional<ActorRef<WorldEvent>>, CompletableFuture<?>> request) {
-    ActorRef<WorldEvent> subscriber = subscribe(spec.id());
-    worldToOwn = Optional.of(spec.id()).filter(any -> spec.stopsWithCreator());
+    WorldRef world = new WorldRef(spec.id(), uid);
+    ActorRef<WorldEvent> subscriber = subscribe(SnapshotFilter.world(world));
+    worldToOwn = Optional.of(world).filter(any -> spec.stopsWithCreator());
     Instant sentAt = WallClock.now();
     context.pipeToSelf(
         request.apply(worldToOwn.map(any -> subscriber)), (any, failure) -> new Requested(failure));
@@ -223,15 +222,9 @@ final class WorldWaiter<S, T> {
         .build();
   }
 
-  /** Keeps the changes since the creation. Earlier ones concern a previous world of the name. */
   private static Behavior<Command> onEarlyChanges(
       List<WorldEvent.Change> changes, List<WorldEvent.Change> early) {
-    for (WorldEvent.Change change : changes) {
-      if (change instanceof WorldEvent.Created) {
-        early.clear();
-      }
-      early.add(change);
-    }
+    early.addAll(changes);
     return Behaviors.same();
   }
 
@@ -381,7 +374,7 @@ final class WorldWaiter<S, T> {
     return next;
   }
 
-  private Behavior<Command> owning(WorldId world) {
+  private Behavior<Command> owning(WorldRef world) {
     Runnable disown = wait.client().own(world);
     return Behaviors.receive(Command.class)
         .onMessage(Received.class, this::onChangeOfOwnedWorld)

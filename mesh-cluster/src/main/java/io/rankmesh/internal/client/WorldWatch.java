@@ -105,7 +105,7 @@ public final class WorldWatch {
             context,
             timers,
             world.controlPlaneClient(),
-            SnapshotFilter.world(world.id()),
+            SnapshotFilter.world(world.ref()),
             Received::new);
     context.pipeToSelf(subscription.whenEnded(), (done, failure) -> new Ended(failure));
   }
@@ -328,7 +328,7 @@ public final class WorldWatch {
     if (isThere || lastSeenIn.filter(run -> !run.equals(state.executionId())).isPresent()) {
       return Optional.empty();
     }
-    return Optional.of(world.controlPlaneClient().whyMissing(world.id()));
+    return Optional.of(world.controlPlaneClient().whyMissing(world.ref()));
   }
 
   private Behavior<Command> onExitsOverdue(Set<ProcId> procs) {

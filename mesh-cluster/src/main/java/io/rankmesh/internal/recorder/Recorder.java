@@ -163,7 +163,7 @@ public final class Recorder {
   }
 
   private Behavior<Command> onResult(ReportResult result) {
-    history.jobEnded(WallClock.now(), result.world(), result.failure());
+    history.jobEnded(WallClock.now(), result.world().name(), result.failure());
     return Behaviors.same();
   }
 

@@ -144,7 +144,7 @@ public record MemberSpawner(
   }
 
   private Duration lease() {
-    return ownership.lease().orElse(world.controlPlaneClient().actorLease(world.id()));
+    return ownership.lease().orElse(world.controlPlaneClient().actorLease(world.ref()));
   }
 
   /** The supervisor begins its renewals only after the last actor has started. */

@@ -63,7 +63,7 @@ class OutageTest {
     CompletableFuture<?> running = world.whenRunning(new Ranks(List.of(0)));
     assertThat(running).isCompleted();
     isSilent = true;
-    return List.of(subscription, exits, world.whenRunning(Ranks.ALL), client.stop(TRAIN.world()));
+    return List.of(subscription, exits, world.whenRunning(Ranks.ALL), client.stop(TRAIN.ref()));
   }
 
   private void passes(Duration time) {
@@ -112,7 +112,7 @@ class OutageTest {
     List<CompletableFuture<?>> waits = new ArrayList<>(waitsOfAJob());
 
     passes(GRACE.plusMinutes(1));
-    waits.add(client.stop(TRAIN.world()));
+    waits.add(client.stop(TRAIN.ref()));
     passes(client.settings().controlPlaneTimeout().plus(STEP));
 
     assertThat(waits)

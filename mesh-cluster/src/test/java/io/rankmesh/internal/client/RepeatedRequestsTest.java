@@ -19,6 +19,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.ChangeReply;
@@ -27,14 +28,18 @@ import io.rankmesh.protocol.system.Progress;
 import io.rankmesh.protocol.system.ReplyInTransit;
 import io.rankmesh.protocol.system.ReplyReturned;
 import io.rankmesh.protocol.system.StopReply;
+import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.ApplyChange;
 import io.rankmesh.protocol.system.SystemMessage.GetProgress;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
 import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.HashSet;
@@ -132,7 +137,7 @@ class RepeatedRequestsTest {
   @Test
   @DisplayName("SA-19: a stop is repeated until its result arrives")
   void aStopIsRepeated() {
-    var stopped = calls.stop(TRAIN);
+    var stopped = calls.stop(new WorldRef(TRAIN, WorldUid.random()));
     var first = system.expectMessageClass(SystemMessage.Stop.class);
     passRetryInterval();
     var second = system.expectMessageClass(SystemMessage.Stop.class);
@@ -145,9 +150,35 @@ class RepeatedRequestsTest {
   }
 
   @Test
+  @DisplayName("SA-21: a stop by name looks the world up once, and its repetitions keep the uid")
+  void aStopByNameKeepsItsWorld() {
+    var stopped = calls.stop(SnapshotFilter.world(TRAIN), Optional.empty());
+    WorldSnapshot found =
+        new WorldSnapshot(
+            TRAIN,
+            Shape.of(1),
+            new WorldStatus.Live(),
+            Labels.none(),
+            List.of(),
+            List.of(),
+            List.of());
+    system
+        .expectMessageClass(SystemMessage.Snapshot.class)
+        .replyTo()
+        .tell(new SystemSnapshot(List.of(found), List.of(), "run", 1));
+    var first = system.expectMessageClass(SystemMessage.Stop.class);
+    passRetryInterval();
+
+    assertThat(first.scope()).isEqualTo(new StopScope.Worlds(List.of(found.ref())));
+    system.expectMessage(first);
+    first.replyTo().tell(new StopReply.Stopped(ShutdownReport.join(List.of())));
+    get(stopped);
+  }
+
+  @Test
   @DisplayName("SA-16: the empty reply to a repeated stop can't overtake the report")
   void repliesToARepeatedStopKeepTheirOrder() {
-    var stopped = calls.stop(TRAIN);
+    var stopped = calls.stop(new WorldRef(TRAIN, WorldUid.random()));
     var first = system.expectMessageClass(SystemMessage.Stop.class);
     passRetryInterval();
     var second = system.expectMessageClass(SystemMessage.Stop.class);
@@ -159,9 +190,7 @@ class RepeatedRequestsTest {
   }
 
   private CompletableFuture<List<ProcInfo>> restart() {
-    var restarted =
-        new Rollouts(calls)
-            .restart(SliceName.parse("train[0]"), ranks -> new Change.Restart(TRAIN, ranks));
+    var restarted = new Rollouts(calls).restart(SliceName.parse("train[0]"), Change.Restart::new);
     replyWith(Events.world(List.of(Events.proc(0, 1, Events.ALIVE))));
     return restarted;
   }

@@ -20,7 +20,6 @@ import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.SliceName;
-import io.rankmesh.topology.WorldId;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -123,9 +122,7 @@ class SilentControlPlaneTest {
   private CompletableFuture<List<ProcInfo>> restart(String world) {
     Waiting.get(LOCAL.mesh().createWorld(WorldSpec.named(world).shape("slot=2")));
     last = message -> message instanceof SystemMessage.ApplyChange;
-    return new Rollouts(client())
-        .restart(
-            SliceName.parse(world + "[1]"), ranks -> new Change.Restart(new WorldId(world), ranks));
+    return new Rollouts(client()).restart(SliceName.parse(world + "[1]"), Change.Restart::new);
   }
 
   @Test

@@ -13,7 +13,6 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.MeshException;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.ShutdownReport;
-import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
@@ -92,8 +91,10 @@ class SlowCreationTest {
             List.of(),
             List.of(Events.proc(0, 1, ALIVE)),
             List.of());
-    SnapshotFilter filter = SnapshotFilter.world(TRAIN);
-    next(SystemMessage.Snapshot.class, question -> question.filter().equals(filter))
+
+    next(
+            SystemMessage.Snapshot.class,
+            question -> question.filter().worlds().equals(List.of(TRAIN)))
         .replyTo()
         .tell(new SystemSnapshot(List.of(world), List.of(), "run", 1));
   }

@@ -32,7 +32,7 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldUid;
+import io.rankmesh.topology.WorldRef;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -148,7 +148,7 @@ class WorldCreationTest {
     assertThatThrownBy(() -> get(result)).hasMessageContaining("did not reply to the request");
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
     assertThat(next(SystemMessage.Stop.class, any -> true).scope())
-        .isEqualTo(new StopScope.Worlds(List.of(TRAIN)));
+        .isEqualTo(new StopScope.Worlds(List.of(requested())));
   }
 
   @Test
@@ -213,14 +213,10 @@ class WorldCreationTest {
   }
 
   @Test
-  @DisplayName("SA-5: events of an earlier world with the same name do not abort the creation")
+  @DisplayName(
+      "SA-5: a creation subscribes to its own world, and not to an earlier one of the name")
   void anEarlierWorldIsAnother() {
-    subscription.subscriber().tell(new WorldEvent.Evicted(TRAIN, Events.causes("no gpus")));
-    subscription.subscriber().tell(new WorldEvent.Created(TRAIN, new WorldUid("1"), Shape.of(1)));
-    upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
-    subscription.subscriber().tell(new WorldEvent.Live(TRAIN));
-    answerSnapshot(world(new WorldStatus.Live()));
-    assertThat(get(result).world()).isEqualTo(TRAIN);
+    assertThat(subscription.filter()).isEqualTo(SnapshotFilter.world(requested()));
   }
 
   @Test
@@ -327,6 +323,10 @@ class WorldCreationTest {
         .hasMessage("world train: proc train[0] could not be started: no such program");
   }
 
+  private WorldRef requested() {
+    return new WorldRef(TRAIN, upsert.request().uid());
+  }
+
   private void answerStop() {
     next(SystemMessage.Stop.class, stop -> true)
         .replyTo()
@@ -337,7 +337,7 @@ class WorldCreationTest {
   }
 
   private void answerSnapshot(WorldSnapshot world) {
-    SnapshotFilter filter = SnapshotFilter.world(TRAIN);
+    SnapshotFilter filter = SnapshotFilter.world(requested());
     next(SystemMessage.Snapshot.class, question -> question.filter().equals(filter))
         .replyTo()
         .tell(snapshot(world));

@@ -8,6 +8,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.internal.SynchronousKits;
@@ -61,7 +62,9 @@ class WorldWaiterTest {
 
   @BeforeEach
   void start() {
-    result = WorldWaiter.follow(TRAIN, new WorldWaiter.Wait<>(client, new Done(), this::read));
+    result =
+        WorldWaiter.follow(
+            SnapshotFilter.world(TRAIN), new WorldWaiter.Wait<>(client, new Done(), this::read));
     events = controlPlane.expectMessageClass(SystemMessage.Subscribe.class).subscriber();
   }
 

@@ -32,6 +32,8 @@ import io.rankmesh.internal.client.WorldWatch.Command;
 import io.rankmesh.internal.client.WorldWatch.Listen;
 import io.rankmesh.internal.client.WorldWatch.News;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -81,7 +83,8 @@ class WorldWatchTest {
 
     first.expectMessage(news(lost(1, KILLED)));
     second.expectMessage(news(lost(1, KILLED)));
-    assertThat(subscription.filter()).isEqualTo(SnapshotFilter.world(TRAIN));
+    assertThat(subscription.filter())
+        .isEqualTo(SnapshotFilter.world(new WorldRef(TRAIN, WorldUid.NONE)));
     controlPlane.expectNoMessage(Duration.ZERO);
   }
 
@@ -270,7 +273,7 @@ class WorldWatchTest {
       "SA-19: a world that this client has stopped counts as stopped normally when it is no longer known")
   void aWorldStoppedByThisClientEndsNormally() {
     answer();
-    client.stop(TRAIN);
+    client.stop(new WorldRef(TRAIN, WorldUid.NONE));
     events.tell(Events.nothing("run"));
 
     controlPlane.expectTerminated(watch);

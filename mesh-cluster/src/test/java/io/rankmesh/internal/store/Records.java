@@ -29,6 +29,7 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
 import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,7 +70,7 @@ final class Records {
             new ChangeRecord(
                 "request-8",
                 8,
-                new Change.Restart(world, RankSet.none()),
+                new Change.Restart(new WorldRef(world, new WorldUid("request-7")), RankSet.none()),
                 RankSet.range(0, 1),
                 Optional.of(new Progress.Reached(RankSet.range(0, 1))))),
         new WorldStatus.Unhealthy(NOW),

@@ -2,6 +2,8 @@ package io.rankmesh.protocol.system;
 
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldUid;
 import java.util.Optional;
 
 /**
@@ -13,8 +15,8 @@ import java.util.Optional;
  */
 public sealed interface Change {
   /** Returns the world whose goal is edited; {@code system} for the goals of hosts. */
-  default WorldId world() {
-    return WorldId.SYSTEM;
+  default WorldRef world() {
+    return new WorldRef(WorldId.SYSTEM, WorldUid.NONE);
   }
 
   /**
@@ -22,7 +24,7 @@ public sealed interface Change {
    *
    * @param ranks empty for all ranks
    */
-  record Restart(WorldId world, RankSet ranks) implements Change {}
+  record Restart(WorldRef world, RankSet ranks) implements Change {}
 
   /**
    * Restarts ranks on other hosts.
@@ -30,7 +32,7 @@ public sealed interface Change {
    * @param ranks empty for all ranks
    * @param node the destination; empty if the control plane selects one
    */
-  record Move(WorldId world, RankSet ranks, Optional<String> node) implements Change {}
+  record Move(WorldRef world, RankSet ranks, Optional<String> node) implements Change {}
 
   /**
    * Moves the ranks of a host to other hosts, then shuts the host down.

@@ -1,12 +1,12 @@
 package io.rankmesh.protocol.system;
 
-import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
 import java.util.List;
 
 /** The scope of a Stop. */
 public sealed interface StopScope {
-  /** Stops these worlds. The system keeps running. */
-  record Worlds(List<WorldId> worlds) implements StopScope {
+  /** Stops those of these worlds that exist. The system keeps running. */
+  record Worlds(List<WorldRef> worlds) implements StopScope {
     public Worlds {
       worlds = List.copyOf(worlds);
     }

@@ -17,6 +17,7 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -116,7 +117,7 @@ public sealed interface SystemMessage extends MeshSerializable
   /**
    * Creates a world, or completes one that procs joined before its creation. A client sends this
    * message and repeats it until it receives an {@link UpsertWorldReply}. A request for a world
-   * that already exists is refused.
+   * that already exists or has terminated is refused.
    */
   record UpsertWorld(WorldRequest request, ActorRef<UpsertWorldReply> replyTo) implements Call {}
 
@@ -193,11 +194,11 @@ public sealed interface SystemMessage extends MeshSerializable
   /**
    * Reports how a job in a world has ended. A client sends this message once, and there is no
    * reply. The control plane records a failure and forwards the message to all recorders, unless
-   * the world is being stopped. If it is lost, the history lacks the result.
+   * the world is being stopped or has terminated. If it is lost, the history lacks the result.
    *
    * @param failure why the job has failed; empty if it has succeeded
    */
-  record ReportResult(WorldId world, Optional<String> failure) implements Request {}
+  record ReportResult(WorldRef world, Optional<String> failure) implements Request {}
 
   /**
    * Changes the outcome of a finished world from stopped to failed. A client sends this message

@@ -160,7 +160,7 @@ final class Requests {
   }
 
   private Runnable onResult(SystemMessage.ReportResult result) {
-    if (worlds.procs().isStopping(result.world())) {
+    if (worlds.procs().isEnding(result.world())) {
       return NO_REPLY;
     }
     result.failure().ifPresent(report -> worlds.procs().jobFailed(report, setup.now()));

@@ -28,7 +28,7 @@ import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -76,9 +76,9 @@ public record Supervision(
         .ifPresent(slot -> worldOf(slot).failures().addHandled(slot.failure(thrown.get())));
   }
 
-  /** Returns whether a world is being stopped, which makes its jobs fail. */
-  public boolean isStopping(WorldId world) {
-    return state.isStopping(world);
+  /** Returns whether a world is being stopped or has terminated, which makes its jobs fail. */
+  public boolean isEnding(WorldRef world) {
+    return state.world(world).map(WorldState::isStopping).orElse(true);
   }
 
   /** Records that a host has started the process of a proc. */

@@ -11,7 +11,6 @@ import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -40,7 +39,7 @@ class GracePeriodsTest {
     scene.movesControlPlane();
     scene.poolHosts("p", "q");
 
-    scene.stopWithOwnGracePeriods(new StopScope.Worlds(List.of(SLOW)));
+    scene.stopWithOwnGracePeriods(scene.scope(SLOW));
 
     assertThat(scene.all(Effect.StopWorldOnHost.class))
         .extracting(Effect.StopWorldOnHost::gracePeriod)
@@ -86,7 +85,7 @@ class GracePeriodsTest {
   @Test
   @DisplayName("SA-16: a second stop shortens the grace period, also for the next control plane")
   void aSecondStopShortensTheGracePeriod() {
-    scene.stopWithOwnGracePeriods(new StopScope.Worlds(List.of(SLOW)));
+    scene.stopWithOwnGracePeriods(scene.scope(SLOW));
 
     scene.stop(SLOW);
     scene.stop(SLOW);

@@ -157,7 +157,7 @@ class RequestedRestartTest {
   @Test
   @DisplayName("SA-26: a repeated request restarts no rank again, even after a takeover")
   void aRepetitionChangesNothing() {
-    Change restart = new Change.Restart(TRAIN, RankSet.range(3, 4));
+    Change restart = new Change.Restart(scene.ref(TRAIN), RankSet.range(3, 4));
     ChangeReply first = scene.apply("once", restart);
     assertThat(scene.apply("once", restart)).isEqualTo(first);
     endsAndJoins(LAST);

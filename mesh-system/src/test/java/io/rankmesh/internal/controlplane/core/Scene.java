@@ -40,6 +40,7 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
 import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
@@ -200,6 +201,18 @@ final class Scene {
     return uids.getOrDefault(world, WorldUid.NONE);
   }
 
+  /** Looks up a name, as a client does. */
+  WorldRef ref(WorldId name) {
+    return worlds.snapshot(SnapshotFilter.world(name)).stream()
+        .findFirst()
+        .map(WorldSnapshot::ref)
+        .orElse(new WorldRef(name, uid(name)));
+  }
+
+  StopScope scope(WorldId... names) {
+    return new StopScope.Worlds(Arrays.stream(names).map(this::ref).toList());
+  }
+
   void create(WorldId world, int size, int procsPerHost) {
     assertThat(create(Given.spec(world, size, procsPerHost)))
         .isEqualTo(new UpsertWorldReply.Accepted(world));
@@ -212,13 +225,11 @@ final class Scene {
   }
 
   List<WorldId> stop(WorldId... ids) {
-    return keep(
-        worlds.stop(
-            new StopScope.Worlds(List.of(ids)), Optional.of(PROC_TIMEOUT), Optional.empty()));
+    return keep(worlds.stop(scope(ids), Optional.of(PROC_TIMEOUT), Optional.empty()));
   }
 
   void stopAndWait(long caller, WorldId... ids) {
-    stopAndWait(caller, new StopScope.Worlds(List.of(ids)));
+    stopAndWait(caller, scope(ids));
   }
 
   void stopAndWait(long caller, StopScope scope) {
@@ -244,11 +255,11 @@ final class Scene {
   }
 
   ChangeReply restart(WorldId world, int... ranks) {
-    return apply(new Change.Restart(world, RankSet.of(Arrays.stream(ranks))));
+    return apply(new Change.Restart(ref(world), RankSet.of(Arrays.stream(ranks))));
   }
 
   ChangeReply move(WorldId world, int... ranks) {
-    return apply(new Change.Move(world, RankSet.of(Arrays.stream(ranks)), Optional.empty()));
+    return apply(new Change.Move(ref(world), RankSet.of(Arrays.stream(ranks)), Optional.empty()));
   }
 
   ChangeReply drain(String node) {

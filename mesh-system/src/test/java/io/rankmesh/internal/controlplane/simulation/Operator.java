@@ -5,7 +5,7 @@ import io.rankmesh.protocol.system.ChangeReply;
 import io.rankmesh.protocol.system.Generation;
 import io.rankmesh.protocol.system.Progress;
 import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +59,7 @@ final class Operator {
   }
 
   private Change of(WorldHistory history) {
-    WorldId world = history.spec.world();
+    WorldRef world = new WorldRef(history.spec.world(), history.spec.uid());
     if (clock.chance(0.5)) {
       return new Change.Restart(world, anyRanks(history));
     }

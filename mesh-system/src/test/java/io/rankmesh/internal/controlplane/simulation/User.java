@@ -1,15 +1,20 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Creates and stops worlds, and repeats unanswered requests. */
@@ -67,20 +72,39 @@ final class User {
 
   void stop(WorldId world, boolean awaitOutcome, Runnable then) {
     mesh.checker.worlds.stopWanted(world);
-    stop(new StopScope.Worlds(List.of(world)), awaitOutcome, then);
+    List<WorldRef> found = new ArrayList<>(); // a client looks the name up once
+    stop(
+        world,
+        plane -> {
+          if (found.isEmpty()) {
+            found.add(
+                plane
+                    .snapshot(world)
+                    .map(WorldSnapshot::ref)
+                    .orElse(new WorldRef(world, WorldUid.NONE)));
+          }
+          return new StopScope.Worlds(found);
+        },
+        awaitOutcome,
+        then);
   }
 
   void stopEverything(boolean awaitOutcome) {
     mesh.checker.worlds.everythingStopWanted();
-    stop(new StopScope.Everything(), awaitOutcome, () -> {});
+    stop("everything", plane -> new StopScope.Everything(), awaitOutcome, () -> {});
   }
 
-  private void stop(StopScope scope, boolean awaitOutcome, Runnable then) {
-    String name = "stop " + scope + " at " + mesh.clock.now();
+  private void stop(
+      Object what, Function<Plane, StopScope> scope, boolean awaitOutcome, Runnable then) {
+    String name = "stop " + what + " at " + mesh.clock.now();
     ask(
         name,
         (plane, question) ->
-            plane.onStop(scope, STOP_TIMEOUT, awaitOutcome, () -> replied(plane, question, then)));
+            plane.onStop(
+                scope.apply(plane),
+                STOP_TIMEOUT,
+                awaitOutcome,
+                () -> replied(plane, question, then)));
   }
 
   /** Returns the unanswered requests. */

@@ -155,7 +155,8 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
       return;
     }
     if (world.status().isOver()) {
-      shutdowns.stop(new StopScope.Worlds(List.of(world.id())), Optional.empty(), Optional.empty());
+      shutdowns.stop(
+          new StopScope.Worlds(List.of(world.ref())), Optional.empty(), Optional.empty());
     } else if (canRecover(world)
         && (waitsForLease(world) || waitsForStop(world) || world.isDebugged())) {
       world.evictAfter(recoveryTime(world), now);

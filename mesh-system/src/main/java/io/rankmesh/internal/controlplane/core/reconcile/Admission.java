@@ -52,7 +52,7 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
 
   /** Applies a change, or returns the generation that an earlier request with this id has got. */
   public ChangeReply apply(String id, Change change, Instant now) {
-    WorldId subject = change.world();
+    WorldId subject = change.world().name();
     Optional<ChangeRecord> earlier = state.changes(subject).flatMap(log -> log.withId(id));
     if (earlier.isPresent()) {
       return new ChangeReply.Accepted(new Generation(subject, earlier.get().generation()));
@@ -91,7 +91,7 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
   }
 
   private Verdict admit(Change change) {
-    WorldId id = change.world();
+    WorldId id = change.world().name();
     if (state.changes(id).filter(log -> log.open().size() >= ChangeLog.MAX_CHANGES).isPresent()) {
       return new Refuse(id, ChangeLog.MAX_CHANGES + " changes are in progress", "try again later");
     } else if (change instanceof Change.Drain drain) {
@@ -99,8 +99,10 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
     } else if (change instanceof Change.CancelDrain cancel) {
       return drains.check(cancel.node(), drains::cancel);
     }
-    Optional<WorldState> world = state.world(id).filter(its -> its.request().isPresent());
+    Optional<WorldState> world = state.world(change.world());
     if (world.isEmpty()) {
+      return new Refuse(id, "it has terminated", "create it again");
+    } else if (world.get().request().isEmpty()) {
       return new Refuse(id, "it does not exist", "create it first");
     } else if (state.isStopping(id)) {
       return new Refuse(id, "it is being stopped", "create it again");

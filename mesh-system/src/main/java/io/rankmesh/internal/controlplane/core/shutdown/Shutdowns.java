@@ -99,7 +99,11 @@ public final class Shutdowns {
 
   private List<WorldId> worlds(StopScope scope) {
     if (scope instanceof StopScope.Worlds some) {
-      return some.worlds().stream().distinct().filter(id -> state.world(id).isPresent()).toList();
+      return some.worlds().stream()
+          .distinct()
+          .flatMap(ref -> state.world(ref).stream())
+          .map(WorldState::id)
+          .toList();
     }
     return state.worlds().stream()
         .map(WorldState::id)

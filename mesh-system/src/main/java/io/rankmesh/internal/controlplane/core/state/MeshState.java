@@ -11,6 +11,7 @@ import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -192,6 +193,11 @@ public final class MeshState {
 
   public Optional<WorldState> world(WorldId id) {
     return Optional.ofNullable(worlds.get(id));
+  }
+
+  /** Returns the world unless it has terminated, even if a later world has its name. */
+  public Optional<WorldState> world(WorldRef ref) {
+    return world(ref.name()).filter(world -> world.uid().equals(ref.uid()));
   }
 
   /** Returns the world if it was created and is not being stopped. */

@@ -15,6 +15,7 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
 import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
@@ -159,6 +160,10 @@ public final class WorldState {
 
   public WorldUid uid() {
     return request.map(WorldRequest::uid).orElse(WorldUid.NONE);
+  }
+
+  public WorldRef ref() {
+    return new WorldRef(id, uid());
   }
 
   public Shape shape() {
