@@ -14,11 +14,13 @@ import io.rankmesh.internal.code.ClassPathJars;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.ManifestClassPath;
 import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.code.CodeMessage;
 import io.rankmesh.protocol.code.CodeMessage.Keepers;
 import io.rankmesh.protocol.code.CodeMessage.Kept;
 import io.rankmesh.protocol.code.CodeMessage.Piece;
 import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.topology.WorldUid;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -124,6 +126,13 @@ public final class CodeUpload {
       ClassPathJars code = ClassPathJars.of(isClassPath ? ManifestClassPath.expand(paths) : paths);
       try {
         WorldSpec ready = spec.environment(with(spec.environment(), code.jars()));
+        Optional<Refusal> oversize =
+            client.worldRequest(ready, WorldUid.NONE, Optional.empty()).oversize();
+        if (oversize.isPresent()) {
+          code.close();
+          sent.completeExceptionally(new MeshException(oversize.get().toString()));
+          return;
+        }
         client
             .system()
             .systemActorOf(

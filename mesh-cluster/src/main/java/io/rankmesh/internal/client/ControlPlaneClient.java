@@ -263,6 +263,10 @@ public final class ControlPlaneClient {
   public CompletableFuture<UpsertWorldReply> upsert(
       WorldSpec spec, WorldUid uid, Optional<ActorRef<WorldEvent>> owner) {
     WorldRequest world = worldRequest(spec, uid, owner);
+    if (world.oversize().isPresent()) {
+      return CompletableFuture.completedFuture(
+          new UpsertWorldReply.Refused(world.oversize().get()));
+    }
     hasStoppedAll = false;
     return request(
         new Request<>(
@@ -277,6 +281,9 @@ public final class ControlPlaneClient {
     Optional<ActorRef<WorldEvent>> anyOwner =
         spec.stopsWithCreator() ? Optional.of(system.ignoreRef()) : Optional.empty();
     WorldRequest world = worldRequest(spec, WorldUid.random(), anyOwner);
+    if (world.oversize().isPresent()) {
+      return CompletableFuture.completedFuture(new WorldComparison.Absent()); // none was admitted
+    }
     return request(
         new Request<>(
             "the request to look up a world",
@@ -285,8 +292,7 @@ public final class ControlPlaneClient {
             replyTo -> new SystemMessage.CompareWorld(world, replyTo)));
   }
 
-  private WorldRequest worldRequest(
-      WorldSpec spec, WorldUid uid, Optional<ActorRef<WorldEvent>> owner) {
+  WorldRequest worldRequest(WorldSpec spec, WorldUid uid, Optional<ActorRef<WorldEvent>> owner) {
     return new WorldRequest(
         uid,
         spec.id(),

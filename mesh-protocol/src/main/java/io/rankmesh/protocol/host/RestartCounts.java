@@ -1,10 +1,11 @@
 package io.rankmesh.protocol.host;
 
 import io.rankmesh.topology.RankSet;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -30,16 +31,24 @@ public record RestartCounts(List<Group> groups) {
         .orElse(0);
   }
 
+  /** Returns the counts of these ranks only, so that a message does not grow with the world. */
+  public RestartCounts only(RankSet ranks) {
+    return grouped(ranks.stream().filter(rank -> of(rank) > 0), this::of);
+  }
+
   /** Returns the counts after a restart of these ranks. */
   public RestartCounts restarted(RankSet ranks) {
-    Map<Integer, List<Integer>> byCount = new TreeMap<>();
-    IntStream.concat(groups.stream().flatMapToInt(group -> group.ranks().stream()), ranks.stream())
-        .distinct()
-        .forEach(
-            rank -> {
-              int count = of(rank) + (ranks.contains(rank) ? 1 : 0);
-              byCount.computeIfAbsent(count, first -> new ArrayList<>()).add(rank);
-            });
+    IntStream before = groups.stream().flatMapToInt(group -> group.ranks().stream());
+    return grouped(
+        IntStream.concat(before, ranks.stream()).distinct(),
+        rank -> of(rank) + (ranks.contains(rank) ? 1 : 0));
+  }
+
+  private static RestartCounts grouped(IntStream ranks, IntUnaryOperator count) {
+    Map<Integer, List<Integer>> byCount =
+        ranks
+            .boxed()
+            .collect(Collectors.groupingBy(count::applyAsInt, TreeMap::new, Collectors.toList()));
     return new RestartCounts(
         byCount.entrySet().stream()
             .map(group -> new Group(RankSet.of(group.getValue()), group.getKey()))

@@ -1,9 +1,12 @@
 package io.rankmesh.protocol.system;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Environment.Jvm;
+import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
@@ -13,8 +16,10 @@ import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A user's request for a world.
@@ -42,6 +47,17 @@ public record WorldRequest(
     ProcLifecycle lifecycle,
     Duration gracePeriod,
     Optional<ProcAddress> owner) {
+  /** Leaves a quarter of a frame for the rest of a message, such as the ranks to start. */
+  public static final int MAX_BYTES = 192 * 1024;
+
+  /** The labels of procs are repeated for each proc in a snapshot. */
+  private static final int MAX_PROC_LABEL_BYTES = 256 * 1024 * 1024;
+
+  /** Bytes of a serialized text besides its characters, and of a jar besides its name. */
+  private static final int TEXT_BYTES = 4;
+
+  private static final int JAR_BYTES = 100;
+
   public WorldRequest {
     Timeouts.check(gracePeriod);
   }
@@ -110,6 +126,48 @@ public record WorldRequest(
     return environment instanceof Jvm
         ? "JVM procs"
         : environment instanceof Exec ? "programs" : "local procs";
+  }
+
+  /** Returns the size of the texts and jars of this request in a message, rounded up. */
+  public long bytes() {
+    List<String> texts = new ArrayList<>(List.of(world.name(), shape.toString()));
+    environment.code().forEach(jar -> texts.add(jar.name()));
+    if (environment instanceof Jvm jvm) {
+      texts.addAll(jvm.options());
+    } else if (environment instanceof Exec exec) {
+      texts.addAll(exec.arguments());
+      texts.addAll(texts(exec.variables()));
+      texts.addAll(List.of(exec.program(), exec.directory().orElse(""), exec.ready().toString()));
+    }
+    texts.addAll(texts(labels.entries()));
+    texts.addAll(texts(procLabels.entries()));
+    return bytes(texts) + (long) JAR_BYTES * environment.code().size();
+  }
+
+  private static List<String> texts(Map<String, String> entries) {
+    return Stream.concat(entries.keySet().stream(), entries.values().stream()).toList();
+  }
+
+  private static long bytes(List<String> texts) {
+    return texts.stream().mapToLong(text -> text.getBytes(UTF_8).length + TEXT_BYTES).sum();
+  }
+
+  /** Returns a refusal if the messages about this world could not be sent. */
+  public Optional<Refusal> oversize() {
+    long ofProcs = shape.isKnown() ? bytes(texts(procLabels.entries())) * shape.size() : 0;
+    if (bytes() > MAX_BYTES) {
+      return oversize("its arguments, variables, labels and list of files", bytes(), MAX_BYTES);
+    }
+    return ofProcs > MAX_PROC_LABEL_BYTES
+        ? oversize("the labels of all its procs", ofProcs, MAX_PROC_LABEL_BYTES)
+        : Optional.empty();
+  }
+
+  private Optional<Refusal> oversize(String what, long bytes, int limit) {
+    String reason = "%s have %s bytes, but the limit is %s".formatted(what, bytes, limit);
+    return Optional.of(
+        new Refusal(
+            "world " + world, reason, "put long texts into files, and combine small files"));
   }
 
   /** Returns the number of hosts that the world needs. */

@@ -7,6 +7,7 @@ import static io.rankmesh.internal.controlplane.core.Scene.JVM;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
@@ -16,7 +17,10 @@ import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -155,6 +159,26 @@ class WorldCreationTest {
     scene.create(local("render", 100_000, 100_000));
 
     assertThat(scene.snapshots()).hasSize(3);
+  }
+
+  @Test
+  @DisplayName("SA-20: a world that could not be sent or stored is refused with its size and limit")
+  void oversizedWorldsAreRefused() {
+    Labels note = Labels.of("note", "x".repeat(100_000));
+    assertThat(refusalOf(withJars("train", 2_000))).matches(".* have 2\\d{5} bytes, .* 196608; .*");
+    assertThat(refusalOf(Given.with(spec(TRAIN, 10_000, 1), note))).contains("labels of all its");
+
+    IntStream.range(0, 200).forEach(i -> scene.create(withJars("job" + i, 300)));
+    IntStream.range(0, 161).forEach(i -> scene.create(withJars("large" + i, 1_400)));
+
+    assertThat(scene.worlds.upsert(withJars("last", 1_400), scene.now).toString())
+        .contains("all worlds would have", "the limit is 33554432");
+  }
+
+  private static WorldRequest withJars(String world, int jars) {
+    List<CodeJar> code = Collections.nCopies(jars, new CodeJar("library-1.jar", "a".repeat(64), 1));
+    Environment jvm = new Environment.Jvm(List.of(), code);
+    return Given.worldSpec(new WorldId(world), Shape.of(1), 1, jvm, Labels.none());
   }
 
   private static WorldRequest local(String world, int size, int procsPerHost) {

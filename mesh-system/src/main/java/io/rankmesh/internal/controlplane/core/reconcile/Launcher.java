@@ -82,10 +82,7 @@ public record Launcher(MeshState state) {
       return;
     }
     int limit = world.respawn().map(Respawn::maxRestarts).orElse(0);
-    Optional<ProcessGroup> group =
-        rendezvous.map(
-            at ->
-                new ProcessGroup(at, request.uid().value(), limit, world.group().restartCounts()));
+    RestartCounts restarts = world.group().restartCounts();
     state.emitToHosts(
         slots,
         (host, starts) ->
@@ -94,7 +91,10 @@ public record Launcher(MeshState state) {
                 starts,
                 request.environment(),
                 request.shape(),
-                group,
+                rendezvous.map(
+                    at ->
+                        new ProcessGroup(
+                            at, request.uid().value(), limit, restarts.only(starts.ranks()))),
                 world.respawns(),
                 request.gracePeriod(),
                 OfReader.nameIn(request.labels()),

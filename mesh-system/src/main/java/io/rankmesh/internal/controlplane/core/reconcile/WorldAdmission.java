@@ -20,6 +20,7 @@ import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Admits new worlds, and the hosts that were started for them. */
 public record WorldAdmission(MeshState state) {
@@ -28,6 +29,9 @@ public record WorldAdmission(MeshState state) {
 
   /** Maximum number of hosts that a refusal lists. */
   private static final int MAX_LISTED = 5;
+
+  /** Limit for the requests of all worlds, which the store may have to write and send at once. */
+  private static final int MAX_STORED_BYTES = 32 * 1024 * 1024;
 
   // Worlds
 
@@ -94,9 +98,10 @@ public record WorldAdmission(MeshState state) {
       return refuse(
           id, "procs per host is " + request.procsPerHost(), "give each host at least one proc");
     }
-    Optional<Refusal> tooMany = tooManyOnOneHost(request, state.limits());
-    if (tooMany.isPresent()) {
-      return tooMany;
+    Optional<Refusal> tooLarge =
+        tooManyOnOneHost(request, state.limits()).or(request::oversize).or(() -> noRoom(request));
+    if (tooLarge.isPresent()) {
+      return tooLarge;
     }
     if (state.converging(id).isPresent()) {
       return refuse(id, "it already exists", "stop it first, or choose another name");
@@ -106,6 +111,18 @@ public record WorldAdmission(MeshState state) {
         .flatMap(world -> world.ranks().from(shape.size()).findFirst())
         .map(slot -> slot.proc() + " has joined and is outside the shape " + shape)
         .flatMap(reason -> refuse(id, reason, "use a shape that holds every joined rank"));
+  }
+
+  private Optional<Refusal> noRoom(WorldRequest request) {
+    Stream<WorldRequest> others = state.worlds().stream().flatMap(its -> its.request().stream());
+    long bytes = request.bytes() + others.mapToLong(WorldRequest::bytes).sum();
+    return bytes <= MAX_STORED_BYTES
+        ? Optional.empty()
+        : refuse(
+            request.world(),
+            "the specifications of all worlds would have %s bytes, but the limit is %s"
+                .formatted(bytes, MAX_STORED_BYTES),
+            "stop worlds that are not needed");
   }
 
   /** Returns a refusal if a host would get more ranks than it may run. */
