@@ -7,7 +7,6 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
-import akka.cluster.ddata.typed.javadsl.Replicator;
 import akka.cluster.typed.ClusterSingleton;
 import akka.cluster.typed.ClusterSingletonSettings;
 import akka.cluster.typed.SingletonActor;
@@ -21,7 +20,6 @@ import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.membership.ClusterMembership;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
 import io.rankmesh.internal.proc.ProcSettings;
-import io.rankmesh.internal.store.Bucket;
 import io.rankmesh.internal.store.DistributedWorldStore;
 import io.rankmesh.internal.store.LeadershipTerm;
 import io.rankmesh.internal.store.RecordCopier;
@@ -62,15 +60,8 @@ final class ControlPlaneNode {
                 RecordCopier.create(settings), "mesh-record-copier", ProcSettings.AGENT_DISPATCHER),
             settings,
             WallClock::now);
-    replicas.subscribe(
-        LeadershipTerm.NAME,
-        system
-            .systemActorOf(untilSystemStops(), "mesh-system-stop", ProcSettings.AGENT_DISPATCHER)
-            .narrow());
-    ActorRef<Replicator.SubscribeResponse<Bucket>> code =
-        system.systemActorOf(
-            WorldCode.create(codeAgent), "mesh-world-code", ProcSettings.AGENT_DISPATCHER);
-    Bucket.NAMES.forEach(name -> replicas.subscribe(name, code));
+    replicas.subscribe(LeadershipTerm.NAME, this::onTerm);
+    WorldCode.keep(replicas, codeAgent);
   }
 
   ControlPlaneMembers members() {
@@ -149,16 +140,9 @@ final class ControlPlaneNode {
     }
   }
 
-  private Behavior<Replicator.SubscribeResponse<LeadershipTerm>> untilSystemStops() {
-    return Behaviors.receiveMessage(
-        response -> {
-          boolean isOver =
-              response instanceof Replicator.Changed<LeadershipTerm> changed
-                  && changed.get(LeadershipTerm.NAME).ended();
-          if (isOver && !isTerminatingLast.get()) {
-            terminated.complete(Done.getInstance());
-          }
-          return Behaviors.same();
-        });
+  private void onTerm(LeadershipTerm term) {
+    if (term.ended() && !isTerminatingLast.get()) {
+      terminated.completeAsync(Done::getInstance, system.executionContext());
+    }
   }
 }

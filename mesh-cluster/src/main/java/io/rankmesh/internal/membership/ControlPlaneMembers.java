@@ -8,6 +8,7 @@ import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.downing.Leases;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.time.AwakeClock;
 import java.time.Duration;
 import java.util.List;
@@ -48,12 +49,28 @@ public final class ControlPlaneMembers {
    * number of nodes. So a minority gains nothing by removing the others.
    */
   public int quorum() {
-    long admitted =
-        controlPlane().stream()
-            .map(Member::status)
-            .filter(status -> status != MemberStatus.joining() && status != MemberStatus.weaklyUp())
-            .count();
-    return Math.max(Math.max(nodes, (int) admitted) / 2 + 1, Leases.get(system).majority());
+    return Math.max(Math.max(nodes, admitted().size()) / 2 + 1, Leases.get(system).majority());
+  }
+
+  /** Returns the members that count for a majority. */
+  public List<ClusterNode> admitted() {
+    return controlPlane().stream()
+        .filter(member -> member.status() != MemberStatus.joining())
+        .filter(member -> member.status() != MemberStatus.weaklyUp())
+        .map(ControlPlaneMembers::node)
+        .toList();
+  }
+
+  public boolean contains(ClusterNode node) {
+    return controlPlane().stream().map(ControlPlaneMembers::node).anyMatch(node::equals);
+  }
+
+  public ClusterNode self() {
+    return node(cluster.selfMember());
+  }
+
+  private static ClusterNode node(Member member) {
+    return new ClusterNode(member.address().toString(), member.uniqueAddress().longUid());
   }
 
   /** Sets the former members for whose state a takeover has to wait. */
@@ -61,9 +78,9 @@ public final class ControlPlaneMembers {
     awaited = formerMembers;
   }
 
-  /** Returns whether a takeover may begin if the replicator knows this number of nodes. */
-  public boolean isComplete(int replicas) {
-    return awaited.isEmpty() && replicas >= upNodes();
+  /** Returns whether a takeover may begin. */
+  public boolean isComplete() {
+    return awaited.isEmpty();
   }
 
   /** Returns whether another node of the control plane exists and is reachable. */

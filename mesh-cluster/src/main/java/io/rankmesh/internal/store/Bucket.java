@@ -1,8 +1,8 @@
 package io.rankmesh.internal.store;
 
-import akka.cluster.ddata.ReplicatedData;
 import io.rankmesh.internal.controlplane.WorldStore;
 import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.RecordVersion;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
@@ -28,7 +28,9 @@ public record Bucket(Epoch epoch, long revision, List<WorldRecord> worlds) imple
 
   /** The names of all buckets. */
   public static final List<Name<Bucket>> NAMES =
-      IntStream.range(0, COUNT).mapToObj(i -> new Name<Bucket>("mesh-worlds-" + i)).toList();
+      IntStream.range(0, COUNT)
+          .mapToObj(i -> new Name<>("mesh-worlds-" + i, Bucket.class))
+          .toList();
 
   /** Returns the initial bucket. */
   static Bucket empty() {
@@ -64,12 +66,12 @@ public record Bucket(Epoch epoch, long revision, List<WorldRecord> worlds) imple
   }
 
   @Override
-  public Bucket merge(ReplicatedData that) {
-    Bucket other = (Bucket) that;
-    int order = epoch.compareTo(other.epoch);
-    if (order == 0) {
-      order = Long.compare(revision, other.revision);
-    }
-    return order >= 0 ? this : other;
+  public Bucket merge(StoredData other) {
+    return version().compareTo(other.version()) >= 0 ? this : (Bucket) other;
+  }
+
+  @Override
+  public RecordVersion version() {
+    return new RecordVersion(epoch, revision);
   }
 }

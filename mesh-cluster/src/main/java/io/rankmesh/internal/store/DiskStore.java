@@ -1,9 +1,10 @@
 package io.rankmesh.internal.store;
 
-import akka.actor.AbstractActorWithTimers;
-import akka.actor.Props;
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.cluster.ddata.DurableStore;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
 import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
 import io.rankmesh.MeshException;
@@ -20,54 +21,70 @@ import java.util.Optional;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import scala.jdk.javaapi.CollectionConverters;
 import scala.util.Try;
 
 /**
- * Stores the replicated data of a control plane node on its disk. A child of Akka's Replicator,
- * which does not confirm a write before this actor has replied.
+ * Stores the replicated data of a control plane node on its disk.
  *
  * <p>While the disk can't be written, this node confirms no write. It writes the missing values
  * when the disk works again.
  */
-final class DiskStore extends AbstractActorWithTimers {
-  /** Akka's dispatcher for such stores, with a thread of its own. */
-  private static final String DISPATCHER = "akka.cluster.distributed-data.durable.pinned-store";
-
+final class DiskStore {
   private static final Logger LOG = LoggerFactory.getLogger(DiskStore.class);
 
+  private final ActorRef<Command> self;
+  private final TimerScheduler<Command> timers;
   private final StoreDirectory directory;
-  private final Map<String, StoredData> loaded;
   private final Duration retryInterval;
-  private final Serialization serialization;
-  private final Map<String, StoredData> changed = new LinkedHashMap<>();
-  private final List<DurableStore.StoreReply> waiting = new ArrayList<>();
+  private final List<Runnable> waiting = new ArrayList<>();
   private Optional<String> failure = Optional.empty();
 
+  sealed interface Command {}
+
+  /** Replaces a value. If the disk fails, {@code whenWritten} is never run. */
+  record Store(String name, byte[] value, Runnable whenWritten) implements Command {}
+
   /** Writes everything that has changed. Writes that arrive together share one of these. */
-  private enum Flush {
-    NOW
-  }
+  private record Flush() implements Command {}
 
   private DiskStore(
-      StoreDirectory directory, Map<String, StoredData> loaded, Duration retryInterval) {
+      ActorRef<Command> self,
+      TimerScheduler<Command> timers,
+      StoreDirectory directory,
+      Duration retryInterval) {
+    this.self = self;
+    this.timers = timers;
     this.directory = directory;
-    this.loaded = loaded;
     this.retryInterval = retryInterval;
-    this.serialization = SerializationExtension.get(getContext().getSystem());
+  }
+
+  static Behavior<Command> create(StoreDirectory directory, Duration retryInterval) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new DiskStore(context.getSelf(), timers, directory, retryInterval).running()));
   }
 
   /**
-   * Reads the values in a directory, and returns the actor that stores their changes there. Blocks
-   * until all files are read. The directory is released when the ActorSystem terminates.
+   * Opens a directory until the ActorSystem terminates. Blocks until all files are read.
    *
    * @throws MeshException if the directory or one of its files can't be used
    */
-  static Props open(ActorSystem<?> system, Path path, Duration retryInterval) {
+  static StoreDirectory open(ActorSystem<?> system, Path path) {
     StoreDirectory directory =
         StoreDirectory.open(
             path.toAbsolutePath(), StoredData.names(), MeshVersion.of(system.settings().config()));
     system.classicSystem().registerOnTermination(directory::close);
+    return directory;
+  }
+
+  /**
+   * Returns the values with which the node starts.
+   *
+   * @throws MeshException if one of them can't be read
+   */
+  static Map<String, StoredData> load(ActorSystem<?> system, StoreDirectory directory) {
     Serialization serialization = SerializationExtension.get(system);
     Map<String, StoredData> loaded = new HashMap<>();
     directory
@@ -78,13 +95,11 @@ final class DiskStore extends AbstractActorWithTimers {
     if (loaded.get(LeadershipTerm.NAME.id()) instanceof LeadershipTerm term && term.ended()) {
       loaded.putAll(restart(term, directory, serialization));
     }
-    return Props.create(DiskStore.class, () -> new DiskStore(directory, loaded, retryInterval))
-        .withDispatcher(DISPATCHER);
+    return loaded;
   }
 
   private static StoredData read(Serialization serialization, Path file, byte[] bytes) {
-    boolean isTerm = file.endsWith(LeadershipTerm.NAME.id());
-    Class<? extends StoredData> type = isTerm ? LeadershipTerm.class : Bucket.class;
+    Class<? extends StoredData> type = StoredData.type(file.getFileName().toString());
     Try<? extends StoredData> read = serialization.deserialize(bytes, type);
     if (read.isFailure()) {
       String reason =
@@ -117,61 +132,44 @@ final class DiskStore extends AbstractActorWithTimers {
     return fresh;
   }
 
-  @Override
-  public Receive createReceive() {
-    return receiveBuilder()
-        .matchEquals(DurableStore.LoadAll$.MODULE$, load -> onLoad())
-        .match(DurableStore.Store.class, this::onStore)
-        .matchEquals(Flush.NOW, flush -> onFlush())
+  private Behavior<Command> running() {
+    return Behaviors.receive(Command.class)
+        .onMessage(Store.class, this::onStore)
+        .onMessage(Flush.class, flush -> onFlush())
         .build();
   }
 
-  private void onLoad() {
-    Map<String, DurableStore.DurableDataEnvelope> all = new HashMap<>();
-    loaded.forEach((name, value) -> all.put(name, new DurableStore.DurableDataEnvelope(value)));
-    getSender()
-        .tell(
-            new DurableStore.LoadData(
-                scala.collection.immutable.Map.from(CollectionConverters.asScala(all))),
-            getSelf());
-    getSender().tell(DurableStore.LoadAllCompleted$.MODULE$, getSelf());
+  private Behavior<Command> onStore(Store store) {
+    if (waiting.isEmpty()) {
+      self.tell(new Flush());
+    }
+    directory.put(store.name(), store.value());
+    waiting.add(store.whenWritten());
+    return Behaviors.same();
   }
 
-  private void onStore(DurableStore.Store store) {
-    if (changed.isEmpty()) {
-      getSelf().tell(Flush.NOW, getSelf());
-    }
-    changed.put(store.key(), (StoredData) store.data().data());
-    if (store.reply().isDefined()) {
-      waiting.add(store.reply().get());
-    }
-  }
-
-  private void onFlush() {
-    changed.forEach((name, value) -> directory.put(name, serialization.serialize(value).get()));
-    changed.clear();
+  private Behavior<Command> onFlush() {
     try {
       directory.flush();
       failure.ifPresent(before -> LOG.info("store {}: is writable again", directory.path()));
       failure = Optional.empty();
+      waiting.forEach(Runnable::run);
     } catch (IOException e) {
       onFailure(StoreDirectory.reason(e));
     }
-    for (DurableStore.StoreReply reply : waiting) {
-      reply.replyTo().tell(failure.isEmpty() ? reply.successMsg() : reply.failureMsg(), getSelf());
-    }
     waiting.clear();
+    return Behaviors.same();
   }
 
   private void onFailure(String reason) {
     if (!failure.equals(Optional.of(reason))) {
       LOG.error(
-          "store {}: can't be written: {}; free or repair the disk. Until then, requests wait"
+          "store {}: can't be written: {}; free or repair the disk. Until then, changes wait"
               + " unless the other control plane nodes are a majority",
           directory.path(),
           reason);
     }
     failure = Optional.of(reason);
-    getTimers().startSingleTimer(Flush.NOW, Flush.NOW, retryInterval);
+    timers.startSingleTimer(new Flush(), retryInterval);
   }
 }

@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the records on the control plane's nodes with Akka Distributed Data. Hosts keep copies,
- * from which a takeover restores what these nodes have lost.
+ * Stores the records on the control plane's nodes, as {@link Replicas}. Hosts keep copies, from
+ * which a takeover restores what these nodes have lost.
  *
  * <p>A takeover first writes its epoch to a majority and then reads. A save first writes to a
  * majority and then checks for a newer epoch. The two majorities overlap, so either the save fails
@@ -48,7 +48,7 @@ public record DistributedWorldStore(
   private static final Comparator<WorldRecord> BY_NAME =
       Comparator.comparing(record -> record.world().name());
 
-  private static final int READS = 16;
+  private static final int READS = Bucket.NAMES.size();
 
   /** If two nodes take over at the same time, both retry, and the later one wins. */
   @Override
@@ -112,10 +112,6 @@ public record DistributedWorldStore(
     return settings.directory().map(Path::toString).orElse("in memory");
   }
 
-  /**
-   * Limits the number of concurrent reads. Large buckets would otherwise time out and be requested
-   * again.
-   */
   private CompletionStage<StoredState> inherit(LeadershipTerm mine, List<WorldRecord> onHosts) {
     Map<StoredData.Name<Bucket>, List<WorldRecord>> copies = byBucket(onHosts);
     return Source.from(Bucket.NAMES)

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.store;
 
-import akka.cluster.ddata.ReplicatedData;
 import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.RecordVersion;
 import java.util.Optional;
 
 /**
@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 public record LeadershipTerm(Epoch epoch, String owner, String executionId, boolean ended)
     implements StoredData {
-  public static final Name<LeadershipTerm> NAME = new Name<>("mesh-term");
+  public static final Name<LeadershipTerm> NAME = new Name<>("mesh-term", LeadershipTerm.class);
 
   private static final String NOBODY = "";
 
@@ -53,7 +53,12 @@ public record LeadershipTerm(Epoch epoch, String owner, String executionId, bool
   }
 
   @Override
-  public LeadershipTerm merge(ReplicatedData that) {
+  public RecordVersion version() {
+    return new RecordVersion(epoch, 0);
+  }
+
+  @Override
+  public LeadershipTerm merge(StoredData that) {
     LeadershipTerm other = (LeadershipTerm) that;
     int order = epoch.compareTo(other.epoch);
     if (order != 0) {

@@ -7,6 +7,9 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.internal.link.LinkTransport;
+import io.rankmesh.internal.link.Links;
+import io.rankmesh.protocol.ControlTransport;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.RecordCopy;
 import io.rankmesh.protocol.system.WorldRecord;
@@ -29,6 +32,8 @@ import java.util.concurrent.CompletableFuture;
 public final class RecordCopier {
   private final ActorRefResolver resolver;
   private final PayloadCodec codec;
+  private final ControlTransport transport;
+  private final int frameBytes;
   private final int copies;
   private final Duration time;
 
@@ -47,6 +52,8 @@ public final class RecordCopier {
   private RecordCopier(ActorContext<Command> context, StoreSettings settings) {
     this.resolver = ActorRefResolver.get(context.getSystem());
     this.codec = new PayloadCodec(context.getSystem());
+    this.transport = LinkTransport.get(context.getSystem());
+    this.frameBytes = Links.get(context.getSystem()).settings().frameBytes();
     this.copies = settings.hostCopies();
     this.time = settings.endedKept();
   }
@@ -103,7 +110,12 @@ public final class RecordCopier {
   private void send(Sent copy) {
     for (ProcAddress host : copy.hosts()) {
       ActorRef<HostMessage> agent = resolver.resolveActorRef(host.reference());
-      agent.tell(new HostMessage.KeepRecord(copy.copy(), time));
+      HostMessage keep = new HostMessage.KeepRecord(copy.copy(), time);
+      if (copy.copy().content().size() <= frameBytes) {
+        agent.tell(keep);
+      } else {
+        transport.send(agent, keep); // later commands may overtake it
+      }
     }
   }
 

@@ -10,7 +10,7 @@ import java.util.Optional;
  * The section {@code mesh.store}: settings for the replicated data of the control plane's nodes.
  *
  * @param directory where this node stores its data on the disk; empty if only in memory
- * @param replyTimeout how long to wait for the other nodes before a request is retried
+ * @param replyTimeout how long to wait for replies that are not essential
  * @param warningInterval interval between warnings while there is no majority
  * @param gossipInterval interval at which two nodes compare their data
  * @param endedKept how long the record of a stopped world is kept
@@ -24,6 +24,11 @@ public record StoreSettings(
     Duration endedKept,
     int hostCopies) {
   private static final String OFF = "off";
+
+  /** Returns the interval at which an unanswered request is repeated. */
+  Duration retryInterval() {
+    return replyTimeout.dividedBy(4);
+  }
 
   /**
    * Reads {@code mesh.store}.

@@ -1,12 +1,6 @@
 package io.rankmesh.internal.store;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.Behavior;
-import akka.actor.typed.javadsl.AbstractBehavior;
-import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.Receive;
-import akka.cluster.ddata.typed.javadsl.Replicator;
 import io.rankmesh.admin.CodeJar;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.protocol.system.WorldRecord;
@@ -23,35 +17,23 @@ import java.util.concurrent.CompletableFuture;
  * <p>The replicated records of the worlds name their jars. A node that joins later downloads them
  * from the other nodes.
  */
-public final class WorldCode extends AbstractBehavior<Replicator.SubscribeResponse<Bucket>> {
+public final class WorldCode {
   private final ActorRef<CodeAgent.Command> agent;
-  private final Map<String, Map<WorldId, List<CodeJar>>> byBucket = new HashMap<>();
+  private Map<WorldId, List<CodeJar>> known = Map.of();
 
-  private WorldCode(
-      ActorContext<Replicator.SubscribeResponse<Bucket>> context,
-      ActorRef<CodeAgent.Command> agent) {
-    super(context);
+  private WorldCode(ActorRef<CodeAgent.Command> agent) {
     this.agent = agent;
   }
 
-  public static Behavior<Replicator.SubscribeResponse<Bucket>> create(
-      ActorRef<CodeAgent.Command> agent) {
-    return Behaviors.setup(context -> new WorldCode(context, agent));
+  /** Follows the records on this node. */
+  public static void keep(Replicas replicas, ActorRef<CodeAgent.Command> agent) {
+    Bucket.NAMES.forEach(name -> replicas.subscribe(name, new WorldCode(agent)::onBucket));
   }
 
-  @Override
-  public Receive<Replicator.SubscribeResponse<Bucket>> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::onResponse).build();
-  }
-
-  private Behavior<Replicator.SubscribeResponse<Bucket>> onResponse(
-      Replicator.SubscribeResponse<Bucket> response) {
-    if (response instanceof Replicator.Changed<Bucket> changed) {
-      Map<WorldId, List<CodeJar>> jars = jars(changed.get(changed.key()));
-      Map<WorldId, List<CodeJar>> before = byBucket.put(changed.key().id(), jars);
-      update(before == null ? Map.of() : before, jars);
-    }
-    return this;
+  private void onBucket(Bucket bucket) {
+    Map<WorldId, List<CodeJar>> jars = jars(bucket);
+    update(known, jars);
+    known = jars;
   }
 
   private static Map<WorldId, List<CodeJar>> jars(Bucket bucket) {

@@ -3,12 +3,9 @@ package io.rankmesh.internal.launch;
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.ddata.typed.javadsl.Replicator;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
 import akka.cluster.typed.Leave;
@@ -18,7 +15,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
-import io.rankmesh.internal.store.LeadershipTerm;
+import io.rankmesh.internal.store.StoreNodes;
 import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.SystemMessage;
@@ -27,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -114,14 +110,6 @@ class ControlPlaneNodeTest {
    * data: docs/adr/0015.
    */
   private static boolean knowsOfTheReign(ActorSystem<?> system) {
-    ActorRef<Replicator.Command> store =
-        ActorRefResolver.get(system).resolveActorRef("akka://mesh/system/mesh-store");
-    CompletionStage<Replicator.GetResponse<LeadershipTerm>> term =
-        AskPattern.ask(
-            store,
-            replyTo -> new Replicator.Get<>(LeadershipTerm.NAME, Replicator.readLocal(), replyTo),
-            Waiting.LIMIT,
-            system.scheduler());
-    return get(term) instanceof Replicator.GetSuccess<LeadershipTerm>;
+    return StoreNodes.hasTerm(system);
   }
 }

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.store;
 
+import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.ProcExit;
@@ -33,8 +34,11 @@ import io.rankmesh.topology.WorldRef;
 import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.IntStream;
 
 /** Sample records of worlds. */
@@ -48,6 +52,22 @@ final class Records {
 
   /** Returns the record of an unhealthy world, with a value for each field. */
   static WorldRecord.Created world(String name, int hosts) {
+    return world(name, hosts, List.of());
+  }
+
+  /** Returns the record of a world with jars, whose hashes no compression shrinks. */
+  static WorldRecord.Created withJars(String name, int jars) {
+    Random random = new Random(name.hashCode());
+    List<CodeJar> code = new ArrayList<>();
+    for (int i = 0; i < jars; i++) {
+      byte[] hash = new byte[32];
+      random.nextBytes(hash);
+      code.add(new CodeJar("library-" + i + ".jar", HexFormat.of().formatHex(hash), 1));
+    }
+    return world(name, 2, code);
+  }
+
+  private static WorldRecord.Created world(String name, int hosts, List<CodeJar> code) {
     WorldId world = new WorldId(name);
     return new WorldRecord.Created(
         VERSION,
@@ -56,7 +76,7 @@ final class Records {
             world,
             Shape.parse("host=" + hosts + ",slot=4"),
             4,
-            new Environment.Jvm(List.of("-Xmx1g", "-XX:+UseSerialGC")),
+            new Environment.Jvm(List.of("-Xmx1g", "-XX:+UseSerialGC"), code),
             Labels.of("team", "vision"),
             Labels.of("gpu", "a100"),
             new Recovery.Respawn(3, Duration.ofMinutes(10), false),

@@ -8,6 +8,7 @@ import akka.Done;
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +73,30 @@ class StoreMajorityTest {
 
       nodes.removeOthers(0);
       waits(nodes, () -> replicas.write(Bucket.NAMES.get(0), Bucket.empty(), bucket -> bucket));
+    }
+  }
+
+  @Test
+  @DisplayName("SA-19: records of any size are saved, reach a new node, and survive a restart")
+  void largeRecordsAreReplicated() {
+    List<WorldRecord> large =
+        Stream.concat(
+                Stream.of(Records.world("a-job", 1000)),
+                IntStream.range(0, 200).mapToObj(i -> Records.withJars("job-" + i, 300)))
+            .map(WorldRecord.class::cast)
+            .toList();
+    try (StoreNodes nodes = start(2)) {
+      Epoch epoch = get(nodes.store(0).takeOver()).epoch();
+      get(nodes.store(0).save(epoch, large));
+      Replicas latest = nodes.replicas(nodes.add());
+
+      Waiting.until(
+          "gossip to the new node",
+          () -> get(latest.readHere(Bucket.of(TRAIN.world()))).isPresent());
+      assertThat(get(nodes.store(2).takeOver()).worlds()).hasSameElementsAs(large);
+    }
+    try (StoreNodes nodes = start(2)) {
+      assertThat(get(nodes.store(1).takeOver()).worlds()).hasSameElementsAs(large);
     }
   }
 

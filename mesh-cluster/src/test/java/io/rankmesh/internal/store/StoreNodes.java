@@ -1,6 +1,7 @@
 package io.rankmesh.internal.store;
 
 import akka.actor.Address;
+import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
@@ -24,14 +25,16 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 
 /**
  * Control-plane nodes, each with its own ActorSystem in this JVM, whose network can be cut. Lost
  * nodes stay members of the cluster.
  */
-final class StoreNodes implements AutoCloseable {
+public final class StoreNodes implements AutoCloseable {
   private static final Config SETTINGS =
       ConfigFactory.parseString(
               """
@@ -101,6 +104,17 @@ final class StoreNodes implements AutoCloseable {
 
   Replicas replicas(int node) {
     return replicas.get(node);
+  }
+
+  /** Returns whether the replica of any control plane node has a leadership term. */
+  public static boolean hasTerm(ActorSystem<?> system) {
+    var term = new CompletableFuture<Optional<StoredData>>();
+    ActorRefResolver.get(system)
+        .resolveActorRef("akka://mesh/system/" + Replica.NAME)
+        .tell(
+            new Replica.Operation(
+                LeadershipTerm.NAME.id(), Optional.empty(), Replica.Quorum.NONE, term));
+    return Waiting.get(term).isPresent();
   }
 
   /** Makes a node remove all others from its cluster. */

@@ -17,10 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
@@ -29,7 +26,6 @@ import org.junit.jupiter.api.Test;
 /** Serialization of the data that the control-plane nodes store. */
 class StoredDataTest {
   private static final int MESH_STORE = 7370621;
-  private static final int ARTERY_FRAME = 256 * 1024;
   private static final Epoch EPOCH = new Epoch(1_770_000_000_000L);
   private static final WorldRecord ENDED =
       Records.ended("gone", Instant.parse("2026-02-03T04:05:06Z"));
@@ -69,28 +65,8 @@ class StoredDataTest {
     assertThat(read(tree)).isEqualTo(bucket);
   }
 
-  @Test
-  @DisplayName(
-      "SA-19: the buckets of 1,000 worlds, or of one world with 2,000 hosts, fit into Artery's "
-          + "frames")
-  void bucketsFitAFrame() {
-    Map<String, List<WorldRecord>> buckets =
-        IntStream.range(0, 1000)
-            .mapToObj(i -> (WorldRecord) Records.world("world" + i, 50))
-            .collect(Collectors.groupingBy(record -> Bucket.of(record.world()).id()));
-    assertThat(buckets.values())
-        .allSatisfy(
-            worlds ->
-                assertThat(size(worlds.toArray(WorldRecord[]::new))).isLessThan(ARTERY_FRAME / 2));
-    assertThat(size(Records.world("large", 2000))).isLessThan(ARTERY_FRAME / 2);
-  }
-
   private static Bucket bucket(WorldRecord... worlds) {
     return new Bucket(EPOCH, 1, List.of(worlds));
-  }
-
-  private static int size(WorldRecord... worlds) {
-    return serialization().serialize(bucket(worlds)).get().length;
   }
 
   private static void verify(StoredData data) {
