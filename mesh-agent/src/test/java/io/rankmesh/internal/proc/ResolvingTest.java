@@ -10,6 +10,10 @@ import io.rankmesh.actor.Channel;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.TimedOut;
+import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.proc.messaging.ActorPorts;
+import io.rankmesh.internal.proc.messaging.MemberChannels;
+import io.rankmesh.internal.proc.messaging.ProcMessaging;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.proc.ConfigureReply;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
@@ -19,6 +23,7 @@ import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.Waiting;
+import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
@@ -127,6 +132,28 @@ class ResolvingTest {
       }
       resolving.hears(far);
       assertThat(hasty.statsOf(there).orElseThrow().posted()).as("not sent later").isZero();
+    }
+  }
+
+  @Test
+  @DisplayName(
+      "the first message of a channel waits for its address during an outage of the control plane")
+  void aChannelOutlastsTheDeliveryTimeout() {
+    try (TestNode hasty = new TestNode(TestNode.SHORT_TIMEOUT)) {
+      NodeProc sender = hasty.proc(world + "[2]");
+      ProcMessaging messaging = (ProcMessaging) Links.get(hasty.kit.system()).local(sender.id);
+      ActorId member = sender.actor("member");
+      MemberChannels channels = messaging.channels().onSpawned(member, Optional.empty());
+
+      CompletableFuture<?> outcome =
+          new ActorPorts(member, messaging, Optional::empty, Optional.of(channels))
+              .channel("c", String.class, text -> {})
+              .deliver(1, "text");
+
+      for (int retry = 0; retry < 20; retry++) { // four times the delivery timeout
+        sender.expectAsks(far);
+      }
+      assertThat(outcome).isNotDone();
     }
   }
 

@@ -34,7 +34,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>If the proc is on another node, the first messages wait until the control plane has confirmed
  * its address, because the router's may still be that of a predecessor. If the control plane does
- * not reply within the retry interval, the router's address is used.
+ * not reply within the retry interval, the router's address is used. Without one, they wait for as
+ * long as the host keeps its ranks without a control plane, so that a job outlasts the outage.
  */
 final class ChannelPeer {
   private final ActorId sender;
@@ -189,7 +190,7 @@ final class ChannelPeer {
     if (unsent.isEmpty()) {
       return;
     }
-    Duration timeout = Duration.ofNanos(links.settings().delivery());
+    Duration timeout = channels.addressTimeout();
     Optional<Route> known = channels.router().knownRoute(proc());
     if (known.isPresent()) {
       sendOver(known.get().link, known.get().incarnation);

@@ -147,6 +147,10 @@ public final class Channels {
     remotePeers.forEach(peer -> peer.returnUnsent(new SenderTerminated()));
   }
 
+  Duration addressTimeout() {
+    return setup.settings().controlPlaneGrace().plusNanos(links.settings().delivery());
+  }
+
   void retryLater(Runnable task) {
     schedule(setup.settings().retryInterval(), task);
   }
