@@ -63,6 +63,16 @@ class ProgramExitsTest {
   }
 
   @Test
+  @DisplayName("SA-18: a client that has missed all events gets the exit codes of a removed world")
+  void returnsTheExitCodesOfARemovedWorld() {
+    World world = create(programs("removed", "exit $RANK"));
+    get(world.exits());
+    get(world.stop());
+
+    assertThat(get(world.exits()).map(ProcExit::code).values()).containsExactly(0, 1, 2);
+  }
+
+  @Test
   @DisplayName("a world can be created whose programs exit immediately")
   void aShortWorldCanBeCreated() {
     assertThat(get(create(programs("short", "true")).exits()).map(ProcExit::code).values())

@@ -16,6 +16,8 @@ import java.util.Optional;
  *     starts or fails over
  * @param nodes addresses of the control plane nodes and the hosts, in order. Only included when the
  *     filter selects all worlds. Empty in a state that was computed from events.
+ * @param ended the matching worlds that this control plane has removed last, oldest first. Only
+ *     included in the state of a subscription, and when the filter has a uid.
  */
 public record SystemSnapshot(
     List<WorldSnapshot> worlds,
@@ -23,18 +25,20 @@ public record SystemSnapshot(
     List<String> drainingHosts,
     String executionId,
     long epoch,
-    Optional<List<String>> nodes)
+    Optional<List<String>> nodes,
+    List<EndedWorld> ended)
     implements MeshSerializable {
   public SystemSnapshot {
     worlds = List.copyOf(worlds);
     idleHosts = List.copyOf(idleHosts);
     drainingHosts = List.copyOf(drainingHosts);
     nodes = nodes.map(List::copyOf);
+    ended = List.copyOf(ended);
   }
 
-  /** Creates a snapshot without drains and without the list of nodes. */
+  /** Creates a snapshot without drains, nodes and ended worlds. */
   public SystemSnapshot(
       List<WorldSnapshot> worlds, List<String> idleHosts, String executionId, long epoch) {
-    this(worlds, idleHosts, List.of(), executionId, epoch, Optional.empty());
+    this(worlds, idleHosts, List.of(), executionId, epoch, Optional.empty(), List.of());
   }
 }

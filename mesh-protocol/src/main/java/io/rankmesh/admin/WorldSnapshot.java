@@ -13,6 +13,8 @@ import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The state of one world at the time of the query.
@@ -89,6 +91,17 @@ public record WorldSnapshot(
 
   public WorldRef ref() {
     return new WorldRef(world, uid);
+  }
+
+  /** Returns the health of each rank that has ended without having joined, in rank order. */
+  public SortedMap<ProcId, ProcHealth> endedWithoutJoin() {
+    SortedMap<ProcId, ProcHealth> ended = new TreeMap<>();
+    for (PendingRanks run : pending) {
+      for (int i = 0; run.end().isPresent() && i < run.count(); i++) {
+        ended.put(world.proc(run.first().rank().value() + i), run.end().get());
+      }
+    }
+    return ended;
   }
 
   /** Returns a part of the same world, with these hosts and ranks and without its problems. */
@@ -197,8 +210,14 @@ public record WorldSnapshot(
    * @param first the lowest rank
    * @param count number of ranks, at least 1
    * @param activity the phase, as text
+   * @param end how the ranks have ended, if they have: before they joined, or before they joined
+   *     the control plane that has taken over
    */
-  public record PendingRanks(ProcId first, int count, String activity) {
+  public record PendingRanks(ProcId first, int count, String activity, Optional<ProcHealth> end) {
+    /** Creates ranks that have not ended. */
+    public PendingRanks(ProcId first, int count, String activity) {
+      this(first, count, activity, Optional.empty());
+    }
 
     public PendingRanks {
       if (count < 1) {

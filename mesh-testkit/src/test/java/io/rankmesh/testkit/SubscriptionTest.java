@@ -9,6 +9,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.controlplane.Membership.Presence;
@@ -189,11 +190,12 @@ class SubscriptionTest {
 
     subscribe(SnapshotFilter.world(TRAIN));
 
-    assertThat(subscriber.expectMessageClass(WorldEvent.Evicted.class).causes().lines())
+    SystemSnapshot state = current().snapshot();
+    assertThat(((WorldEvent.Evicted) state.ended().get(0).event()).causes().lines())
         .singleElement()
         .asString()
         .contains("was paused, asleep or unreachable for 18000 s", "silent-creator-timeout");
-    assertThat(current().snapshot().worlds()).isEmpty();
+    assertThat(state.worlds()).isEmpty();
   }
 
   private void createWithSilentCreator() {

@@ -106,7 +106,13 @@ class SystemActorTest {
     assertThat(plane.snapshot())
         .isEqualTo(
             new SystemSnapshot(
-                List.of(), List.of(), List.of(), "test", EPOCH.value(), Optional.of(List.of("h"))));
+                List.of(),
+                List.of(),
+                List.of(),
+                "test",
+                EPOCH.value(),
+                Optional.of(List.of("h")),
+                List.of()));
     plane.create(TRAIN, 1);
     plane.create(new WorldId("eval"), 1);
 

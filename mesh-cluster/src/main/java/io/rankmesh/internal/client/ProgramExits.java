@@ -1,45 +1,41 @@
 package io.rankmesh.internal.client;
 
+import io.rankmesh.admin.EndedWorld;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.client.Verdict.Failed;
-import io.rankmesh.internal.client.Verdict.Failing;
-import io.rankmesh.internal.client.Verdict.Ignored;
 import io.rankmesh.internal.client.Verdict.Pending;
 import io.rankmesh.internal.client.Verdict.Reached;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ValueMesh;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/**
- * The goal that all programs of a world have exited. It also collects the exits from events,
- * because the world may be stopped as soon as it is over.
- */
-final class ProgramExits implements Goal<Optional<WorldSnapshot>, ValueMesh<ProcExit>> {
+/** The goal that all programs of a world have exited, even if it was removed since. */
+final class ProgramExits implements Goal<SystemSnapshot, ValueMesh<ProcExit>> {
   private static final ProcExit COMPLETED = new ProcExit(new Outcome.Exited(0), List.of());
   private static final ProcExit UNKNOWN = new ProcExit(new Outcome.Forgotten(), List.of());
 
   private final WorldId world;
-  private final int size;
+
   private final Supplier<TerminationCause> termination;
-  private final Map<Integer, ProcExit> exits = new HashMap<>();
 
   /**
    * @param termination why the world is missing, as far as this client knows
    */
-  ProgramExits(WorldId world, int size, Supplier<TerminationCause> termination) {
+  ProgramExits(WorldId world, Supplier<TerminationCause> termination) {
     this.world = world;
-    this.size = size;
+
     this.termination = termination;
   }
 
@@ -49,50 +45,49 @@ final class ProgramExits implements Goal<Optional<WorldSnapshot>, ValueMesh<Proc
   }
 
   @Override
-  public Verdict<ValueMesh<ProcExit>> onState(Optional<WorldSnapshot> state, Instant now) {
-    if (state.isEmpty()) {
-      return new Failing<>(error(termination.get().how()));
+  public Verdict<ValueMesh<ProcExit>> onState(SystemSnapshot state, Instant now) {
+    Optional<WorldSnapshot> over =
+        Stream.concat(state.worlds().stream(), state.ended().stream().map(EndedWorld::last))
+            .filter(its -> its.status().isOver())
+            .findFirst();
+    if (over.isPresent()) {
+      return new Reached<>(exits(over.get()));
     }
-    if (!state.get().status().isOver()) {
+    if (!state.worlds().isEmpty()) {
       return new Pending<>(List.of());
     }
-    state.get().procs().forEach(proc -> record(proc.proc(), proc.health()));
-    return reached(state.get().status() instanceof WorldStatus.Completed ? COMPLETED : UNKNOWN);
+    return new Failed<>(
+        error(
+            state.ended().stream()
+                .findFirst()
+                .map(ProgramExits::how)
+                .orElseGet(() -> termination.get().how())));
   }
 
-  @Override
-  public Verdict<ValueMesh<ProcExit>> onChange(WorldEvent.Change change, Instant now) {
-    if (change instanceof WorldEvent.ProcJoined joined) {
-      exits.remove(joined.proc().rank().value());
-    } else if (change instanceof WorldEvent.ProcLost lost) {
-      record(lost.proc(), lost.health());
-    } else if (change instanceof WorldEvent.ProcCompleted completed) {
-      record(completed.proc(), new ProcHealth.Completed());
-    } else if (change instanceof WorldEvent.Completed) {
-      return reached(COMPLETED);
-    } else if (change instanceof WorldEvent.Failed) {
-      return reached(UNKNOWN);
-    } else if (change instanceof WorldEvent.Stopped) {
-      return new Failed<>(error(TerminationCause.STOPPED.how()));
-    } else if (change instanceof WorldEvent.Evicted evicted) {
-      return new Failed<>(error("was evicted" + TerminationCause.lines(evicted.causes().lines())));
+  private static String how(EndedWorld ended) {
+    return ended.event() instanceof WorldEvent.Evicted evicted
+        ? "was evicted" + TerminationCause.lines(evicted.causes().lines())
+        : TerminationCause.STOPPED.how();
+  }
+
+  private static ValueMesh<ProcExit> exits(WorldSnapshot over) {
+    Map<ProcId, ProcHealth> ends = over.endedWithoutJoin();
+    over.procs().forEach(proc -> ends.put(proc.proc(), proc.health()));
+    return ValueMesh.of(
+        over.shape().size(),
+        rank ->
+            over.status() instanceof WorldStatus.Completed
+                ? COMPLETED
+                : Optional.ofNullable(ends.get(over.world().proc(rank)))
+                    .map(ProgramExits::exit)
+                    .orElse(UNKNOWN));
+  }
+
+  private static ProcExit exit(ProcHealth end) {
+    if (end instanceof ProcHealth.Exited exited) {
+      return exited.exit();
     }
-    return new Ignored<>();
-  }
-
-  private void record(ProcId proc, ProcHealth health) {
-    if (health instanceof ProcHealth.Completed) {
-      exits.put(proc.rank().value(), COMPLETED);
-    } else if (health instanceof ProcHealth.Exited exited) {
-      exits.put(proc.rank().value(), exited.exit());
-    }
-  }
-
-  /**
-   * @param others the exit status of the ranks whose exit was not reported
-   */
-  private Verdict<ValueMesh<ProcExit>> reached(ProcExit others) {
-    return new Reached<>(ValueMesh.of(size, rank -> exits.getOrDefault(rank, others)));
+    return end instanceof ProcHealth.Completed ? COMPLETED : UNKNOWN;
   }
 
   private String error(String why) {

@@ -94,7 +94,9 @@ public record Ranks(List<Integer> chosen) {
                         !(proc.health() instanceof ProcHealth.Alive
                             || proc.health() instanceof ProcHealth.Completed))
                 .map(proc -> "proc " + proc.proc() + " " + proc.health()),
-            pending(world).stream().map(PendingRanks::toString))
+            pending(world).stream()
+                .filter(run -> run.end().filter(ProcHealth.Completed.class::isInstance).isEmpty())
+                .map(PendingRanks::toString))
         .toList();
   }
 
@@ -102,7 +104,8 @@ public record Ranks(List<Integer> chosen) {
     int first = run.first().rank().value();
     return chosen.stream()
         .filter(rank -> rank >= first && rank - first < run.count())
-        .map(rank -> new PendingRanks(run.first().world().proc(rank), 1, run.activity()));
+        .map(
+            rank -> new PendingRanks(run.first().world().proc(rank), 1, run.activity(), run.end()));
   }
 
   /**

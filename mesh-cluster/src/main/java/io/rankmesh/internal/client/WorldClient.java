@@ -5,6 +5,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
@@ -144,7 +145,13 @@ public final class WorldClient {
             this::placement,
             () -> termination.getNow(TerminationCause.GONE),
             WallClock.now());
-    CompletableFuture<WorldSnapshot> running = WorldWaiter.follow(this, waitFor(goal));
+    CompletableFuture<WorldSnapshot> running =
+        WorldWaiter.follow(
+            this,
+            new WorldWaiter.Wait<>(
+                controlPlane,
+                goal,
+                () -> read().thenApply(all -> all.worlds().stream().findFirst())));
     CompletableFuture<Done> result = new CompletableFuture<>();
     running.whenComplete(
         (world, failure) -> {
@@ -160,19 +167,13 @@ public final class WorldClient {
 
   /** Completes when all programs have exited. */
   public CompletableFuture<ValueMesh<ProcExit>> exits() {
-    ProgramExits goal = new ProgramExits(id(), shape.size(), () -> controlPlane.whyMissing(ref));
-    return WorldWaiter.follow(SnapshotFilter.world(ref), waitFor(goal));
+    ProgramExits goal = new ProgramExits(id(), () -> controlPlane.whyMissing(ref));
+    return WorldWaiter.follow(
+        SnapshotFilter.world(ref), new WorldWaiter.Wait<>(controlPlane, goal, this::read));
   }
 
-  private <T> WorldWaiter.Wait<Optional<WorldSnapshot>, T> waitFor(
-      Goal<Optional<WorldSnapshot>, T> goal) {
-    return new WorldWaiter.Wait<>(
-        controlPlane,
-        goal,
-        () ->
-            controlPlane
-                .awaitSnapshot(SnapshotFilter.world(ref))
-                .thenApply(all -> all.worlds().stream().findFirst()));
+  private CompletableFuture<SystemSnapshot> read() {
+    return controlPlane.awaitSnapshot(SnapshotFilter.world(ref));
   }
 
   /** Returns a reference to the actor with this name on a rank, whether or not it is running. */

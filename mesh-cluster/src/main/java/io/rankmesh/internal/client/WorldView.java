@@ -2,6 +2,7 @@ package io.rankmesh.internal.client;
 
 import static io.rankmesh.admin.ProcHealth.ConnectionFailure.SUPERSEDED;
 
+import io.rankmesh.admin.EndedWorld;
 import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SystemSnapshot;
@@ -15,8 +16,11 @@ import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldUid;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +38,10 @@ final class WorldView {
   static final int MAX_FAILURES = 10_000;
 
   private final Map<WorldId, Known> worlds = new LinkedHashMap<>();
+
+  /** The latest world of each name whose end this subscriber knows, oldest first. */
+  private final Map<WorldId, WorldUid> ended = new LinkedHashMap<>();
+
   private String executionId = "";
 
   private record Proc(Incarnation incarnation, ProcHealth health) {}
@@ -46,7 +54,11 @@ final class WorldView {
   /** Applies a change. Returns false if an earlier state already included it. */
   boolean apply(Change change) {
     if (change instanceof WorldEvent.Stopped || change instanceof WorldEvent.Evicted) {
-      worlds.remove(change.world());
+      end(
+          change.world(),
+          Optional.ofNullable(worlds.get(change.world()))
+              .map(known -> known.uid)
+              .orElse(WorldUid.NONE));
       return true;
     }
     return worlds.computeIfAbsent(change.world(), Known::new).apply(change);
@@ -60,18 +72,54 @@ final class WorldView {
     if (isNewRun(state)) {
       executionId = state.executionId();
       worlds.clear();
+      state.ended().forEach(earlier -> end(earlier.last().world(), earlier.last().uid()));
     }
     List<Change> missed = new ArrayList<>();
-    Set<WorldId> gone = new TreeSet<>(worlds.keySet());
+    for (EndedWorld gone : state.ended()) {
+      if (!hasEnded(gone.last().ref())) {
+        apply(gone.last(), missed);
+        missed.add(gone.event());
+        end(gone.last().world(), gone.last().uid());
+      }
+    }
+    Set<WorldId> vanished = new TreeSet<>(worlds.keySet());
     for (WorldSnapshot world : state.worlds()) {
-      gone.remove(world.world());
-      worlds.computeIfAbsent(world.world(), Known::new).apply(world, missed);
+      vanished.remove(world.world());
+      apply(world, missed);
     }
-    for (WorldId world : gone) {
-      worlds.remove(world);
-      missed.add(new WorldEvent.Stopped(world));
-    }
+    vanished.forEach(world -> vanish(worlds.get(world), missed));
     return missed;
+  }
+
+  /** Returns whether a state or an event has shown that a world has terminated. */
+  boolean hasEnded(WorldRef world) {
+    return world.uid().equals(ended.get(world.name()));
+  }
+
+  /** Another uid means that the known world of this name has terminated. */
+  private void apply(WorldSnapshot world, List<Change> missed) {
+    Known known = worlds.get(world.world());
+    if (known != null && !known.uid.equals(WorldUid.NONE) && !known.uid.equals(world.uid())) {
+      vanish(known, missed);
+    }
+    worlds.computeIfAbsent(world.world(), Known::new).apply(world, missed);
+  }
+
+  /** Ends a world of which the control plane does not know how it has ended. */
+  private void vanish(Known world, List<Change> missed) {
+    missed.add(new WorldEvent.Stopped(world.id));
+    end(world.id, world.uid);
+  }
+
+  private void end(WorldId world, WorldUid uid) {
+    worlds.remove(world);
+    if (!uid.equals(WorldUid.NONE)) {
+      ended.remove(world);
+      ended.put(world, uid);
+    }
+    if (ended.size() > 2 * EndedWorld.MAX_KEPT) { // with room for those that vanish
+      ended.remove(ended.keySet().iterator().next());
+    }
   }
 
   /** Returns the latest failure of each actor name of a world, oldest first. */
@@ -92,6 +140,8 @@ final class WorldView {
     private final WorldId id;
     private final Map<ProcId, Proc> procs = new HashMap<>();
     private final Map<ActorId, WorldEvent.ActorFailed> failures = new LinkedHashMap<>();
+    private final Set<ProcId> gone = new HashSet<>(); // with or without a join
+    private WorldUid uid = WorldUid.NONE;
     private boolean isCreated;
     private Optional<Change> upSince = Optional.empty(); // Live or Updating, unless it has failed
     private boolean isOver;
@@ -105,11 +155,14 @@ final class WorldView {
       if (change instanceof WorldEvent.WithCauses verdict) {
         causes = verdict.causes();
       }
-      if (change instanceof WorldEvent.Created) {
+      if (change instanceof WorldEvent.Created created) {
         isCreated = true;
+        uid = created.uid();
       } else if (change instanceof WorldEvent.ProcJoined joined) {
+        gone.remove(joined.proc());
         procs.put(joined.proc(), new Proc(joined.incarnation(), new ProcHealth.Alive()));
       } else if (change instanceof WorldEvent.ProcLost lost) {
+        gone.add(lost.proc());
         procs.computeIfPresent(
             lost.proc(), (id, proc) -> new Proc(proc.incarnation(), lost.health()));
       } else if (change instanceof WorldEvent.ProcUnreachable silent) {
@@ -119,6 +172,7 @@ final class WorldView {
         procs.computeIfPresent(
             back.proc(), (id, proc) -> new Proc(proc.incarnation(), new ProcHealth.Alive()));
       } else if (change instanceof WorldEvent.ProcCompleted completed) {
+        gone.add(completed.proc());
         ProcHealth health = new ProcHealth.Completed();
         procs.computeIfPresent(
             completed.proc(), (id, proc) -> new Proc(proc.incarnation(), health));
@@ -140,6 +194,7 @@ final class WorldView {
     }
 
     void apply(WorldSnapshot now, List<Change> missed) {
+      uid = now.uid();
       if (!isCreated && !(now.status() instanceof WorldStatus.AwaitingCreation)) {
         isCreated = true;
         missed.add(new WorldEvent.Created(id, now.uid(), now.shape()));
@@ -149,6 +204,18 @@ final class WorldView {
       for (ProcInfo proc : now.procs()) {
         apply(proc, Optional.ofNullable(hosts.get(proc.proc().rank().value())), missed);
       }
+      now.endedWithoutJoin()
+          .forEach(
+              (proc, health) -> {
+                if (!gone.contains(proc)) {
+                  Change end =
+                      health instanceof ProcHealth.Completed
+                          ? new WorldEvent.ProcCompleted(proc)
+                          : new WorldEvent.ProcLost(proc, health);
+                  apply(end);
+                  missed.add(end);
+                }
+              });
       Optional<Change> before = upSince;
       Change up =
           now.status() instanceof WorldStatus.Live
@@ -201,6 +268,11 @@ final class WorldView {
         missed.add(new WorldEvent.ProcReachable(proc.proc()));
       }
       procs.put(proc.proc(), new Proc(proc.incarnation(), proc.health()));
+      if (TerminationCause.isLoss(proc.health())) {
+        gone.add(proc.proc());
+      } else {
+        gone.remove(proc.proc());
+      }
       proc.failedActors().stream()
           .map(failed -> new WorldEvent.ActorFailed(failed))
           .filter(this::isNew)

@@ -92,6 +92,8 @@ final class WorldWaiter<S, T> {
 
   private record Changed(List<WorldEvent.Change> changes) implements Command {}
 
+  private record MeshShutDown() implements Command {}
+
   private record ReadDue() implements Command {}
 
   private record StateRead(Object state, Throwable failure) implements Command {}
@@ -174,6 +176,8 @@ final class WorldWaiter<S, T> {
   private ActorRef<WorldEvent> subscribe(SnapshotFilter filter) {
     subscription =
         Optional.of(new WorldSubscription<>(context, timers, wait.client(), filter, Received::new));
+    ActorRef<Command> self = context.getSelf();
+    subscription.get().whenEnded().thenRun(() -> self.tell(new MeshShutDown()));
     readDelay = settings::subscriptionRenewal;
     return subscription.get().subscriber();
   }
@@ -257,6 +261,7 @@ final class WorldWaiter<S, T> {
         .onMessage(
             Received.class, received -> onChanges(changes(received)).orElse(Behaviors.same()))
         .onMessage(Changed.class, changed -> onChanges(changed.changes()).orElse(Behaviors.same()))
+        .onMessage(MeshShutDown.class, over -> fail("system: the mesh was shut down"))
         .onMessage(ReadDue.class, due -> read())
         .onMessage(StateRead.class, state -> onRead(state).orElse(Behaviors.same()))
         .onMessage(Expired.class, this::onExpired)

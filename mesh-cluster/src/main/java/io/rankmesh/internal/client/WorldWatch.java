@@ -321,6 +321,9 @@ public final class WorldWatch {
    * procs may still be running.
    */
   private Optional<TerminationCause> terminationAccordingTo(SystemSnapshot state) {
+    if (!state.ended().isEmpty()) {
+      return terminationAccordingTo(state.ended().get(0).event());
+    }
     boolean isThere = state.worlds().stream().anyMatch(w -> w.world().equals(world.id()));
     if (isThere) {
       lastSeenIn = Optional.of(state.executionId());

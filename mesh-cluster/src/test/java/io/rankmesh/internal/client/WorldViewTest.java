@@ -11,11 +11,13 @@ import static io.rankmesh.internal.client.Events.lost;
 import static io.rankmesh.internal.client.Events.proc;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.EndedWorld;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.topology.HostId;
@@ -23,6 +25,7 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldUid;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -178,6 +181,65 @@ class WorldViewTest {
         .hasSize(WorldView.MAX_FAILURES)
         .first()
         .isEqualTo(failed(failure(0, "a1", "boom", 1)));
+  }
+
+  @Test
+  @DisplayName("SA-18: the missed end of a world is reported once, with its exits and its causes")
+  void aMissedEvictionIsReported() {
+    var evicted = new WorldEvent.Evicted(TRAIN, WorldProblems.none());
+    WorldSnapshot last =
+        new WorldSnapshot(
+            TRAIN,
+            WorldUid.random(),
+            Shape.of(8),
+            LIVE,
+            Labels.none(),
+            List.of(),
+            List.of(proc(1, 1, KILLED)),
+            List.of(),
+            WorldProblems.none(),
+            false,
+            Duration.ZERO);
+    SystemSnapshot now =
+        new SystemSnapshot(
+            List.of(),
+            List.of(),
+            List.of(),
+            "run",
+            2,
+            Optional.empty(),
+            List.of(new EndedWorld(last, evicted)));
+
+    assertThat(known.apply(now)).containsExactly(lost(1, KILLED), evicted);
+    assertThat(known.apply(now)).isEmpty();
+  }
+
+  @Test
+  @DisplayName("SA-18: ranks that have ended during an outage are reported once")
+  void exitsWithoutAJoinAreReported() {
+    WorldSnapshot train =
+        state(LIVE)
+            .worlds()
+            .get(0)
+            .with(
+                List.of(),
+                List.of(),
+                List.of(new PendingRanks(TRAIN.proc(0), 2, "lost", Optional.of(KILLED))));
+    SystemSnapshot now = new SystemSnapshot(List.of(train), List.of(), "run", 2);
+    learn(lost(0, KILLED));
+
+    assertThat(known.apply(now)).containsExactly(lost(1, KILLED));
+    assertThat(known.apply(now)).isEmpty();
+  }
+
+  @Test
+  @DisplayName("SA-18: another uid under the same name is another world")
+  void anotherUidEndsTheKnownWorld() {
+    learn(new WorldEvent.Created(TRAIN, WorldUid.random(), Shape.of(8)));
+
+    assertThat(known.apply(state(LIVE)))
+        .extracting(change -> change.getClass().getSimpleName())
+        .containsExactly("Stopped", "Created", "Live");
   }
 
   private void learn(WorldEvent event) {

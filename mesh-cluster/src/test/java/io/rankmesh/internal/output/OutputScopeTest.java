@@ -79,7 +79,8 @@ class OutputScopeTest {
   private static List<String> causes(
       int firstRank, Optional<FinishedWorld> finished, List<WorldSnapshot> worlds) {
     SystemSnapshot state =
-        new SystemSnapshot(worlds, List.of(), List.of(), "run", 1, Optional.of(List.of("a")));
+        new SystemSnapshot(
+            worlds, List.of(), List.of(), "run", 1, Optional.of(List.of("a")), List.of());
     OutputScope scope =
         new OutputScope(new OfRanks(TRAIN, RankSet.range(firstRank, 2), 0, false), finished);
     return scope.lostUnlessReported(state).values().stream().map(Lost::why).toList();

@@ -73,7 +73,8 @@ class OverviewTest {
   @DisplayName("SA-26: draining hosts are listed")
   void listsDrainingHosts() {
     SystemSnapshot system =
-        new SystemSnapshot(List.of(), List.of(), List.of(Scenes.NODE), "run", 1, Optional.empty());
+        new SystemSnapshot(
+            List.of(), List.of(), List.of(Scenes.NODE), "run", 1, Optional.empty(), List.of());
 
     assertThat(Rendered.overview(new MeshReading(system, Map.of(), Map.of(), NOW)).text())
         .endsWith("1 host, 1 draining\n\nDRAINING  10.0.0.1:25521");

@@ -3,6 +3,7 @@ package io.rankmesh.internal.controlplane;
 import static io.rankmesh.internal.controlplane.Command.NO_REPLY;
 
 import akka.actor.typed.ActorRef;
+import io.rankmesh.admin.EndedWorld;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
@@ -171,7 +172,7 @@ final class Requests {
     if (replies.confirmIfInTransit(request.replyTo())) { // saves taking the snapshot
       return NO_REPLY;
     }
-    SystemSnapshot snapshot = snapshot(request.filter());
+    SystemSnapshot snapshot = snapshot(request.filter(), request.filter().uid().isPresent());
     return () -> replies.send(request.replyTo(), snapshot);
   }
 
@@ -180,11 +181,11 @@ final class Requests {
     if (subscriptions.contains(request)) {
       return NO_REPLY;
     }
-    SystemSnapshot current = snapshot(request.filter());
+    SystemSnapshot current = snapshot(request.filter(), true);
     return () -> subscriptions.add(request, current);
   }
 
-  private SystemSnapshot snapshot(SnapshotFilter filter) {
+  private SystemSnapshot snapshot(SnapshotFilter filter, boolean withEnded) {
     boolean isAll = filter.equals(SnapshotFilter.all());
     StoredWorlds.View view = commits.view(filter);
     return new SystemSnapshot(
@@ -193,7 +194,14 @@ final class Requests {
         isAll ? view.drainingHosts() : List.of(),
         term.executionId(),
         term.epoch().value(),
-        isAll ? Optional.of(setup.membership().nodes()) : Optional.empty());
+        isAll ? Optional.of(setup.membership().nodes()) : Optional.empty(),
+        withEnded ? storedEnds(filter) : List.of());
+  }
+
+  private List<EndedWorld> storedEnds(SnapshotFilter filter) {
+    return worlds.ended(filter).stream()
+        .filter(ended -> !commits.isOverdue() || commits.stored().isCurrent(ended.last().world()))
+        .toList();
   }
 
   void onSubscriptionExpired(SubscriptionExpired expired) {

@@ -15,10 +15,8 @@ import io.rankmesh.protocol.system.SystemMessage.ReadHistory;
 import io.rankmesh.protocol.system.SystemMessage.Subscribe;
 import io.rankmesh.protocol.time.Timers;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -33,10 +31,6 @@ import org.slf4j.LoggerFactory;
  * running while it resubscribes. When it expires, {@link SilentCreators} decides about them.
  */
 final class Subscriptions {
-  /** Bounds the memory for subscribers that never return. */
-  private static final int MAX_INTERRUPTED = 1000;
-
-  private static final int MAX_MISSED = 16;
   private static final Logger LOG = LoggerFactory.getLogger(SystemActor.class);
 
   private final ActorRef<Command> self;
@@ -44,12 +38,9 @@ final class Subscriptions {
   private final ControlTransport transport;
   private final Duration lease;
   private final Map<ActorRef<WorldEvent>, SnapshotFilter> filters = new LinkedHashMap<>();
-  private final Map<ActorRef<WorldEvent>, Interrupted> interrupted = new LinkedHashMap<>();
+
   private final Set<ActorRef<WorldEvent>> recorders = new LinkedHashSet<>();
   private final SilentCreators creators;
-
-  /** A subscription that may resume, and the evictions that it has missed: no state shows them. */
-  private record Interrupted(SnapshotFilter filter, List<WorldEvent.Evicted> missed) {}
 
   Subscriptions(ActorRef<Command> self, Timers<Command> timers, ControlPlaneSetup setup) {
     this.self = self;
@@ -71,9 +62,6 @@ final class Subscriptions {
       if (request.isRecorder()) {
         recorders.add(request.subscriber());
       }
-      Optional.ofNullable(interrupted.remove(request.subscriber()))
-          .ifPresent(
-              before -> before.missed().forEach(event -> deliver(request.subscriber(), event)));
       deliver(request.subscriber(), new WorldEvent.Current(current));
     }
   }
@@ -94,15 +82,14 @@ final class Subscriptions {
     }
   }
 
-  /** Ends the events to a subscriber at its request. */
-  void remove(ActorRef<WorldEvent> subscriber) {
-    filters.remove(subscriber);
+  /** Ends the events until the subscriber renews. Returns false if they had already ended. */
+  boolean remove(ActorRef<WorldEvent> subscriber) {
     recorders.remove(subscriber);
-    interrupted.remove(subscriber);
+    return filters.remove(subscriber) != null;
   }
 
   void onReturned(EventReturned returned) {
-    if (interrupt(returned.subscriber())) {
+    if (remove(returned.subscriber())) {
       LOG.warn(
           "system: an event did not reach a subscriber on {}: {}. It receives the current"
               + " state when it renews its subscription",
@@ -111,23 +98,9 @@ final class Subscriptions {
     }
   }
 
-  /** Ends the events until the subscriber renews. Returns false if they had already ended. */
-  private boolean interrupt(ActorRef<WorldEvent> subscriber) {
-    recorders.remove(subscriber);
-    SnapshotFilter filter = filters.remove(subscriber);
-    if (filter == null) {
-      return false;
-    }
-    interrupted.put(subscriber, new Interrupted(filter, new ArrayList<>()));
-    if (interrupted.size() > MAX_INTERRUPTED) {
-      interrupted.remove(interrupted.keySet().iterator().next());
-    }
-    return true;
-  }
-
   /** Handles the expiry of a lease. A creator of worlds is probed. */
   void expire(ActorRef<WorldEvent> subscriber, boolean isCreator) {
-    interrupt(subscriber);
+    remove(subscriber);
     if (isCreator) {
       creators.probe(subscriber);
       startLease(subscriber);
@@ -148,12 +121,6 @@ final class Subscriptions {
             deliver(subscriber, publish.event());
           }
         });
-    if (publish.event() instanceof WorldEvent.Evicted evicted) {
-      interrupted.values().stream()
-          .filter(one -> publish.matches(one.filter()))
-          .filter(one -> one.missed().size() < MAX_MISSED)
-          .forEach(one -> one.missed().add(evicted));
-    }
   }
 
   void onShutdown() {

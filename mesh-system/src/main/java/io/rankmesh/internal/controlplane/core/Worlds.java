@@ -1,5 +1,6 @@
 package io.rankmesh.internal.controlplane.core;
 
+import io.rankmesh.admin.EndedWorld;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
@@ -295,6 +296,10 @@ public final class Worlds {
 
   List<WorldSnapshot> snapshot(Set<WorldId> ids) {
     return ids.stream().flatMap(id -> state.world(id).stream()).map(snapshots::of).toList();
+  }
+
+  public List<EndedWorld> ended(SnapshotFilter filter) {
+    return state.ended().matching(filter);
   }
 
   /**

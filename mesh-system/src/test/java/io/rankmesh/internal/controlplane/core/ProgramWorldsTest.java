@@ -83,6 +83,25 @@ class ProgramWorldsTest {
   }
 
   @Test
+  @DisplayName("SA-18: the state has the exits of programs from before and during an outage")
+  void exitsOutlastTheControlPlane() {
+    create(new Recovery.Evict());
+    join(0, 1, 2, 3);
+    scene.exits(TRAIN.proc(0), 0);
+    scene.movesControlPlane();
+    scene.poolHosts(P, Q);
+    scene.exits(LAST, 3);
+
+    assertThat(scene.snapshot(TRAIN).endedWithoutJoin())
+        .isEqualTo(
+            Map.of(
+                TRAIN.proc(0),
+                new ProcHealth.Completed(),
+                LAST,
+                new ProcHealth.Exited(Given.exit(3))));
+  }
+
+  @Test
   @DisplayName("all ranks count joint restarts, across a takeover and a change of host")
   void jointRestartsAreCounted() {
     create(JOINT);

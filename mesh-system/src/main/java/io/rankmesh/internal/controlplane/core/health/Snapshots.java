@@ -9,6 +9,7 @@ import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.host.HostNode;
@@ -24,7 +25,6 @@ import java.util.stream.IntStream;
 
 /** Creates snapshots of the worlds for users and tools. */
 public record Snapshots(MeshState state) {
-  private static final String NO_HOST = new Pending().doing();
 
   public List<WorldSnapshot> matching(SnapshotFilter filter) {
     return state.worlds().stream()
@@ -93,28 +93,31 @@ public record Snapshots(MeshState state) {
     int next = 0;
     for (ProcSlot slot : slots) {
       int rank = slot.proc().rank().value();
-      addRun(runs, world, next, rank - next, NO_HOST);
+      addRun(runs, world, next, rank - next, new Pending());
       if (slot.joined().isEmpty()) {
-        addRun(runs, world, rank, 1, slot.state().doing());
+        addRun(runs, world, rank, 1, slot.state());
       }
       next = rank + 1;
     }
-    addRun(runs, world, next, world.shape().size() - next, NO_HOST);
+    addRun(runs, world, next, world.shape().size() - next, new Pending());
     return runs;
   }
 
   /** Adds a run of ranks or extends the last one; does nothing if {@code count} is 0. */
   private static void addRun(
-      List<PendingRanks> runs, WorldState world, int first, int count, String doing) {
+      List<PendingRanks> runs, WorldState world, int first, int count, RankState rank) {
     if (count == 0) {
       return;
     }
+    String doing = rank.doing();
     int last = runs.size() - 1;
     if (last >= 0 && continues(runs.get(last), first, doing)) {
       PendingRanks run = runs.get(last);
-      runs.set(last, new PendingRanks(run.first(), run.count() + count, doing));
+      runs.set(last, new PendingRanks(run.first(), run.count() + count, doing, run.end()));
     } else {
-      runs.add(new PendingRanks(world.id().proc(first), count, doing));
+      Optional<ProcHealth> end =
+          rank instanceof RankState.Ended ended ? Optional.of(ended.health()) : Optional.empty();
+      runs.add(new PendingRanks(world.id().proc(first), count, doing, end));
     }
   }
 

@@ -390,6 +390,7 @@ public final class Shutdowns {
       List<ClusterNode> silent = List.copyOf(shutdown.awaitedHosts());
       state.remains(world.id(), new Remains(silent, gracePeriod, world.group().isHeld()));
       state.emit(new Effect.Archive(new LastState(last)));
+      state.ended().add(last, shutdown.end(last.causes()));
     }
     routing.worldRemoved(world);
     state.remove(world);

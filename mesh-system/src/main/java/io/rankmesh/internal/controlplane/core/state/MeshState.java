@@ -48,6 +48,7 @@ public final class MeshState {
   private final Map<ClusterNode, Boolean> removedNodes = new Latest<>();
   private final Map<WorldId, StoppedWorld> stoppedWorlds = new Latest<>();
   private final Map<WorldId, Remains> remains = new TreeMap<>();
+  private final EndedWorlds ended = new EndedWorlds();
   private final ChangeLog hostChanges = newLog(WorldId.SYSTEM);
   private final NavigableSet<WorldId> awake = new TreeSet<>();
   private final Set<WorldId> needHosts = new HashSet<>();
@@ -96,6 +97,10 @@ public final class MeshState {
 
   public SupervisionLedger ledger() {
     return ledger;
+  }
+
+  public EndedWorlds ended() {
+    return ended;
   }
 
   public HostPool hosts() {
