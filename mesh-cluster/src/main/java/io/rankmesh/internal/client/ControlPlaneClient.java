@@ -2,8 +2,6 @@ package io.rankmesh.internal.client;
 
 import akka.Done;
 import akka.actor.Address;
-import akka.actor.Cancellable;
-import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
@@ -450,19 +448,9 @@ public final class ControlPlaneClient {
     }
   }
 
-  /** Stops a world when this node shuts down, until the returned action is run. */
-  Runnable own(WorldRef world) {
-    owned.add(world);
-    Cancellable stopAtShutdown =
-        CoordinatedShutdown.get(system)
-            .addCancellableTask(
-                CoordinatedShutdown.PhaseBeforeServiceUnbind(),
-                "mesh-world-" + world,
-                () -> stop(world).thenApply(stopped -> Done.getInstance()));
-    return () -> {
-      stopAtShutdown.cancel();
-      owned.remove(world);
-    };
+  /** Returns the worlds that have a {@link WorldOwner} in this client. */
+  Set<WorldRef> owned() {
+    return owned;
   }
 
   /**

@@ -1,10 +1,10 @@
 package io.rankmesh.internal.client;
 
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.internal.client.Deadlines.Timeout;
 import io.rankmesh.internal.client.Verdict.Failed;
 import io.rankmesh.internal.client.Verdict.Ignored;
 import io.rankmesh.internal.client.Verdict.Outdated;
+import io.rankmesh.internal.client.WaitLimits.Timeout;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param <T> the result of the wait
  */
 interface Goal<S, T> {
-  Deadlines deadlines();
+  WaitLimits limits();
 
   /** Judges a state that was read after the last change that the goal has found relevant. */
   Verdict<T> onState(S state, Instant now);

@@ -40,8 +40,8 @@ final class ProgramExits implements Goal<SystemSnapshot, ValueMesh<ProcExit>> {
   }
 
   @Override
-  public Deadlines deadlines() {
-    return Deadlines.NONE;
+  public WaitLimits limits() {
+    return WaitLimits.NONE;
   }
 
   @Override

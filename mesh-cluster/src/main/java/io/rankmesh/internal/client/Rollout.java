@@ -1,9 +1,9 @@
 package io.rankmesh.internal.client;
 
-import io.rankmesh.internal.client.Deadlines.Timeout;
 import io.rankmesh.internal.client.Verdict.Failed;
 import io.rankmesh.internal.client.Verdict.Pending;
 import io.rankmesh.internal.client.Verdict.Reached;
+import io.rankmesh.internal.client.WaitLimits.Timeout;
 import io.rankmesh.protocol.system.Progress;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
@@ -22,8 +22,8 @@ import java.util.Optional;
 record Rollout(String subject, String noun, String watchCommand, Duration idleTimeout)
     implements Goal<Progress, RankSet> {
   @Override
-  public Deadlines deadlines() {
-    return Deadlines.idle(idleTimeout);
+  public WaitLimits limits() {
+    return WaitLimits.idle(idleTimeout);
   }
 
   @Override

@@ -51,8 +51,8 @@ final class RunningRanks implements Goal<Optional<WorldSnapshot>, WorldSnapshot>
   }
 
   @Override
-  public Deadlines deadlines() {
-    return Deadlines.NONE;
+  public WaitLimits limits() {
+    return WaitLimits.NONE;
   }
 
   @Override

@@ -2,10 +2,10 @@ package io.rankmesh.internal.client;
 
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.internal.client.Deadlines.Timeout;
 import io.rankmesh.internal.client.Verdict.Failed;
 import io.rankmesh.internal.client.Verdict.Pending;
 import io.rankmesh.internal.client.Verdict.Reached;
+import io.rankmesh.internal.client.WaitLimits.Timeout;
 import io.rankmesh.protocol.system.WorldComparison;
 import java.time.Instant;
 import java.util.List;
@@ -33,8 +33,8 @@ final class WorldAcquisition implements Goal<WorldAcquisition.State, Optional<Wo
   }
 
   @Override
-  public Deadlines deadlines() {
-    return Deadlines.ofCreation(spec, settings);
+  public WaitLimits limits() {
+    return WaitLimits.ofCreation(spec, settings);
   }
 
   @Override

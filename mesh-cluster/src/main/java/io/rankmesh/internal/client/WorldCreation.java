@@ -7,13 +7,13 @@ import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.internal.client.Deadlines.Timeout;
 import io.rankmesh.internal.client.Verdict.Failed;
 import io.rankmesh.internal.client.Verdict.Failing;
 import io.rankmesh.internal.client.Verdict.Ignored;
 import io.rankmesh.internal.client.Verdict.Outdated;
 import io.rankmesh.internal.client.Verdict.Pending;
 import io.rankmesh.internal.client.Verdict.Reached;
+import io.rankmesh.internal.client.WaitLimits.Timeout;
 import io.rankmesh.rootcause.RootCauses;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
@@ -43,8 +43,8 @@ final class WorldCreation implements Goal<Optional<WorldSnapshot>, WorldSnapshot
   }
 
   @Override
-  public Deadlines deadlines() {
-    return Deadlines.ofCreation(spec, settings);
+  public WaitLimits limits() {
+    return WaitLimits.ofCreation(spec, settings);
   }
 
   @Override

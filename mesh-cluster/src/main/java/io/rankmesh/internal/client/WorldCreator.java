@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 /** Creates worlds. The code of each specification must have been uploaded. */
 public record WorldCreator(ControlPlaneClient client) {
   /** The goal of a caller that does not wait for the ranks. */
-  private record Acceptance(Deadlines deadlines) implements Goal<Done, Done> {
+  private record Acceptance(WaitLimits limits) implements Goal<Done, Done> {
     @Override
     public Verdict<Done> onChange(WorldEvent.Change change, Instant now) {
       return new Reached<>(Done.getInstance());
@@ -68,7 +68,7 @@ public record WorldCreator(ControlPlaneClient client) {
   /** Completes when the control plane has accepted the world. */
   public CompletableFuture<Done> request(WorldSpec spec) {
     WorldRef ref = new WorldRef(spec.id(), WorldUid.random());
-    Acceptance goal = new Acceptance(Deadlines.ofCreation(spec, client.settings()));
+    Acceptance goal = new Acceptance(WaitLimits.ofCreation(spec, client.settings()));
     Wait<Done, Done> wait = new Wait<>(client, goal, client::ping);
     CompletableFuture<Done> accepted = new CompletableFuture<>();
     wait.result().exceptionallyCompose(failure -> stopIfAccepted(ref, accepted));

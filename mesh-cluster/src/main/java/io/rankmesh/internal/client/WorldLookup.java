@@ -5,9 +5,9 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.internal.client.Deadlines.Timeout;
 import io.rankmesh.internal.client.Verdict.Pending;
 import io.rankmesh.internal.client.Verdict.Reached;
+import io.rankmesh.internal.client.WaitLimits.Timeout;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldRef;
 import java.time.Instant;
@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 /** Finds an existing world. */
 public record WorldLookup(ControlPlaneClient client) {
   /** The goal that no planned change is restarting ranks of a world. */
-  private record Settled(Deadlines deadlines) implements Goal<WorldSnapshot, WorldSnapshot> {
+  private record Settled(WaitLimits limits) implements Goal<WorldSnapshot, WorldSnapshot> {
     @Override
     public Verdict<WorldSnapshot> onState(WorldSnapshot world, Instant now) {
       return isRestartingAsPlanned(world)
@@ -56,7 +56,7 @@ public record WorldLookup(ControlPlaneClient client) {
       return CompletableFuture.completedFuture(found);
     }
     WorldRef world = found.ref();
-    Settled goal = new Settled(Deadlines.total(new Rollouts(client).idleTimeout(List.of(found))));
+    Settled goal = new Settled(WaitLimits.total(new Rollouts(client).idleTimeout(List.of(found))));
     return WorldWaiter.follow(
         SnapshotFilter.world(world), new WorldWaiter.Wait<>(client, goal, () -> find(world)));
   }

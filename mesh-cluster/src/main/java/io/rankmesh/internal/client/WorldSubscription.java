@@ -77,6 +77,14 @@ public final class WorldSubscription<C> {
   public record Update(
       Optional<SystemSnapshot> state, boolean isNewRun, List<WorldEvent.Change> changes) {
 
+    boolean endsAWorld() {
+      return state.filter(its -> !its.ended().isEmpty()).isPresent()
+          || changes.stream()
+              .anyMatch(
+                  change ->
+                      change instanceof WorldEvent.Stopped || change instanceof WorldEvent.Evicted);
+    }
+
     /** Returns the first state of a run, or else the changes. */
     public List<? extends WorldEvent> events() {
       return isNewRun ? List.of(new WorldEvent.Current(state.orElseThrow())) : changes;

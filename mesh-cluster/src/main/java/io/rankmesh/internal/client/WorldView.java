@@ -91,8 +91,7 @@ final class WorldView {
     return missed;
   }
 
-  /** Returns whether a state or an event has shown that a world has terminated. */
-  boolean hasEnded(WorldRef world) {
+  private boolean hasEnded(WorldRef world) {
     return world.uid().equals(ended.get(world.name()));
   }
 

@@ -2,19 +2,19 @@ package io.rankmesh.internal.client;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.internal.client.Deadlines.Timeout;
 import io.rankmesh.internal.client.Verdict.Failed;
 import io.rankmesh.internal.client.Verdict.Failing;
 import io.rankmesh.internal.client.Verdict.Outdated;
 import io.rankmesh.internal.client.Verdict.Pending;
 import io.rankmesh.internal.client.Verdict.Reached;
+import io.rankmesh.internal.client.WaitLimits.Timeout;
+import io.rankmesh.internal.client.WorldSubscription.Update;
 import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.protocol.time.WallClock;
@@ -66,7 +66,6 @@ final class WorldWaiter<S, T> {
   private Optional<String> failing = Optional.empty();
   private boolean isReading;
   private boolean isReadOutdated;
-  private boolean hasWorldTerminated;
 
   /**
    * One wait.
@@ -139,8 +138,7 @@ final class WorldWaiter<S, T> {
 
   /**
    * Returns a behavior that subscribes to a world, requests it, and then waits. If the world stops
-   * with its creator, the actor keeps the subscription until the world has terminated, because the
-   * control plane stops the world when that subscription expires.
+   * with its creator, the actor then becomes its {@link WorldOwner}.
    *
    * @param request requests the world for an owner. It fails if the world is refused.
    */
@@ -192,17 +190,11 @@ final class WorldWaiter<S, T> {
   }
 
   private List<WorldEvent.Change> changes(Received received) {
-    List<WorldEvent.Change> changes =
-        subscription
-            .flatMap(its -> its.on(received.message()))
-            .map(WorldSubscription.Update::changes)
-            .orElse(List.of());
-    for (WorldEvent.Change change : changes) {
-      if (change instanceof WorldEvent.Stopped || change instanceof WorldEvent.Evicted) {
-        hasWorldTerminated = true;
-      }
+    Optional<Update> update = subscription.flatMap(its -> its.on(received.message()));
+    if (update.filter(Update::endsAWorld).isPresent()) {
+      worldToOwn = Optional.empty();
     }
-    return changes;
+    return update.map(Update::changes).orElse(List.of());
   }
 
   // The request for a new world
@@ -348,13 +340,13 @@ final class WorldWaiter<S, T> {
   }
 
   private void startDeadlines() {
-    goal.deadlines().total().ifPresent(total -> expireAfter(new Timeout(total, false)));
+    goal.limits().total().ifPresent(total -> expireAfter(new Timeout(total, false)));
     restartIdleDeadline();
   }
 
   private void restartIdleDeadline() {
     expired = expired.filter(timeout -> !timeout.isIdle());
-    goal.deadlines().idle().ifPresent(idle -> expireAfter(new Timeout(idle, true)));
+    goal.limits().idle().ifPresent(idle -> expireAfter(new Timeout(idle, true)));
   }
 
   private void expireAfter(Timeout timeout) {
@@ -373,29 +365,20 @@ final class WorldWaiter<S, T> {
 
   /** Owns the world before it notifies the creator, which may shut down immediately. */
   private Behavior<Command> succeed(T result) {
-    Behavior<Command> next =
-        worldToOwn.filter(any -> !hasWorldTerminated).map(this::owning).orElse(Behaviors.stopped());
+    Behavior<Command> next = worldToOwn.map(this::owning).orElse(Behaviors.stopped());
     wait.result().complete(result);
     return next;
   }
 
   private Behavior<Command> owning(WorldRef world) {
-    Runnable disown = wait.client().own(world);
-    return Behaviors.receive(Command.class)
-        .onMessage(Received.class, this::onChangeOfOwnedWorld)
-        .onMessage(Command.class, other -> Behaviors.same())
-        .onSignal(
-            PostStop.class,
-            stopped -> {
-              disown.run();
-              return Behaviors.same();
-            })
-        .build();
-  }
-
-  private Behavior<Command> onChangeOfOwnedWorld(Received received) {
-    changes(received);
-    return hasWorldTerminated ? Behaviors.stopped() : Behaviors.same();
+    return WorldOwner.own(
+        wait.client(),
+        world,
+        subscription.orElseThrow(),
+        command ->
+            command instanceof Received received
+                ? Optional.of(received.message())
+                : Optional.empty());
   }
 
   private Behavior<Command> fail(String error) {

@@ -12,7 +12,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.internal.SynchronousKits;
-import io.rankmesh.internal.client.Deadlines.Timeout;
+import io.rankmesh.internal.client.WaitLimits.Timeout;
 import io.rankmesh.protocol.system.SystemMessage;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,8 +43,8 @@ class WorldWaiterTest {
 
   private record Done() implements Goal<String, String> {
     @Override
-    public Deadlines deadlines() {
-      return new Deadlines(Optional.of(IDLE), Optional.of(TOTAL));
+    public WaitLimits limits() {
+      return new WaitLimits(Optional.of(IDLE), Optional.of(TOTAL));
     }
 
     @Override
