@@ -44,12 +44,13 @@ public final class Losses {
   }
 
   /**
-   * Records which procs are lost now.
+   * Records and reports losses.
    *
+   * @param current those of {@code news} whose procs are still lost
    * @param news the losses since the last call, including procs that have been replaced since
    */
   public synchronized void update(List<ProcLost> current, List<ProcLost> news) {
-    lost.clear();
+
     current.forEach(loss -> lost.put(loss.proc(), loss));
     if (!news.isEmpty()) {
       List.copyOf(listeners).forEach(listener -> listener.onLost(news));

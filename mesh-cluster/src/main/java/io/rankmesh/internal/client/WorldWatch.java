@@ -176,7 +176,11 @@ public final class WorldWatch {
   private void publish(List<? extends WorldEvent.Change> news, List<WorldEvent.Change> changes) {
     List<WorldEvent.ProcLost> newLosses = only(WorldEvent.ProcLost.class, news);
 
-    handle.losses().update(reportedLosses(), newLosses);
+    handle
+        .losses()
+        .update(
+            newLosses.stream().filter(loss -> loss.equals(lost.get(loss.proc()))).toList(),
+            newLosses);
     changes.forEach(nodes::on);
     listeners.forEach(listener -> tell(listener, news));
   }
