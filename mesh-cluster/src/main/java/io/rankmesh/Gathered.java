@@ -1,13 +1,17 @@
 package io.rankmesh;
 
+import io.rankmesh.actor.FailureKind;
+import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.RankFailure;
-import io.rankmesh.rootcause.RootCauses;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.ValueMesh;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
  * The replies of all members to an {@link Ask}, with a failure for each member that did not reply.
@@ -29,29 +33,36 @@ public record Gathered<R>(ValueMesh<Reply<R>> replies) {
    * Returns the value of every rank.
    *
    * @throws MeshException if a rank failed; the message lists the reasons, each with its ranks,
-   *     starting with the probable root cause
+   *     starting with lost procs and failed actors
    */
   public ValueMesh<R> valuesOrThrow() {
-    List<String> failures = failures();
-    if (!failures.isEmpty()) {
-      throw new MeshException(String.join("\n", byCause(failures)));
+    Map<String, List<Reply.Failure<R>>> equal = new LinkedHashMap<>();
+    for (Reply<R> reply : replies.values()) {
+      if (reply instanceof Reply.Failure<R> failure) {
+        String key = RankFailure.withoutNumbers(failure.cause().lines().findFirst().orElse(""));
+        equal.computeIfAbsent(key, first -> new ArrayList<>()).add(failure);
+      }
+    }
+    if (!equal.isEmpty()) {
+      throw new MeshException(message(equal.values()));
     }
     return replies.map(reply -> reply.fold(value -> value, failure -> unreachable()));
   }
 
-  /** Merges identical failures and puts the probable root cause first. */
-  private static List<String> byCause(List<String> failures) {
-    Map<RankFailure, String> ofRanks = new LinkedHashMap<>();
-    List<String> others = new ArrayList<>();
-    for (String failure : failures) {
-      RankFailure.ofError(failure)
-          .ifPresentOrElse(rank -> ofRanks.put(rank, failure), () -> others.add(failure));
-    }
-    return Stream.concat(
-            RootCauses.of(ofRanks.keySet()).groups().stream()
-                .map(group -> ofRanks.get(group.first()) + group.others()),
-            others.stream())
-        .toList();
+  /** Lists equal failures once: those that may explain the others first, then the rarest. */
+  private String message(Collection<List<Reply.Failure<R>>> groups) {
+    return groups.stream()
+        .sorted(
+            Comparator.comparing(
+                    (List<Reply.Failure<R>> equal) -> equal.get(0).kind() != FailureKind.PROC_LOST)
+                .thenComparing(equal -> equal.get(0).kind() != FailureKind.ACTOR_TERMINATED)
+                .thenComparing(List::size))
+        .map(
+            equal ->
+                equal.get(0).cause()
+                    + FailureGroup.others(
+                        RankSet.of(equal.stream().skip(1).mapToInt(Reply.Failure::rank))))
+        .collect(Collectors.joining("\n"));
   }
 
   private static <T> T unreachable() {

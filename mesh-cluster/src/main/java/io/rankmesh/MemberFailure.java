@@ -27,7 +27,7 @@ public record MemberFailure(ActorId actor, String cause, Optional<ProcHealth> pr
     return actor.owner().rank().value();
   }
 
-  /** Converts this failure for root cause analysis. */
+  /** Converts this failure, so that identical ones can be grouped. */
   RankFailure ofRank() {
     return proc.map(health -> RankFailure.ofProc(actor.owner(), health, at, "", 0))
         .orElseGet(

@@ -1,8 +1,6 @@
 package io.rankmesh;
 
 import io.rankmesh.admin.FailureGroup;
-import io.rankmesh.admin.Problem;
-import io.rankmesh.rootcause.RootCauses;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -13,7 +11,8 @@ import java.util.stream.Collectors;
 
 /**
  * The failure of an actor mesh according to its {@link FailurePolicy}, after all members have been
- * stopped. The message starts with the member failure that probably caused the others.
+ * stopped. The message starts with the earliest failure that is not about a peer. The control
+ * plane's verdict on the whole world is {@link io.rankmesh.admin.WorldSnapshot#causes}.
  */
 public final class MeshFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -50,35 +49,32 @@ public final class MeshFailure extends RuntimeException {
     return mesh;
   }
 
-  /** Returns the failure that probably caused the others. */
+  /** Returns the failure with which the message starts. */
   public MemberFailure first() {
     return failures.get(0);
   }
 
   /**
-   * Returns the failures of all members. The probable root cause comes first, and identical
+   * Returns the failures of all members. They are in the order of the message, and identical
    * failures are adjacent. A member that was restarted has several failures.
    */
   public List<MemberFailure> failures() {
     return failures;
   }
 
-  /** Groups identical failures, with the probable root cause first. */
+  /** Groups identical failures. Errors about peers come last, and the others in order of time. */
   private static Map<FailureGroup, List<MemberFailure>> byKind(
       List<MemberFailure> failures, Optional<Integer> rank) {
     Map<String, List<MemberFailure>> equal =
         failures.stream()
             .sorted(Comparator.comparing(MemberFailure::at))
             .collect(Collectors.groupingBy(failure -> failure.ofRank().kind()));
-    Comparator<Problem> concernedFirst =
-        Comparator.comparing(
-            problem ->
-                rank.isPresent()
-                    && problem.groups().noneMatch(group -> group.ranks().contains(rank.get())));
     Map<FailureGroup, List<MemberFailure>> byKind = new LinkedHashMap<>();
-    RootCauses.of(failures.stream().map(MemberFailure::ofRank).toList()).problems().stream()
-        .sorted(concernedFirst)
-        .flatMap(Problem::groups)
+    FailureGroup.of(failures.stream().map(MemberFailure::ofRank).toList()).stream()
+        .sorted(
+            Comparator.comparing((FailureGroup group) -> group.first().isAboutPeer())
+                .thenComparing(group -> rank.filter(group.ranks()::contains).isEmpty())
+                .thenComparing(group -> group.first().at()))
         .forEach(group -> byKind.put(group, equal.get(group.first().kind())));
     return byKind;
   }

@@ -24,9 +24,10 @@ public sealed interface Reply<R> {
   /**
    * The rank did not reply.
    *
+   * @param rank its rank in the world
    * @param cause the reason; starts with the name of the actor or proc
    */
-  record Failure<R>(FailureKind kind, String cause) implements Reply<R> {
+  record Failure<R>(FailureKind kind, int rank, String cause) implements Reply<R> {
     @Override
     public <T> T fold(Function<R, T> onValue, Function<String, T> onFailure) {
       return onFailure.apply(cause);

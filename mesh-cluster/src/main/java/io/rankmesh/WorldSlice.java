@@ -5,6 +5,7 @@ import akka.actor.typed.ActorSystem;
 import io.rankmesh.ActorMesh.Owned;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Casts;
@@ -185,10 +186,9 @@ public sealed class WorldSlice permits World {
    * instead of {@code STOPPED}. Best effort: the report is sent once and not acknowledged, and is
    * ignored while the world is being stopped.
    *
-   * @param failure empty for a success. A failure is attributed to an actor if the text consists of
-   *     the actor's name, a colon, and a stack trace.
+   * @param failure empty for a success
    */
-  public void reportResult(Optional<String> failure) {
+  public void reportResult(WorldProblems failure) {
     client.controlPlaneClient().reportResult(ref(), failure);
   }
 

@@ -14,22 +14,25 @@ class GatheredTest {
   void theErrorStartsWithTheCause() {
     List<Reply<String>> answers =
         List.of(
-            failure("train[0].a[0]: did not reply within 5000 ms"),
+            failure(0, "train[0].a[0]: did not reply within 5000 ms"),
             new Reply.Value<>("fine"),
-            failure("train[2].a[0]: did not reply within 5001 ms"),
-            failure("proc train[3] was killed by signal 9\n  so train[3].a[0]: did not reply"),
-            failure("something else"));
+            failure(2, "train[2].a[0]: did not reply within 5001 ms"),
+            new Reply.Failure<>(
+                FailureKind.PROC_LOST,
+                3,
+                "proc train[3] was killed by signal 9\n  so train[3].a[0]: did not reply"),
+            failure(4, "something else"));
 
     assertThatThrownBy(new Gathered<>(ValueMesh.of(5, answers::get))::valuesOrThrow)
         .hasMessage(
             """
             proc train[3] was killed by signal 9
               so train[3].a[0]: did not reply
-            train[0].a[0]: did not reply within 5000 ms, and 1 more rank (2)
-            something else""");
+            something else
+            train[0].a[0]: did not reply within 5000 ms, and 1 more rank (2)""");
   }
 
-  private static Reply<String> failure(String cause) {
-    return new Reply.Failure<>(FailureKind.NO_REPLY, cause);
+  private static Reply<String> failure(int rank, String cause) {
+    return new Reply.Failure<>(FailureKind.NO_REPLY, rank, cause);
   }
 }

@@ -28,10 +28,10 @@ class StopReportTest {
                     value(Outcome.STOPPED),
                     value(Outcome.STOPPED),
                     value(Outcome.ABORTED),
-                    new Reply.Failure<>(FailureKind.PROC_LOST, loss),
+                    new Reply.Failure<>(FailureKind.PROC_LOST, 3, loss),
                     value(Outcome.NOT_RUNNING),
                     new Reply.Failure<>(
-                        FailureKind.NO_REPLY, "train[5]: did not reply within 10000 ms"),
+                        FailureKind.NO_REPLY, 5, "train[5]: did not reply within 10000 ms"),
                     value(Outcome.STILL_RUNNING))),
             StopReportTest::actor,
             Duration.ofSeconds(5));

@@ -74,7 +74,7 @@ class ArchitectureTest {
               "internal.shell",
               "internal.process.."),
           "system",
-          packages("rootcause", "internal.controlplane.."),
+          packages("internal.rootcause", "internal.controlplane.."),
           "cluster",
           new String[] {
             "io.rankmesh",
@@ -116,7 +116,7 @@ class ArchitectureTest {
       strings = {
         "io.rankmesh.internal.controlplane.core..",
         "io.rankmesh.internal.history",
-        "io.rankmesh.rootcause",
+        "io.rankmesh.internal.rootcause",
         "io.rankmesh.stacks",
         "io.rankmesh.internal.host.core",
         "io.rankmesh.internal.link.core",
@@ -134,8 +134,21 @@ class ArchitectureTest {
                 "io.rankmesh.topology..",
                 "io.rankmesh.actor..",
                 "io.rankmesh.admin..",
-                "io.rankmesh.rootcause",
+                "io.rankmesh.internal.rootcause",
                 core))
+        .check(MAIN);
+  }
+
+  @Test
+  void onlyTheControlPlaneDecidesTheFirstCause() {
+    noClasses()
+        .that()
+        .doNotHaveFullyQualifiedName(ROOT + "internal.controlplane.core.health.Causes")
+        .and()
+        .resideOutsideOfPackage(ROOT + "internal.rootcause")
+        .should()
+        .dependOnClassesThat()
+        .haveSimpleName("RootCauses")
         .check(MAIN);
   }
 
@@ -261,7 +274,6 @@ class ArchitectureTest {
             ROOT + "topology",
             ROOT + "admin",
             ROOT + "compute",
-            ROOT + "rootcause",
             ROOT + "stacks");
     List<String> others =
         MAIN.that(resideInAnyPackage(api.toArray(new String[0]))).stream()

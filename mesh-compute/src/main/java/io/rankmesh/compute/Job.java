@@ -17,13 +17,19 @@ import io.rankmesh.MeshFailure;
 import io.rankmesh.Reply;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.actor.FailureKind;
+import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.StackTrace;
+import io.rankmesh.admin.WorldCause;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.compute.JobMember.Outcome;
 import io.rankmesh.compute.JobMember.Report;
 import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -341,7 +347,7 @@ final class Job {
 
   /** Waits for the members, so that the caller may stop the world without a race. */
   private Behavior<Command> succeed() {
-    ranks.reportResult(Optional.empty());
+    ranks.reportResult(WorldProblems.none());
     context.pipeToSelf(members.stop(), (report, failure) -> new Stopped());
     return Behaviors.receive(Command.class)
         .onMessage(Stopped.class, stopped -> Behaviors.stopped())
@@ -360,7 +366,7 @@ final class Job {
     procsRunning.ifPresent(awaited -> awaited.cancel(false));
     context.pipeToSelf(members.stop(), (report, failure) -> new Stopped());
     if (!result.isCancelled()) {
-      ranks.reportResult(Optional.of(describe(cause)));
+      ranks.reportResult(describe(cause));
     }
     result.completeExceptionally(cause);
     return Behaviors.receive(Command.class)
@@ -369,13 +375,18 @@ final class Job {
         .build();
   }
 
-  private String describe(RuntimeException failure) {
+  private WorldProblems describe(RuntimeException failure) {
     if (failure instanceof RankException rank && rank.getCause() != null) {
       StringWriter trace = new StringWriter();
       rank.getCause().printStackTrace(new PrintWriter(trace));
-      return ranks.id().proc(rank.rank()).actor(members.name(), 0) + ": " + trace;
+      ActorId member = ranks.id().proc(rank.rank()).actor(members.name(), 0);
+      StackTrace thrown =
+          StackTrace.of(trace.toString().lines().findFirst().orElse(""), trace.toString());
+      return WorldProblems.of(
+          RankFailure.ofActor(
+              member, thrown, Instant.EPOCH, "", 0)); // the control plane adds the rest
     }
-    return failure.getMessage();
+    return WorldProblems.of(new WorldCause.JobFailed(failure.getMessage()));
   }
 
   private Behavior<Command> onPostStop() {

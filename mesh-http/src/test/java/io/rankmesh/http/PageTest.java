@@ -111,7 +111,7 @@ class PageTest extends HttpTest {
   @DisplayName("the login URL logs in, and leaves the token in no address and no cookie")
   void logsIn() {
     browser.get(http.address().toString());
-    see("#connection", "token: missing");
+    see("#connection", "token is missing");
 
     load();
 

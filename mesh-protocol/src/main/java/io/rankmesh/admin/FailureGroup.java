@@ -40,8 +40,12 @@ public record FailureGroup(RankFailure first, RankSet ranks, Instant last) {
    * no other rank has failed in this way.
    */
   public String others() {
-    int more = ranks.size() - 1;
-    RankSet others = RankSet.of(ranks.stream().filter(rank -> rank != first.rank()));
+    return others(RankSet.of(ranks.stream().filter(rank -> rank != first.rank())));
+  }
+
+  /** Returns that text for these other ranks. */
+  public static String others(RankSet others) {
+    int more = others.size();
     return more < 1
         ? ""
         : ", and %s more %s (%s)".formatted(more, more == 1 ? "rank" : "ranks", others);

@@ -1,12 +1,10 @@
 package io.rankmesh.admin;
 
 import io.rankmesh.topology.ActorId;
-import io.rankmesh.topology.MalformedNameException;
 import io.rankmesh.topology.ProcId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -16,6 +14,7 @@ import java.util.regex.Pattern;
  * @param health how the proc exited; alive if only an actor has failed
  * @param actor the failed actor
  * @param thrown the exception that crashed the actor, or that the program printed before it exited
+ * @param origin whether another rank may have caused the failure
  * @param node the node of its host; empty if unknown
  * @param pid the process ID; 0 if unknown
  */
@@ -25,35 +24,13 @@ public record RankFailure(
     ProcHealth health,
     Optional<ActorId> actor,
     Optional<StackTrace> thrown,
+    ErrorOrigin origin,
     String node,
     long pid) {
   /** Number of output lines that are kept, each truncated. */
   private static final int MAX_OUTPUT = 5;
 
   private static final int MAX_LINE = 200;
-
-  private static final int SIGKILL = 9;
-
-  private static final Pattern PEER =
-      Pattern.compile(
-          "connection ?(was |has been |is |already )?(refused|reset|closed|aborted|lost|loss|failure)"
-              + "|broken ?pipe|socket (is )?closed|closedchannel|(?-i:[Pp]eers?(?![a-z]))"
-              + "|no route to host|(host|network) is unreachable"
-              + "|connect(ion)?(exception|error|reseterror)|closed (the )?connection|disconnect"
-              + "|timed?[ -]?out|deadline.?exceeded|no (answer|reply)|did not (answer|reply|respond|join)"
-              + "|can('t|not) (answer|reply|be reached)|could not be delivered"
-              + "|service unavailable|(?-i:UNAVAILABLE)|bad gateway"
-              + "|\\bremote (end|side|host|process)|\\bcancell?ed|cancellation|interrupted"
-              + "|\\b(worker|process|node|actor|rank|server)( \\S+)? (has |is |was )?"
-              + "(died|gone|lost|crashed|failure|went away|terminated)"
-              + "|dist(backend|network|store)error|\\bnccl|\\bgloo"
-              + "|processgroup|rendezvous|tcpstore|the world (was|no longer)|barrier|collective"
-              + "|heartbeat",
-          Pattern.CASE_INSENSITIVE);
-
-  private static final Pattern NAMED =
-      Pattern.compile(
-          "(proc |actor )?(?<name>(?<proc>[\\w-]+\\[\\d+])(\\.[\\w-]+\\[\\d+])?):? (?<why>.*)");
 
   /** Numbers, addresses and hashes, which differ between otherwise identical failures. */
   private static final Pattern VARIABLE =
@@ -64,7 +41,8 @@ public record RankFailure(
   public static RankFailure ofProc(
       ProcId proc, ProcHealth health, Instant reported, String node, long pid) {
     if (!(health instanceof ProcHealth.Exited exited)) {
-      return new RankFailure(proc, reported, health, Optional.empty(), Optional.empty(), node, pid);
+      return new RankFailure(
+          proc, reported, health, Optional.empty(), Optional.empty(), ErrorOrigin.OWN, node, pid);
     }
     ProcExit exit = exited.exit();
     boolean isOwn = health.lostHost().isEmpty(); // otherwise its output explains nothing
@@ -74,12 +52,15 @@ public record RankFailure(
         printed.subList(Math.max(0, printed.size() - MAX_OUTPUT), printed.size()).stream()
             .map(line -> line.length() <= MAX_LINE ? line : line.substring(0, MAX_LINE) + " ...")
             .toList();
+    ProcExit kept = new ProcExit(exit.outcome(), last);
+    Optional<StackTrace> thrown = StackTrace.find(printed);
     return new RankFailure(
         proc,
         exit.at().orElse(reported),
-        new ProcHealth.Exited(new ProcExit(exit.outcome(), last)),
+        new ProcHealth.Exited(kept),
         Optional.empty(),
-        StackTrace.find(printed),
+        thrown,
+        ErrorOrigin.of(kept, thrown),
         node,
         pid);
   }
@@ -93,53 +74,9 @@ public record RankFailure(
         new ProcHealth.Alive(),
         Optional.of(actor),
         Optional.of(thrown),
+        ErrorOrigin.of(thrown),
         node,
         pid);
-  }
-
-  /**
-   * Creates the failure that an error describes. Its time is unknown, so all such failures count as
-   * simultaneous.
-   *
-   * @param error text that starts with the name of an actor or proc
-   * @return empty if the text does not start with such a name
-   */
-  public static Optional<RankFailure> ofError(String error) {
-    Matcher named = NAMED.matcher(error.lines().findFirst().orElse(""));
-    if (!named.matches()) {
-      return Optional.empty();
-    }
-    String name = named.group("name");
-    String why = named.group("why");
-    try {
-      return Optional.of(
-          new RankFailure(
-              ProcId.parse(named.group("proc")),
-              Instant.EPOCH,
-              new ProcHealth.ConnectionFailure(why),
-              Optional.of(name).filter(any -> any.contains("].")).map(ActorId::parse),
-              Optional.of(new StackTrace(why, Optional.empty())),
-              "",
-              0));
-    } catch (MalformedNameException notAName) {
-      return Optional.empty();
-    }
-  }
-
-  /**
-   * Creates the failure of an actor from the report of a failed job.
-   *
-   * @return empty unless the report is the name of an actor, a colon, and a printed exception
-   */
-  public static Optional<RankFailure> ofReport(String report, Instant at) {
-    return ofError(report)
-        .flatMap(
-            named ->
-                named
-                    .actor()
-                    .map(
-                        actor ->
-                            ofActor(actor, StackTrace.of(named.errorText(), report), at, "", 0)));
   }
 
   /** Returns {@code 10.0.0.1:25521} for {@code akka://mesh@10.0.0.1:25521}. */
@@ -166,7 +103,8 @@ public record RankFailure(
     return how() + thrown.map(error -> ": " + error).orElse("");
   }
 
-  private String how() {
+  /** Returns the {@link #cause} without the exception. */
+  public String how() {
     if (actor.isPresent()) {
       return "failed";
     }
@@ -190,8 +128,13 @@ public record RankFailure(
             .map(code -> new ProcExit.Outcome.Exited(code).toString())
             .orElseGet(this::how);
     return exitCode().map(String::valueOf).orElse("")
-        + VARIABLE.matcher(how + ": " + evidence()).replaceAll("#")
+        + withoutNumbers(how + ": " + evidence())
         + thrown.flatMap(StackTrace::frame).filter(frame -> !isAboutPeer()).orElse("");
+  }
+
+  /** Masks what differs between the texts of identical failures. */
+  public static String withoutNumbers(String text) {
+    return VARIABLE.matcher(text).replaceAll("#");
   }
 
   /** Returns whether the rank only does not respond, and may return. */
@@ -207,21 +150,7 @@ public record RankFailure(
 
   /** Returns whether the error is about another process, such as a broken connection. */
   public boolean isAboutPeer() {
-    return PEER.matcher(errorText()).find();
-  }
-
-  /**
-   * Returns the text that describes the error: the exception, or else the last output. Empty for a
-   * process that was killed, because its output does not explain its exit.
-   */
-  public String errorText() {
-    if (health instanceof ProcHealth.Exited exited
-        && (exited.exit().outcome() instanceof ProcExit.Outcome.OutOfMemory
-            || exited.exit().outcome() instanceof ProcExit.Outcome.Signaled signaled
-                && signaled.signal() == SIGKILL)) {
-      return "";
-    }
-    return thrown.map(StackTrace::error).orElseGet(() -> String.join("\n", output()));
+    return origin == ErrorOrigin.PEER;
   }
 
   /** Returns the exit code of a process as a shell reports it. */

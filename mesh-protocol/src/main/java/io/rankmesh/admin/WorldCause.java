@@ -73,8 +73,19 @@ public sealed interface WorldCause {
     }
   }
 
-  /** A client has reported that its job or its driver has failed. */
+  /**
+   * A client has reported that its job or its driver has failed.
+   *
+   * @param message cut to the start of its first line
+   */
   record JobFailed(String message) implements WorldCause {
+    private static final int MAX_LENGTH = 1000;
+
+    public JobFailed {
+      String first = message.lines().findFirst().orElse("");
+      message = first.substring(0, Math.min(first.length(), MAX_LENGTH));
+    }
+
     @Override
     public String toString() {
       return message;

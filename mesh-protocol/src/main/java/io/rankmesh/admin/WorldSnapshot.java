@@ -123,11 +123,16 @@ public record WorldSnapshot(
 
   /** Returns the same world with other problems. */
   public WorldSnapshot with(WorldProblems otherProblems) {
+    return with(status, otherProblems);
+  }
+
+  /** Returns the same world with another status and other problems. */
+  public WorldSnapshot with(WorldStatus otherStatus, WorldProblems otherProblems) {
     return new WorldSnapshot(
         world,
         uid,
         shape,
-        status,
+        otherStatus,
         labels,
         hosts,
         procs,

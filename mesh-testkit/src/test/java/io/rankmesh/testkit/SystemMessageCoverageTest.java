@@ -9,6 +9,8 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldCause;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.Generation;
@@ -61,8 +63,8 @@ class SystemMessageCoverageTest {
         new SystemMessage.GetProgress(new Generation(TRAIN, 1), anyone()),
         new SystemMessage.Subscribe(SnapshotFilter.all(), false, anyone()),
         new SystemMessage.Unsubscribe(anyone()),
-        new SystemMessage.MarkFailed("id", "why"),
-        new SystemMessage.ReportResult(train, Optional.empty()),
+        new SystemMessage.MarkFailed("id", new WorldCause.JobFailed("why")),
+        new SystemMessage.ReportResult(train, WorldProblems.none()),
         new SystemMessage.ReadHistory(new HistoryQuery.AllFinished(), anyone()),
         new SystemMessage.JoinLocal(
             ONE,

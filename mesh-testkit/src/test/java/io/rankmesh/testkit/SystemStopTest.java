@@ -11,7 +11,9 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostStopResult;
@@ -190,7 +192,8 @@ class SystemStopTest {
         new SystemMessage.Subscribe(SnapshotFilter.all(), true, recorder.ref().narrow()));
     recorder.expectMessageClass(WorldEvent.Current.class);
     SystemMessage result =
-        new SystemMessage.ReportResult(plane.ref(TRAIN), Optional.of("interrupted"));
+        new SystemMessage.ReportResult(
+            plane.ref(TRAIN), WorldProblems.of(new WorldCause.JobFailed("interrupted")));
     plane.system.tell(result);
     recorder.expectMessage(result);
 

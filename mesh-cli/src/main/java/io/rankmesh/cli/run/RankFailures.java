@@ -12,16 +12,11 @@ import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.internal.view.ProblemsView;
 import io.rankmesh.internal.view.TextRenderer;
 import io.rankmesh.protocol.time.WallClock;
-import io.rankmesh.rootcause.RootCauses;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Reports which ranks of a program fail, in order, and determines the exit code of the run.
- * Thread-safe.
+ * Reports the failures of a program's ranks, and takes the exit code of the run from the control
+ * plane's first cause. Thread-safe.
  */
 final class RankFailures {
   private static final int FAILED = 1;
@@ -50,10 +45,11 @@ final class RankFailures {
   private final Executor delayed;
   private final Set<ProcId> restarted = new HashSet<>();
   private final Set<ProcId> completed = new HashSet<>();
-  private final Map<ProcId, WorldEvent.ProcJoined> joined = new HashMap<>();
-  private final Map<ProcId, RankFailure> failures = new LinkedHashMap<>();
+  private final Set<ProcId> joined = new HashSet<>();
+  private final Set<ProcId> lost = new HashSet<>();
   private final CompletableFuture<Done> cause = new CompletableFuture<>();
   private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
+  private WorldProblems causes = WorldProblems.none();
   private boolean isTerminating;
 
   /**
@@ -94,10 +90,7 @@ final class RankFailures {
   }
 
   synchronized boolean haveAllStarted() {
-    return Stream.of(joined.keySet(), completed, failures.keySet())
-            .flatMap(Set::stream)
-            .distinct()
-            .count()
+    return Stream.of(joined, completed, lost).flatMap(Set::stream).distinct().count()
         == spec.shape().size();
   }
 
@@ -127,8 +120,8 @@ final class RankFailures {
       }
     }
     reportKilled(ranks);
-    if (!failures.isEmpty()) {
-      complete(List.of());
+    if (failedRanks() > 0) {
+      complete(false);
     }
     boolean hasSucceeded = completed.size() == spec.shape().size();
     exitCode.complete(code.orElse(hasSucceeded ? 0 : StopRequest.TERMINATION.exitCode()));
@@ -149,65 +142,82 @@ final class RankFailures {
 
   synchronized void onEvent(WorldEvent event) {
     if (event instanceof WorldEvent.ProcJoined started) {
-      if (joined.put(started.proc(), started) != null) {
-        restarted.add(started.proc());
-      }
-      completed.remove(started.proc()); // a joint restart includes completed ranks
       onJoined(started.proc());
-    } else if (event instanceof WorldEvent.ProcLost lost && !lost.health().isStoppedOnRequest()) {
-      onLost(lost);
+    } else if (event instanceof WorldEvent.ProcLost loss && !loss.health().isStoppedOnRequest()) {
+      onLost(loss);
     } else if (event instanceof WorldEvent.ProcCompleted done) {
       completed.add(done.proc());
+    } else if (event instanceof WorldEvent.Live) {
+      causes = WorldProblems.none();
     } else if (event instanceof WorldEvent.Completed) {
       exitCode.complete(0);
-    } else if (event instanceof WorldEvent.Stopped) {
-      onStopped();
-    } else if (event instanceof WorldEvent.Failed failed) {
-      complete(restartsRanks() ? failed.causes().lines() : List.of());
-    } else if (event instanceof WorldEvent.Evicted evicted) {
-      complete(evicted.causes().lines());
+    } else if (event instanceof WorldEvent.WithCauses verdict) {
+      onVerdict(verdict);
     }
   }
 
+  private void onVerdict(WorldEvent.WithCauses verdict) {
+    if (!verdict.causes().isEmpty()
+        || failedRanks() == 0) { // the end of a world may have been missed
+      causes = verdict.causes();
+    }
+    if (verdict instanceof WorldEvent.Stopped) {
+      onStopped();
+    } else if (verdict instanceof WorldEvent.Failed || verdict instanceof WorldEvent.Evicted) {
+      complete(restartsRanks() || verdict instanceof WorldEvent.Evicted);
+    } else if (failedRanks() > 0) {
+      boolean isCertain =
+          causes.first().filter(first -> first.isAboutPeer() || first.isUnreachable()).isEmpty();
+      if (failFast) {
+        awaitCause(isCertain ? 0 : GRACES_FOR_CAUSE);
+      }
+    } else if (verdict instanceof WorldEvent.Unhealthy && !causes.isEmpty()) {
+      messages.say(causes + "; the job continues, because that may be temporary");
+    }
+  }
+
+  /** Ranks that are only unreachable have not failed. */
+  private long failedRanks() {
+    return causes.omitted()
+        + causes.groups().stream()
+            .filter(group -> !group.first().isUnreachable())
+            .flatMapToInt(group -> group.ranks().stream())
+            .distinct()
+            .count();
+  }
+
   private void onStopped() {
-    if (!isTerminating) {
-      String stopped = "world " + spec.id() + " was stopped by another command";
-      complete(failures.isEmpty() ? List.of(stopped) : List.of());
+    if (!isTerminating && !exitCode.isDone()) {
+      if (failedRanks() == 0) {
+        messages.say("world " + spec.id() + " was stopped by another command");
+      }
+      complete(false);
     }
   }
 
   private void onJoined(ProcId proc) {
-    if (failures.remove(proc) == null) {
+    if (!joined.add(proc)) {
+      restarted.add(proc);
+    }
+    completed.remove(proc); // a joint restart includes completed ranks
+    if (!lost.remove(proc)) {
       return;
     }
     if (spec.restartsAll()) {
-      failures.clear();
+      lost.clear();
       messages.say("all ranks were restarted");
     } else {
       messages.say(proc + " was restarted");
     }
   }
 
-  private void onLost(WorldEvent.ProcLost lost) {
-    Optional<WorldEvent.ProcJoined> start = Optional.ofNullable(joined.get(lost.proc()));
-    RankFailure failure =
-        RankFailure.ofProc(
-            lost.proc(),
-            lost.health(),
-            WallClock.now(),
-            start.map(WorldEvent.ProcJoined::node).orElse(""),
-            start.map(WorldEvent.ProcJoined::pid).orElse(0L));
-    failures.put(lost.proc(), failure);
-    if (failures.size() == 1) {
-      messages.sayAfter(lost.proc(), lost.proc() + " " + failure.cause());
-      if (failFast) {
-        awaitCause(GRACES_FOR_CAUSE);
-      } else if (!restartsRanks()) {
+  private void onLost(WorldEvent.ProcLost loss) {
+    if (lost.add(loss.proc()) && lost.size() == 1) {
+      RankFailure failure = RankFailure.ofProc(loss.proc(), loss.health(), WallClock.now(), "", 0);
+      messages.sayAfter(loss.proc(), loss.proc() + " " + failure.cause());
+      if (!failFast && !restartsRanks()) {
         delayed.execute(this::reportOthers);
       }
-    }
-    if (!failure.isAboutPeer()) {
-      cause.complete(Done.getInstance());
     }
   }
 
@@ -220,7 +230,7 @@ final class RankFailures {
   }
 
   private synchronized void reportOthers() {
-    int running = spec.shape().size() - failures.size() - completed.size();
+    int running = spec.shape().size() - lost.size() - completed.size();
     if (running > 0 && !exitCode.isDone()) {
       String others =
           running == 1
@@ -235,26 +245,27 @@ final class RankFailures {
   }
 
   /**
-   * Repeats the root cause, because the output of other ranks may have buried it.
+   * Repeats the first cause, because the output of other ranks may have buried it.
    *
-   * @param causes the causes according to the control plane, which tracks restarts; may be empty
+   * @param listsAll whether to list all causes, such as the restart limit
    */
-  private void complete(List<String> causes) {
+  private void complete(boolean listsAll) {
     if (exitCode.isDone()) {
       return;
     }
-    causes.forEach(messages::say);
-    WorldProblems problems = RootCauses.of(failures.values());
+    long failed = failedRanks();
     int all = spec.shape().size();
-    if (causes.isEmpty() && (failures.size() > 1 || failFast && !failures.isEmpty() && all > 1)) {
+    if (listsAll) {
+      causes.lines().forEach(messages::say);
+    } else if (failed > 1 || failFast && failed == 1 && all > 1) {
       messages.say(
           "%s of %s ranks %s failed\n%s"
               .formatted(
-                  failures.size(),
+                  failed,
                   all,
-                  failures.size() == 1 ? "has" : "have",
-                  TextRenderer.problems(ProblemsView.of(problems, spec.shape()))));
+                  failed == 1 ? "has" : "have",
+                  TextRenderer.problems(ProblemsView.of(causes, spec.shape()))));
     }
-    exitCode.complete(problems.first().flatMap(RankFailure::exitCode).orElse(FAILED));
+    exitCode.complete(causes.first().flatMap(RankFailure::exitCode).orElse(FAILED));
   }
 }

@@ -8,11 +8,14 @@ import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ProcTermination.Step;
+import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.internal.rootcause.RootCauses;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.WorldId;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,12 +31,44 @@ class RankFailuresTest {
 
   private final List<String> said = new ArrayList<>();
   private final List<Runnable> later = new ArrayList<>();
+  private final List<RankFailure> lost = new ArrayList<>();
+
+  @Test
+  @DisplayName("SA-12: an unreachable rank neither ends a job under --fail-fast nor gets the blame")
+  void anUnreachableRankHasNotFailed() {
+    RankFailures failures = failures(true);
+    ProcHealth silent = new ProcHealth.Unreachable();
+
+    failures.onEvent(new WorldEvent.ProcUnreachable(TRAIN.proc(0), silent));
+    failures.onEvent(
+        new WorldEvent.Unhealthy(
+            TRAIN,
+            WorldProblems.of(RankFailure.ofProc(TRAIN.proc(0), silent, Instant.EPOCH, "", 0))));
+    assertThat(later).isEmpty();
+    assertThat(failures.whenFailed()).isNotDone();
+    failures.onEvent(new WorldEvent.ProcReachable(TRAIN.proc(0)));
+    failures.onEvent(new WorldEvent.Live(TRAIN));
+    lose(failures, 1, new Outcome.Exited(3));
+    failures.onEvent(new WorldEvent.Stopped(TRAIN, RootCauses.of(lost)));
+
+    assertThat(failures.exitCode()).isCompletedWithValue(3);
+  }
+
+  @Test
+  void takesTheExitCodeFromTheControlPlaneIfEventsWereMissed() {
+    RankFailures failures = failures(false);
+    lose(failures(false), 2, new Outcome.Exited(7));
+
+    failures.onEvent(new WorldEvent.Failed(TRAIN, RootCauses.of(lost)));
+
+    assertThat(failures.exitCode()).isCompletedWithValue(7);
+  }
 
   @Test
   void saysThatOthersContinueIfTheyDo() {
     RankFailures failures = failures(false);
 
-    failures.onEvent(lost(1, new Outcome.Exited(3)));
+    lose(failures, 1, new Outcome.Exited(3));
     failures.onEvent(new WorldEvent.ProcCompleted(TRAIN.proc(0)));
     later.forEach(Runnable::run);
 
@@ -48,10 +83,10 @@ class RankFailuresTest {
     RankFailures failures = failures(false);
 
     for (int rank = 0; rank < 3; rank++) {
-      failures.onEvent(lost(rank, new Outcome.NotStarted("no such program: train.sh")));
+      lose(failures, rank, new Outcome.NotStarted("no such program: train.sh"));
     }
     later.forEach(Runnable::run);
-    failures.onEvent(new WorldEvent.Failed(TRAIN, WorldProblems.none()));
+    failures.onEvent(new WorldEvent.Failed(TRAIN, RootCauses.of(lost)));
 
     assertThat(lines())
         .startsWith(
@@ -64,7 +99,7 @@ class RankFailuresTest {
   void repeatsTheCauseWhenTheOthersWereEnded() {
     RankFailures failures = failures(true);
 
-    failures.onEvent(lost(1, new Outcome.Exited(3)));
+    lose(failures, 1, new Outcome.Exited(3));
     failures.onEvent(new WorldEvent.Stopped(TRAIN));
 
     assertThat(lines())
@@ -80,9 +115,9 @@ class RankFailuresTest {
   void letsThePeerOfAVictimExit() {
     RankFailures failures = failures(true);
 
-    failures.onEvent(lost(0, new Outcome.Exited(1), "Connection reset by peer"));
+    lose(failures, 0, new Outcome.Exited(1), "Connection reset by peer");
     assertThat(failures.whenFailed()).isNotDone();
-    failures.onEvent(lost(1, new Outcome.Exited(42), "shard 7 is corrupt"));
+    lose(failures, 1, new Outcome.Exited(42), "shard 7 is corrupt");
     assertThat(failures.whenFailed()).isDone();
     failures.onEvent(new WorldEvent.Stopped(TRAIN));
 
@@ -94,7 +129,7 @@ class RankFailuresTest {
   void doesNotWaitLongForThePeer() {
     RankFailures failures = failures(true);
 
-    failures.onEvent(lost(0, new Outcome.Exited(1), "Connection reset by peer"));
+    lose(failures, 0, new Outcome.Exited(1), "Connection reset by peer");
     for (int second = 0; second < 3; second++) {
       later.remove(0).run();
     }
@@ -108,8 +143,8 @@ class RankFailuresTest {
     String node = "akka://mesh@10.0.0.1:1";
     ProcAddress agent = new ProcAddress(node + "/system/mesh-proc#1");
 
-    failures.onEvent(lost(2, new Outcome.Exited(7)));
-    failures.onEvent(lost(0, new Outcome.Exited(1)));
+    lose(failures, 2, new Outcome.Exited(7));
+    lose(failures, 0, new Outcome.Exited(1));
     for (int rank = 0; rank < 3; rank++) {
       failures.onEvent(
           new WorldEvent.ProcJoined(
@@ -161,9 +196,12 @@ class RankFailuresTest {
     return new RankFailures(SPEC, failFast, said::add, later::add);
   }
 
-  private static WorldEvent lost(int rank, Outcome outcome, String... stderr) {
-    return new WorldEvent.ProcLost(
-        TRAIN.proc(rank), new ProcHealth.Exited(new ProcExit(outcome, List.of(stderr))));
+  /** Passes on the events with which the control plane reports an exit. */
+  private void lose(RankFailures failures, int rank, Outcome outcome, String... stderr) {
+    ProcHealth health = new ProcHealth.Exited(new ProcExit(outcome, List.of(stderr)));
+    lost.add(RankFailure.ofProc(TRAIN.proc(rank), health, Instant.EPOCH, "", 0));
+    failures.onEvent(new WorldEvent.ProcLost(TRAIN.proc(rank), health));
+    failures.onEvent(new WorldEvent.CausesChanged(TRAIN, RootCauses.of(lost)));
   }
 
   private List<String> lines() {

@@ -141,7 +141,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
 
   private static Reply<StopReport.Outcome> outcome(Reply<StopActorResult> reply) {
     if (reply instanceof Reply.Failure<StopActorResult> failure) {
-      return new Reply.Failure<>(failure.kind(), failure.cause());
+      return new Reply.Failure<>(failure.kind(), failure.rank(), failure.cause());
     }
     StopActorResult result = ((Reply.Value<StopActorResult>) reply).value();
     if (result instanceof StopActorResult.Timeout) {

@@ -81,15 +81,18 @@ record FailureDiagnosis(WorldClient world, Recipients recipients) {
     Map<Integer, Reply.Failure<R>> explained = new HashMap<>();
     for (int position : failed) {
       ActorId member = recipients.group().member(recipients.ranks()[position]);
+      Reply.Failure<R> failure = unexplained.get(position);
       ProcHealth health = dead.get(member.owner());
       if (health != null) {
-        String effect = "\n  so " + unexplained.get(position).cause();
+        String effect = "\n  so " + failure.cause();
         String cause = "proc " + member.owner() + " " + health + effect;
-        explained.put(position, new Reply.Failure<>(FailureKind.PROC_LOST, cause));
+        FailureKind kind =
+            health instanceof ProcHealth.Unreachable ? failure.kind() : FailureKind.PROC_LOST;
+        explained.put(position, new Reply.Failure<>(kind, failure.rank(), cause));
       } else {
         failureOf(member, agents.get(member))
-            .map(cause -> new Reply.Failure<R>(FailureKind.ACTOR_TERMINATED, cause))
-            .ifPresent(failure -> explained.put(position, failure));
+            .map(cause -> new Reply.Failure<R>(FailureKind.ACTOR_TERMINATED, failure.rank(), cause))
+            .ifPresent(precise -> explained.put(position, precise));
       }
     }
     return explained;

@@ -108,7 +108,7 @@ final class GatherState<R> {
       String cause = TerminationCause.ofProc(proc, health, recipients.member(position));
       FailureKind kind =
           health.isStoppedOnRequest() ? FailureKind.STOPPED_ON_REQUEST : FailureKind.PROC_LOST;
-      settle(position, new Reply.Failure<>(kind, cause));
+      settle(position, new Reply.Failure<>(kind, recipients.ranks()[position], cause));
     }
   }
 
@@ -167,7 +167,8 @@ final class GatherState<R> {
     }
     ActorId member = recipients.group().member(recipients.ranks()[position]);
     Reply.Failure<R> failure =
-        new Reply.Failure<>(reported.kind(), member + ": " + reported.cause());
+        new Reply.Failure<>(
+            reported.kind(), recipients.ranks()[position], member + ": " + reported.cause());
     if (failure.kind() == FailureKind.INVALID_REPLY || failure.kind() == FailureKind.REPLY_LOST) {
       settle(position, failure);
     } else if (recipients.areAgents()) {
@@ -182,11 +183,15 @@ final class GatherState<R> {
   }
 
   private Reply.Failure<R> failure(int position, FailureKind kind, String why) {
-    return new Reply.Failure<>(kind, recipients.member(position) + ": " + why);
+    return new Reply.Failure<>(
+        kind, recipients.ranks()[position], recipients.member(position) + ": " + why);
   }
 
   private Reply.Failure<R> failure(int position, TerminationCause cause) {
-    return new Reply.Failure<>(FailureKind.WORLD_TERMINATED, cause.of(recipients.member(position)));
+    return new Reply.Failure<>(
+        FailureKind.WORLD_TERMINATED,
+        recipients.ranks()[position],
+        cause.of(recipients.member(position)));
   }
 
   private boolean isNew(int position) {

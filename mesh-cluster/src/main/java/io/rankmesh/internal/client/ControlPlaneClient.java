@@ -16,7 +16,9 @@ import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.client.RetriedRequest.Request;
 import io.rankmesh.protocol.Timeouts;
@@ -64,9 +66,6 @@ public final class ControlPlaneClient {
 
   /** Maximum number of worlds for which {@link #whyMissing} remembers a stop. */
   private static final int MAX_STOPPED = 1_000;
-
-  /** Maximum length of the failure of a job, in characters, so that it fits into a frame. */
-  private static final int MAX_RESULT = 20_000;
 
   /**
    * Shared by the JVM, because actor names must be unique and an ActorSystem may be attached
@@ -391,16 +390,12 @@ public final class ControlPlaneClient {
   }
 
   /** Tells the recorders how a job has ended, at most once. */
-  public void reportResult(WorldRef world, Optional<String> failure) {
-    controlPlane.tell(new SystemMessage.ReportResult(world, failure.map(ControlPlaneClient::cut)));
+  public void reportResult(WorldRef world, WorldProblems failure) {
+    controlPlane.tell(new SystemMessage.ReportResult(world, failure));
   }
 
   public void markFailed(FinishedWorld world, String cause) {
-    controlPlane.tell(new SystemMessage.MarkFailed(world.id(), cut(cause)));
-  }
-
-  private static String cut(String text) {
-    return text.substring(0, Math.min(text.length(), MAX_RESULT));
+    controlPlane.tell(new SystemMessage.MarkFailed(world.id(), new WorldCause.JobFailed(cause)));
   }
 
   /** Returns the finished world with this id, or without one the newest of this name. */

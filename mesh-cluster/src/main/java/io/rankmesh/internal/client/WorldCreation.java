@@ -5,6 +5,7 @@ import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Environment.Ready;
 import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.client.Verdict.Failed;
@@ -14,11 +15,9 @@ import io.rankmesh.internal.client.Verdict.Outdated;
 import io.rankmesh.internal.client.Verdict.Pending;
 import io.rankmesh.internal.client.Verdict.Reached;
 import io.rankmesh.internal.client.WaitLimits.Timeout;
-import io.rankmesh.rootcause.RootCauses;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -31,10 +30,11 @@ import java.util.Set;
 final class WorldCreation implements Goal<Optional<WorldSnapshot>, WorldSnapshot> {
   private final WorldSpec spec;
   private final ClientSettings settings;
-  private final List<RankFailure> losses = new ArrayList<>();
+
   private final Set<ProcId> started = new HashSet<>();
   private List<String> missing = List.of();
   private boolean wasLive;
+  private boolean hasLostRank;
   private boolean hasTimedOutInSilence;
 
   WorldCreation(WorldSpec spec, ClientSettings settings) {
@@ -79,7 +79,11 @@ final class WorldCreation implements Goal<Optional<WorldSnapshot>, WorldSnapshot
       wasLive = true;
       return new Outdated<>();
     } else if (change instanceof WorldEvent.ProcLost lost && endsCreation(lost)) {
-      return onLoss(RankFailure.ofProc(lost.proc(), lost.health(), now, "", 0));
+      hasLostRank = true;
+    } else if (change instanceof WorldEvent.WithCauses verdict
+        && hasLostRank
+        && !verdict.causes().isEmpty()) {
+      return onLoss(verdict.causes());
     } else if (change instanceof WorldEvent.Failed failed && !haveProgramsStarted()) {
       String causes = TerminationCause.lines(failed.causes().lines());
       return new Failed<>(error("its programs failed before it was live:" + causes));
@@ -116,10 +120,11 @@ final class WorldCreation implements Goal<Optional<WorldSnapshot>, WorldSnapshot
   }
 
   /** If the error of a rank refers to a peer, that peer may have failed first. */
-  private Verdict<WorldSnapshot> onLoss(RankFailure loss) {
-    losses.add(loss);
-    String error = error(RootCauses.of(losses).toString());
-    return loss.isAboutPeer() ? new Failing<>(error) : new Failed<>(error);
+  private Verdict<WorldSnapshot> onLoss(WorldProblems causes) {
+    String error = error(causes.toString());
+    return causes.first().filter(RankFailure::isAboutPeer).isPresent()
+        ? new Failing<>(error)
+        : new Failed<>(error);
   }
 
   /** The ranks may start during an outage of the control plane, so the wait outlasts it. */

@@ -54,7 +54,7 @@ final class Archive {
   }
 
   /** Changes the outcome of a world from STOPPED to FAILED. */
-  void markFailed(String id, String cause) {
+  void markFailed(String id, WorldCause cause) {
     entries.replaceAll(
         entry -> {
           FinishedWorld world = entry.world();
@@ -67,7 +67,7 @@ final class Archive {
                   world.last(),
                   Outcome.FAILED,
                   world.exits(),
-                  WorldProblems.of(new WorldCause.JobFailed(cause)),
+                  WorldProblems.of(cause),
                   world.createdAt(),
                   world.finishedAt());
           return new Entry(failed, entry.history(), entry.bytes());

@@ -2,6 +2,7 @@ package io.rankmesh.internal.recorder;
 
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.Usage;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
@@ -70,11 +71,11 @@ final class MeshHistory {
   }
 
   /** Records the result of a job, unless its world has already finished. */
-  void jobEnded(Instant at, WorldId world, Optional<String> failure) {
+  void jobEnded(Instant at, WorldId world, WorldProblems failure) {
     Optional.ofNullable(existing.get(world)).ifPresent(known -> known.jobEnded(at, failure));
   }
 
-  void markFailed(String id, String cause) {
+  void markFailed(String id, WorldCause cause) {
     archive.markFailed(id, cause);
   }
 

@@ -1,12 +1,10 @@
 package io.rankmesh.internal.recorder;
 
-import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.FinishedWorld.Exit;
 import io.rankmesh.admin.FinishedWorld.Outcome;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
@@ -38,7 +36,7 @@ final class Recording {
   private WorldStatus status = new WorldStatus.AwaitingCreation();
   private WorldProblems causes = WorldProblems.none(); // since it was last up
   private Optional<Instant> overAt = Optional.empty();
-  private Optional<JobFailure> jobFailure = Optional.empty();
+  private WorldProblems jobFailure = WorldProblems.none();
   private Optional<LastState> last = Optional.empty();
 
   Recording(WorldId world, Instant createdAt) {
@@ -97,18 +95,11 @@ final class Recording {
   }
 
   /** A success clears the failure. A failure replaces an earlier one only if it names a rank. */
-  void jobEnded(Instant at, Optional<String> failure) {
-    Optional<JobFailure> next = failure.map(text -> JobFailure.of(text, at));
-    Optional<RankFailure> thrown = next.flatMap(JobFailure::thrown);
-    if (next.isEmpty() || jobFailure.isEmpty() || thrown.isPresent()) {
-      jobFailure = next;
+  void jobEnded(Instant at, WorldProblems failure) {
+    if (failure.isEmpty() || jobFailure.isEmpty() || failure.first().isPresent()) {
+      jobFailure = failure;
     }
-    thrown.ifPresent(
-        its -> {
-          FailedActor actor =
-              new FailedActor(its.actor().orElseThrow(), its.thrown().orElseThrow().toString(), at);
-          history.record(at, new WorldEvent.ActorFailed(actor));
-        });
+    failure.first().ifPresent(thrown -> history.failed(at, thrown));
   }
 
   void recordLastState(LastState state) {
@@ -129,10 +120,10 @@ final class Recording {
             .orElseGet(
                 () -> new WorldSnapshot(world, shape, status, labels, hosts, List.of(), List.of()));
     Outcome outcome = outcome(evictedFor.isPresent());
-    if (jobFailure.isPresent() && causes.first().isEmpty() && !status.isOver()) {
+    if (!jobFailure.isEmpty() && causes.first().isEmpty() && !status.isOver()) {
       outcome = Outcome.FAILED;
-      state = jobFailure.get().addTo(state);
-      causes = state.causes();
+      state = state.with(new WorldStatus.Failed(), jobFailure);
+      causes = jobFailure;
     }
     WorldProblems why =
         switch (outcome) {

@@ -13,13 +13,16 @@ import akka.actor.typed.ActorRefResolver;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.SynchronousKits;
+import io.rankmesh.internal.rootcause.RootCauses;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.StopReply;
@@ -48,7 +51,7 @@ import org.junit.jupiter.api.Test;
 class WorldCreationTest {
   private static final WorldId TRAIN = new WorldId("train");
   private static final ProcId FIRST = TRAIN.proc(0);
-  private static final WorldEvent LOST =
+  private static final WorldEvent.ProcLost LOST =
       new WorldEvent.ProcLost(
           FIRST, new ProcHealth.Exited(new ProcExit(new ProcExit.Outcome.Exited(1), List.of())));
 
@@ -119,7 +122,7 @@ class WorldCreationTest {
     subscription
         .subscriber()
         .tell(new WorldEvent.ProcUnreachable(FIRST, new ProcHealth.Unreachable()));
-    subscription.subscriber().tell(LOST);
+    lose(Events.causes(0, LOST.health()));
     answerStop();
     assertThatThrownBy(() -> get(result))
         .hasMessage("world train: proc train[0] exited with code 1");
@@ -246,8 +249,9 @@ class WorldCreationTest {
   void theCauseIsAwaited() {
     begin(SPEC.shape("slot=3"));
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
-    subscription.subscriber().tell(failed(0, "java.net.ConnectException: Connection refused"));
-    subscription.subscriber().tell(failed(2, "java.lang.Error: no model"));
+    RankFailure victim = failed(0, "java.net.ConnectException: Connection refused");
+    lose(WorldProblems.of(victim));
+    lose(RootCauses.of(List.of(victim, failed(2, "java.lang.Error: no model"))));
     answerStop();
     assertThatThrownBy(() -> get(result))
         .hasMessageStartingWith("world train: proc train[2] exited with code 1: java.lang.Error")
@@ -258,18 +262,23 @@ class WorldCreationTest {
   @DisplayName("SA-22: a creation does not wait for another cause for long")
   void aLostPeerIsACause() {
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
-    subscription.subscriber().tell(failed(0, "java.net.ConnectException: Connection refused"));
+    lose(WorldProblems.of(failed(0, "java.net.ConnectException: Connection refused")));
     TIME.timePasses(Duration.ofSeconds(1));
     answerStop();
     assertThatThrownBy(() -> get(result))
         .hasMessageStartingWith("world train: proc train[0] exited with code 1: java.net.Connect");
   }
 
-  private static WorldEvent failed(int rank, String error) {
+  private void lose(WorldProblems causes) {
+    RankFailure first = causes.first().orElseThrow();
+    subscription.subscriber().tell(new WorldEvent.ProcLost(first.proc(), first.health()));
+    subscription.subscriber().tell(new WorldEvent.CausesChanged(TRAIN, causes));
+  }
+
+  private static RankFailure failed(int rank, String error) {
     List<String> output = List.of(error, "\tat shop.Main.main(Main.java:5)");
-    return new WorldEvent.ProcLost(
-        TRAIN.proc(rank),
-        new ProcHealth.Exited(new ProcExit(new ProcExit.Outcome.Exited(1), output)));
+    ProcHealth health = new ProcHealth.Exited(new ProcExit(new ProcExit.Outcome.Exited(1), output));
+    return RankFailure.ofProc(TRAIN.proc(rank), health, Instant.EPOCH, "", 0);
   }
 
   @Test
@@ -316,7 +325,7 @@ class WorldCreationTest {
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
     subscription.subscriber().tell(Events.joined(1));
     ProcExit exit = new ProcExit(new ProcExit.Outcome.NotStarted("no such program"), List.of());
-    subscription.subscriber().tell(Events.lost(0, new ProcHealth.Exited(exit)));
+    lose(Events.causes(0, new ProcHealth.Exited(exit)));
     answerStop();
 
     assertThatThrownBy(() -> get(result))

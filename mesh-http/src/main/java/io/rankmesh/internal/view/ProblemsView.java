@@ -33,6 +33,7 @@ public record ProblemsView(
   /**
    * Ranks that have failed in the same way. Most components describe the first of them.
    *
+   * @param how the cause without the exception
    * @param lostHost the host with which the ranks were lost; the cause is then a whole sentence
    * @param last when the last of the ranks failed
    * @param followed the failures that this one has led to
@@ -44,6 +45,7 @@ public record ProblemsView(
       Optional<ActorId> actor,
       Instant at,
       String cause,
+      String how,
       Optional<String> lostHost,
       Optional<Integer> exitCode,
       Optional<String> error,
@@ -66,6 +68,7 @@ public record ProblemsView(
           first.actor(),
           first.at(),
           group.cause(),
+          first.lostHost().isPresent() ? group.cause() : first.how(),
           first.lostHost(),
           first.exitCode(),
           first.thrown().map(StackTrace::error),
@@ -80,7 +83,7 @@ public record ProblemsView(
     }
   }
 
-  /** Returns the view of failures that a client has observed. */
+  /** Returns the view of the causes in an event. */
   public static ProblemsView of(WorldProblems problems, Shape shape) {
     return of(problems, shape, RankSet.none());
   }

@@ -58,6 +58,10 @@ public enum Severity {
     return failures.last().plus(RECENT).isAfter(now);
   }
 
+  boolean hasFailures() {
+    return compareTo(RECENT_FAILURE) <= 0;
+  }
+
   boolean isHealthy() {
     return this == HEALTHY;
   }
@@ -70,11 +74,6 @@ public enum Severity {
     if (!status.isUp()) {
       return "";
     }
-    return switch (this) {
-      case FAILED, RANKS_LOST, RANKS_UNREACHABLE, ACTORS_FAILED, RECENT_FAILURE ->
-          "but had recent failures";
-      case OUTLIERS -> "but has outliers";
-      case STARTING, HEALTHY -> "";
-    };
+    return hasFailures() ? "but had recent failures" : this == OUTLIERS ? "but has outliers" : "";
   }
 }

@@ -91,6 +91,12 @@ public record WorldOverview(
         .toList();
   }
 
+  /** Returns whether the world is up, but has had failures a short time ago. */
+  @JsonProperty
+  public boolean recentFailures() {
+    return world.lastStatus().isUp() && severity.hasFailures();
+  }
+
   /** Returns whether nothing needs attention. */
   @JsonProperty
   public boolean healthy() {

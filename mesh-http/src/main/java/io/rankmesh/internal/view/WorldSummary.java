@@ -69,7 +69,7 @@ public record WorldSummary(
       Instant createdAt,
       Instant finishedAt,
       List<Exit> exits,
-      @JsonIgnore List<String> otherCauses) {
+      List<String> otherCauses) {
 
     static Ending of(FinishedWorld world) {
       return new Ending(

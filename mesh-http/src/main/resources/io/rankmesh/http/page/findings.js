@@ -22,7 +22,7 @@ export function isFailing({status, ranks, problems}) {
 
 /** A world that has recovered still needs attention for a while, as it may be in a crash loop. */
 function showsFailures(world) {
-  return isFailing(world) || world.headline.includes('failures');
+  return isFailing(world) || world.recentFailures;
 }
 
 /** Returns the outliers of a world, including the rank that replies last. */
@@ -48,19 +48,15 @@ export function evidence(world) {
   return [...new Set(world.outliers.map(({measure}) => measure).filter((measure) => measure))];
 }
 
-/** Returns the causes of a finished world that are not rank failures, such as a failed driver. */
-function otherCauses({causes = [], problems}) {
-  const isOfRank = (text) => problems.causes.some(({cause}) => text.includes(cause));
-  return causes.some(isOfRank) ? [] : causes;
-}
-
 /** Returns what failed first, in one line; empty if that is not known. */
 function cause(world) {
   const [first] = world.problems.causes;
   const subject = first && !first.lostHost ? (first.actor ?? first.proc) + ' ' : '';
   const outlier = subject && world.outliers.find(({ranks}) => numbers(ranks).includes(first.rank));
   const hint = outlier?.measure ? `; it ${outlier.text}` : '';
-  return otherCauses(world)[0] ?? (first ? subject + first.cause + hint : '');
+  const {causes = [], otherCauses = []} = world;
+  const isOfRank = first && !(causes.length > 0 && causes.length === otherCauses.length);
+  return isOfRank ? subject + first.cause + hint : (causes[0] ?? '');
 }
 
 /** Returns what is wrong with a world as a `claim`, and its `cause` if it is failing. */
@@ -94,7 +90,7 @@ function sliceName({name}, ranks) {
 export function findings(world, at) {
   const {causes, omitted} = world.problems;
   return [
-    otherCauses(world).map((text) => el('p', {class: 'cause'}, text)),
+    (world.otherCauses ?? []).map((text) => el('p', {class: 'cause'}, text)),
     causes.map((problem, index) =>
       showsFailures(world)
         ? failure(world, problem, index === 0 ? 'First failure' : 'Another failure')
@@ -128,13 +124,12 @@ function failure(world, problem, heading) {
           problem.pid > 0 && 'process ' + problem.pid,
         ]),
   ];
-  const [what, ...why] = problem.cause.split(': ');
   return el(
     'section',
     {'data-key': 'failure-' + problem.proc + problem.at, class: 'failure'},
     el('h3', {}, heading),
-    el('p', {class: 'cause'}, subject(world, problem), what),
-    el('p', {}, why.join(': ')),
+    el('p', {class: 'cause'}, subject(world, problem), problem.how),
+    el('p', {}, [problem.error, problem.frame].filter((part) => part).join(' at ')),
     el('p', {class: 'where'}, where.filter((part) => part).join(' · ')),
     problem.output.length > 0 &&
       el('pre', {tabindex: 0, 'aria-label': 'Latest output'}, problem.output.join('\n')),
@@ -194,7 +189,7 @@ function ending({exits, createdAt, finishedAt}) {
     ['Ran', `${time(createdAt)} to ${time(finishedAt)}`],
     ...exits
       .slice(0, MAX_EXITS)
-      .map(({ranks, text}) => [ranksText(ranks).replace('r', 'R'), text.replace(/^was /, '')]),
+      .map(({ranks, text}) => [ranksText(ranks).replace('r', 'R'), text]),
   ];
   return el(
     'section',

@@ -77,7 +77,7 @@ async function refresh() {
   } catch (error) {
     const needsToken = error.status === 401;
     element('access').hidden = !needsToken;
-    const why = needsToken ? error.message.split(';')[0] : error.message;
+    const why = needsToken ? 'The token is missing or wrong' : error.message;
     const age = overview ? ` Last updated at ${time(overview.at)}.` : '';
     say('connection', why + '.' + age);
   }

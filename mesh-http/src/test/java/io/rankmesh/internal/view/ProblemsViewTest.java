@@ -11,7 +11,7 @@ import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.rootcause.RootCauses;
+import io.rankmesh.internal.rootcause.RootCauses;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
 import java.time.Duration;

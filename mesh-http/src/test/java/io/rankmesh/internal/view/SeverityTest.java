@@ -11,7 +11,7 @@ import io.rankmesh.admin.StackTrace;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.rootcause.RootCauses;
+import io.rankmesh.internal.rootcause.RootCauses;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;

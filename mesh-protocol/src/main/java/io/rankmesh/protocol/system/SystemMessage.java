@@ -4,7 +4,9 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.host.ClusterNode;
@@ -198,13 +200,13 @@ public sealed interface SystemMessage extends MeshSerializable
    *
    * @param failure why the job has failed; empty if it has succeeded
    */
-  record ReportResult(WorldRef world, Optional<String> failure) implements Request {}
+  record ReportResult(WorldRef world, WorldProblems failure) implements Request {}
 
   /**
    * Changes the outcome of a finished world from stopped to failed. A client sends this message
    * once, and there is no reply. The control plane only forwards it to all recorders.
    */
-  record MarkFailed(String id, String cause) implements Request {}
+  record MarkFailed(String id, WorldCause cause) implements Request {}
 
   /**
    * Ends the events of a subscription. A client sends this message once, when the subscriber has

@@ -8,6 +8,7 @@ import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.internal.controlplane.Command.CreatorProbed;
 import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
 import io.rankmesh.internal.controlplane.core.DurableCommits;
@@ -164,8 +165,9 @@ final class Requests {
     if (worlds.procs().isEnding(result.world())) {
       return NO_REPLY;
     }
-    result.failure().ifPresent(report -> worlds.procs().jobFailed(report, setup.now()));
-    return () -> subscriptions.tellRecorders(result);
+    WorldProblems failure = worlds.procs().jobEnded(result.failure(), setup.now());
+    return () ->
+        subscriptions.tellRecorders(new SystemMessage.ReportResult(result.world(), failure));
   }
 
   private Runnable onSnapshot(SystemMessage.Snapshot request) {

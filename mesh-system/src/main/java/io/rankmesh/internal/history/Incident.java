@@ -1,28 +1,31 @@
 package io.rankmesh.internal.history;
 
 import io.rankmesh.admin.FailureGroup;
-import io.rankmesh.admin.Problem;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.TimelineEntry.Kind;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.internal.history.Entries.Entry;
-import io.rankmesh.rootcause.FailureHistory;
-import io.rankmesh.rootcause.RootCauses;
+import io.rankmesh.internal.rootcause.FailureHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
- * Failures that are close in time. They are summarized in a few entries, with the probable cause
- * first.
+ * Failures that are close in time. They are summarized in a few entries, and the control plane says
+ * which of them are consequences.
  */
 final class Incident {
   private static final int MAX_GROUPS = 4;
 
   private final FailureHistory failures = new FailureHistory();
   private final BitSet ranks = new BitSet();
+  private final Set<String> consequences = new HashSet<>(); // kinds of failures
   private final long from;
   private long to;
 
@@ -44,27 +47,48 @@ final class Incident {
     to = Math.max(to, end);
   }
 
+  /** Applies the control plane's latest verdict to the failures that it covers. */
+  void explain(WorldProblems verdict) {
+    for (FailureGroup own : failures.ended()) {
+      if (verdict.problems().stream().anyMatch(problem -> covers(problem.cause(), own.first()))) {
+        consequences.remove(own.first().kind());
+      } else if (verdict.groups().stream().anyMatch(group -> covers(group, own.first()))) {
+        consequences.add(own.first().kind());
+      }
+    }
+  }
+
+  private static boolean covers(FailureGroup group, RankFailure failure) {
+    return group.ranks().contains(failure.rank())
+        && group.first().actor().isPresent() == failure.actor().isPresent();
+  }
+
+  private boolean isConsequence(FailureGroup group) {
+    return consequences.contains(group.first().kind());
+  }
+
   long to() {
     return to;
   }
 
   List<Entry> entries() {
-    List<Problem> problems = RootCauses.ofGroups(failures.all()).problems();
-    Instant began = problems.get(0).first().at();
+    List<FailureGroup> groups =
+        failures.ended().stream()
+            .sorted(Comparator.comparing(this::isConsequence))
+            .limit(MAX_GROUPS)
+            .toList();
+    Instant began = groups.get(0).first().at();
     List<Entry> entries = new ArrayList<>();
     BitSet others = (BitSet) ranks.clone();
-    for (Problem problem : problems) {
-      for (FailureGroup group : problem.groups().toList()) {
-        BitSet failed = Ranks.bits(group.ranks());
-        if (entries.size() < MAX_GROUPS) {
-          String then = group.equals(problem.cause()) ? "" : "then ";
-          long first = time(began, group.first().at());
-          long last = time(began, group.last());
-          String topic = then + group.first().kind();
-          entries.add(new Entry(Kind.FAILURE, topic, first, last, failed, then + text(group)));
-          others.andNot(failed);
-        }
-      }
+    for (FailureGroup group : groups) {
+      BitSet failed = Ranks.bits(group.ranks());
+      String then = isConsequence(group) ? "then " : "";
+      long first = time(began, group.first().at());
+      long last = time(began, group.last());
+      entries.add(
+          new Entry(
+              Kind.FAILURE, then + group.first().kind(), first, last, failed, then + text(group)));
+      others.andNot(failed);
     }
     if (!others.isEmpty()) {
       entries.add(new Entry(Kind.FAILURE, "others", to, to, others, "failed in other ways"));

@@ -7,6 +7,7 @@ import io.rankmesh.admin.StackTrace;
 import io.rankmesh.admin.TimelineEntry;
 import io.rankmesh.admin.TimelineEntry.Kind;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.internal.history.Entries.Entry;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.RankSet;
@@ -42,8 +43,13 @@ final class Timeline {
 
   /** Records an event that is not a join. {@code at} is {@code now} on the wall clock. */
   void record(long now, Instant at, WorldEvent.Change event) {
+    if (event instanceof WorldEvent.WithCauses verdict) {
+      incident.ifPresent(open -> open.explain(verdict.causes()));
+    }
     if (event instanceof WorldEvent.ProcLost lost) {
       lost(now, at, lost);
+    } else if (event instanceof WorldEvent.ProcUnreachable silent) {
+      failed(now, RankFailure.ofProc(silent.proc(), silent.health(), at, "", 0));
     } else if (event instanceof WorldEvent.ActorFailed actor) {
       StackTrace thrown = new StackTrace(actor.failed().cause(), Optional.empty());
       failed(now, RankFailure.ofActor(actor.failed().actor(), thrown, actor.failed().at(), "", 0));
@@ -113,7 +119,7 @@ final class Timeline {
     }
   }
 
-  private void failed(long now, RankFailure failure) {
+  void failed(long now, RankFailure failure) {
     if (incident.filter(open -> now - open.to() <= CLOSE_MILLIS).isEmpty()) {
       closeIncident();
       incident = Optional.of(new Incident(now));
@@ -124,9 +130,11 @@ final class Timeline {
   }
 
   /** Records those failures of a snapshot whose events were missed. */
-  void failures(long now, Instant at, List<FailureGroup> groups) {
+  void failures(long now, Instant at, WorldProblems problems) {
     List<FailureGroup> missed =
-        groups.stream().filter(group -> group.first().at().isAfter(lastFailure)).toList();
+        problems.groups().stream()
+            .filter(group -> group.first().at().isAfter(lastFailure))
+            .toList();
     if (!missed.isEmpty()) {
       closeIncident();
       Instant first =
@@ -139,6 +147,7 @@ final class Timeline {
           .restore(now - Math.max(0, Duration.between(lastFailure, at).toMillis()), missed);
       isRecovering = true;
     }
+    incident.ifPresent(open -> open.explain(problems));
   }
 
   private void closeIncident() {

@@ -2,6 +2,7 @@ package io.rankmesh.internal.history;
 
 import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.Usage;
 import io.rankmesh.admin.UsageOutlier;
 import io.rankmesh.admin.WorldEvent;
@@ -80,13 +81,19 @@ public final class WorldHistory {
             || event instanceof WorldEvent.Evicted;
   }
 
+  /** Records a failure that has no event, because the world stays up. */
+  public void failed(Instant at, RankFailure failure) {
+    advance(at);
+    timeline.failed(now, failure);
+  }
+
   /** Catches up from a snapshot: the first one, or one after a gap in the events. Idempotent. */
   public void observe(Instant at, WorldSnapshot state) {
     advance(at);
     if (!isKnown) {
       timeline.world(now, "found", "recording began; earlier events may be missing");
     }
-    timeline.failures(now, at, state.problems().groups());
+    timeline.failures(now, at, state.problems());
     Map<Integer, String> hosts = new HashMap<>();
     state
         .hosts()
@@ -116,7 +123,7 @@ public final class WorldHistory {
       reset(rank);
     } else if (health instanceof ProcHealth.Completed) {
       completed(rank);
-    } else if (!(health instanceof ProcHealth.Alive)) {
+    } else if (!(health instanceof ProcHealth.Alive || health instanceof ProcHealth.Unreachable)) {
       latest.failed(rank);
     }
   }

@@ -15,7 +15,7 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.rootcause.RootCauses;
+import io.rankmesh.internal.rootcause.RootCauses;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.RankSet;
@@ -38,6 +38,18 @@ class TimelineTest {
     job.lose(3, exit(137));
     IntStream.range(4, 1000)
         .forEach(rank -> job.lose(rank, exit(1, "ConnectionError: connection closed by peer")));
+    job.record(
+        new WorldEvent.CausesChanged(
+            WORLD,
+            RootCauses.of(
+                List.of(
+                    RankFailure.ofProc(
+                        WORLD.proc(0),
+                        exit(1, "ConnectionError: connection closed by peer"),
+                        job.now(),
+                        "",
+                        0),
+                    RankFailure.ofProc(WORLD.proc(3), exit(137), job.now(), "", 0)))));
     List<String> before = job.lines();
     job.record(new WorldEvent.Evicted(WORLD, WorldProblems.none()));
 

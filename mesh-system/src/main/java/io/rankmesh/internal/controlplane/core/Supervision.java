@@ -4,6 +4,7 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.internal.controlplane.core.health.Causes;
 import io.rankmesh.internal.controlplane.core.reconcile.Launcher;
 import io.rankmesh.internal.controlplane.core.routing.Routing;
@@ -67,13 +68,21 @@ public record Supervision(
         .ifPresent(world -> world.publish(new WorldEvent.Checkpointed(proc, checkpoint)));
   }
 
-  /** Records the exception of a job's function. The ranks keep running, so the world stays up. */
-  public void jobFailed(String report, Instant now) {
-    Optional<RankFailure> thrown = RankFailure.ofReport(report, now);
-    thrown
-        .flatMap(failure -> state.slot(failure.proc()))
-        .filter(slot -> worldOf(slot).status().isUp())
-        .ifPresent(slot -> worldOf(slot).failures().addHandled(slot.failure(thrown.get())));
+  /**
+   * Records the exception of a job's function. The ranks keep running, so the world stays up.
+   *
+   * @return the reported failure with its time, node and process ID
+   */
+  public WorldProblems jobEnded(WorldProblems reported, Instant now) {
+    Optional<ProcSlot> slot = reported.first().flatMap(thrown -> state.slot(thrown.proc()));
+    if (slot.isEmpty()) {
+      return reported;
+    }
+    RankFailure failure = slot.get().failure(reported.first().orElseThrow(), now);
+    if (worldOf(slot.get()).status().isUp()) {
+      worldOf(slot.get()).failures().addHandled(failure);
+    }
+    return WorldProblems.of(failure);
   }
 
   /** Returns whether a world is being stopped or has terminated, which makes its jobs fail. */
@@ -251,6 +260,8 @@ public record Supervision(
     RankState next =
         isCompleted ? new Completed(slot.joined()) : new Lost(health, slot.joined(), hadJoined);
     world.ranks().transition(slot, next);
+    Optional<Instant> silentSince = world.failures().unreachableSince(slot.rank());
+    world.failures().reachable(slot.rank());
     if (!isFailure(world, slot, health)) {
       return;
     }
@@ -258,7 +269,6 @@ public record Supervision(
       world.publish(new WorldEvent.ProcCompleted(slot.proc()));
       return;
     }
-    Optional<Instant> silentSince = world.failures().unreachableSince(slot.rank());
     Instant at = health instanceof ProcHealth.Expired ? silentSince.orElse(now) : now;
     world.failures().add(slot.failure(health, at));
     world.publish(new WorldEvent.ProcLost(slot.proc(), health));

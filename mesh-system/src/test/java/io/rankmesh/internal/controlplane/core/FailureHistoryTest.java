@@ -3,15 +3,19 @@ package io.rankmesh.internal.controlplane.core;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.StackTrace;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.internal.rootcause.FailureHistory;
+import io.rankmesh.internal.rootcause.RootCauses;
 import io.rankmesh.protocol.system.Recovery;
-import io.rankmesh.rootcause.FailureHistory;
-import io.rankmesh.rootcause.RootCauses;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.Shape;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -160,6 +164,71 @@ class FailureHistoryTest {
   }
 
   @Test
+  @DisplayName("SA-12: a rank that was unreachable is not blamed once it has completed")
+  void aCompletedRankIsNotUnreachable() {
+    programsOnTwoHosts();
+    scene.unreachable("q:1");
+    scene.exits(TRAIN.proc(1), 0); // its report overtakes the failure detector
+    scene.reachable("q:1");
+    scene.passes(Duration.ofSeconds(30));
+    scene.exits(TRAIN.proc(0), 3);
+
+    assertThat(scene.snapshot(TRAIN).causes()).hasToString("proc train[0] exited with code 3");
+  }
+
+  @Test
+  @DisplayName("SA-12: a crash comes before a rank that is only unreachable")
+  void aCrashComesBeforeAnUnreachableRank() {
+    programsOnTwoHosts();
+    scene.unreachable("q:1");
+    scene.passes(Duration.ofSeconds(2));
+    scene.exits(TRAIN.proc(0), 3);
+
+    assertThat(scene.snapshot(TRAIN).causes().first().flatMap(RankFailure::exitCode)).contains(3);
+  }
+
+  @Test
+  @DisplayName("a failure from which the world has recovered is not the cause of a later outage")
+  void aRecoveredFailureExplainsNoOutage() {
+    aWorldOfTwo(RESPAWN);
+    scene.exits(TRAIN.proc(0), 1);
+    scene.join(TRAIN, 2);
+    scene.passes(Duration.ofMinutes(5));
+    scene.unreachable(Given.ownNode(TRAIN.proc(1)));
+
+    assertThat(scene.snapshot(TRAIN).causes())
+        .hasToString("proc train[1] is unreachable: its node does not respond");
+  }
+
+  @Test
+  @DisplayName("a crash comes before a host that fell silent afterwards")
+  void aLostHostIsDatedOnce() {
+    programsOnTwoHosts();
+    scene.exits(TRAIN.proc(0), 3);
+    scene.passes(Duration.ofSeconds(30));
+    scene.unreachable("q:1");
+    scene.passes(Duration.ofSeconds(20));
+    scene.removed("q:1");
+
+    assertThat(scene.snapshot(TRAIN).causes().lines())
+        .containsExactly("proc train[0] exited with code 3", "host q:1 was lost with rank 1");
+  }
+
+  @Test
+  @DisplayName(
+      "SA-18: the last event has the causes of the last state, with those reported during the stop")
+  void theEndCarriesTheCauses() {
+    aWorldOfTwo(new Recovery.Evict());
+    scene.exits(TRAIN.proc(0), exit(scene.now, "java.io.IOException: Broken pipe"));
+    scene.stop(TRAIN);
+    scene.exits(TRAIN.proc(1), exit(scene.now, "java.lang.Error: a"));
+    scene.hostAnswers("p", Optional.of(TRAIN));
+
+    WorldEvent.Stopped end = (WorldEvent.Stopped) scene.events().get(scene.events().size() - 1);
+    assertThat(end.causes().first().map(RankFailure::rank)).contains(1);
+  }
+
+  @Test
   @DisplayName("with too many different failures, errors about peers are discarded first")
   void theHistoryIsBounded() {
     FailureHistory history = new FailureHistory();
@@ -253,10 +322,10 @@ class FailureHistoryTest {
   void aFailedJobIsKnown() {
     aWorldOfFourOnTwoHosts();
 
-    scene
-        .worlds
-        .procs()
-        .jobFailed("train[3].job[0]: java.lang.Error: a\n\tat a.B.c(B.java:1)", scene.now);
+    StackTrace error = new StackTrace("java.lang.Error: a", Optional.of("a.B.c(B.java:1)"));
+    RankFailure thrown =
+        RankFailure.ofActor(TRAIN.proc(3).actor("job", 0), error, Instant.EPOCH, "", 0);
+    scene.worlds.procs().jobEnded(WorldProblems.of(thrown), scene.now);
 
     assertThat(scene.status(TRAIN).isUp()).isTrue();
     assertThat(scene.snapshot(TRAIN).problems().lines())
@@ -273,6 +342,16 @@ class FailureHistoryTest {
       scene.join(
           Given.request(TRAIN.proc(rank), scene.startOf(TRAIN.proc(rank)), rank < 2 ? "p" : "q"));
     }
+  }
+
+  private void programsOnTwoHosts() {
+    scene.poolHosts("p:1", "q:1");
+    scene.create(
+        Given.worldSpec(
+            TRAIN, Shape.of(2), 1, new Environment.Exec("train.py", List.of()), Labels.none()));
+    scene.portIsFound(29_500);
+    scene.join(Given.request(TRAIN.proc(0), scene.startOf(TRAIN.proc(0)), "p:1"));
+    scene.join(Given.request(TRAIN.proc(1), scene.startOf(TRAIN.proc(1)), "q:1"));
   }
 
   private List<Integer> lostRanks() {

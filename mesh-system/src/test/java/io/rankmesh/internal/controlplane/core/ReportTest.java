@@ -64,7 +64,11 @@ class ReportTest {
     scene.reports(report(FIRST, ALIVE, failed("boom"), failed("bang"), failed("boom", 5)));
     scene.reports(report(FIRST, ALIVE, failed("bang")));
 
-    assertThat(scene.events()).containsExactly(failureEvent("bang", 0), failureEvent("boom", 5));
+    assertThat(scene.events())
+        .containsExactly(
+            failureEvent("bang", 0),
+            failureEvent("boom", 5),
+            new WorldEvent.CausesChanged(TRAIN, scene.snapshot(TRAIN).causes()));
   }
 
   @Test
@@ -188,7 +192,7 @@ class ReportTest {
     scene.reports(report(FIRST, silent));
 
     assertThat(unhealthy().get(0).health()).isEqualTo(silent);
-    assertThat(scene.events()).startsWith(new WorldEvent.ProcLost(FIRST, silent));
+    assertThat(scene.events()).startsWith(new WorldEvent.ProcUnreachable(FIRST, silent));
   }
 
   @Test
@@ -202,7 +206,9 @@ class ReportTest {
     assertThat(unhealthy().get(0).health()).isInstanceOf(ProcHealth.Exited.class);
     assertThat(scene.events())
         .as("the loss is reported once")
-        .containsExactly(failureEvent("late", 0));
+        .containsExactly(
+            failureEvent("late", 0),
+            new WorldEvent.CausesChanged(TRAIN, scene.snapshot(TRAIN).causes()));
   }
 
   @Test
@@ -239,7 +245,12 @@ class ReportTest {
   @DisplayName("an actor's failure that is reported during the stop is in the last state")
   void aFailureBeforeTheStopIsKept() {
     scene.stop(TRAIN);
-    scene.reports(report(FIRST, ALIVE, failed("on fire"), failed("loader", "Connection reset", 1)));
+    scene.reports(
+        report(
+            FIRST,
+            ALIVE,
+            failed("on fire"),
+            failed("loader", "java.net.SocketException: Connection reset", 1)));
     scene.removed("p");
     scene.graceIsOver(TRAIN);
 

@@ -53,6 +53,7 @@ class SeverityTest {
         List.of(
             ALIVE.getClass(),
             health("unreachable").getClass(),
+            health("removed").getClass(),
             health("failure").getClass(),
             health("exited").getClass(),
             health("completed").getClass());

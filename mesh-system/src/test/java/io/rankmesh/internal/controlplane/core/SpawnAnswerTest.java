@@ -3,7 +3,6 @@ package io.rankmesh.internal.controlplane.core;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.protocol.Refusal;
@@ -43,7 +42,9 @@ class SpawnAnswerTest {
         .containsExactly(
             "lost before it joined: it could not be started: host on p: it is stopping; start them"
                 + " on another host");
-    assertThat(scene.events()).hasSize(2).allMatch(WorldEvent.ProcLost.class::isInstance);
+    assertThat(scene.events())
+        .map(event -> event.getClass().getSimpleName())
+        .containsExactly("ProcLost", "ProcLost", "CausesChanged");
     assertThat(scene.deadlines()).containsExactly(new Deadline.Eviction(TRAIN));
   }
 

@@ -117,8 +117,9 @@ public record ProcSlot(
   }
 
   /** Returns the failure of an actor on this proc, with the node and process ID. */
-  public RankFailure failure(RankFailure of) {
-    return new RankFailure(proc, of.at(), of.health(), of.actor(), of.thrown(), node(), pid());
+  public RankFailure failure(RankFailure of, Instant now) {
+    return new RankFailure(
+        proc, now, of.health(), of.actor(), of.thrown(), of.origin(), node(), pid());
   }
 
   private String node() {

@@ -1,4 +1,4 @@
-package io.rankmesh.rootcause;
+package io.rankmesh.internal.rootcause;
 
 import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.RankFailure;
@@ -51,12 +51,16 @@ public final class FailureHistory {
 
   /** Adds a failure. The first one after the world was LIVE replaces all earlier ones. */
   public void add(RankFailure failure) {
+    forgetRecovered();
+    store(failure);
+  }
+
+  private void forgetRecovered() {
     if (hasRecovered) {
       kinds.clear();
       omitted = 0;
       hasRecovered = false;
     }
-    store(failure);
   }
 
   /** Adds a failure after which the world stays LIVE. The next failure replaces it. */
@@ -96,6 +100,7 @@ public final class FailureHistory {
 
   /** Adds a rank that does not respond. It may respond again. */
   public void unreachable(RankFailure failure) {
+    forgetRecovered();
     hasChanged |= unreachable.putIfAbsent(failure.rank(), failure) == null;
   }
 

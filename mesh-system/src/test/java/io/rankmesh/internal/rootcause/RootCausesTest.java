@@ -1,4 +1,4 @@
-package io.rankmesh.rootcause;
+package io.rankmesh.internal.rootcause;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -66,12 +66,12 @@ class RootCausesTest {
   }
 
   @Test
-  @DisplayName("the loss of a host comes before the failures that were reported earlier")
+  @DisplayName("a lost host explains earlier errors about peers")
   void aLostHostExplainsTheOthers() {
     WorldProblems problems =
         RootCauses.of(
             List.of(
-                exited(0, 0, "java.lang.Error: no more input"),
+                exited(0, 25_000, "java.lang.Error: no more input"),
                 exited(1, 10, "java.io.IOException: Broken pipe"),
                 lost(4, new ProcHealth.Expired(), 20_000),
                 lost(5, new ProcHealth.Expired(), 20_000)));
@@ -84,13 +84,14 @@ class RootCausesTest {
   }
 
   @Test
-  @DisplayName("a failure that names another failed rank follows from it")
-  void aNamedRankIsTheCause() {
+  @DisplayName("the errors of asks and collectives follow from the failure of an actor")
+  void aFailedActorExplainsFailedRequests() {
     WorldProblems problems =
         RootCauses.of(
             List.of(
-                actorFailed(0, 0, "shop.NoAnswer: train[2].loader[0]: failed: no such table"),
-                actorFailed(1, 5, "shop.NoAnswer: rank 2 is gone"),
+                actorFailed(
+                    0, 0, "io.rankmesh.MeshException: train[2].loader[0]: failed: no such table"),
+                actorFailed(1, 5, "io.rankmesh.compute.RankException: rank 2 is gone"),
                 actorFailed(2, 9, "java.sql.SQLException: no such table"),
                 actorFailed(3, 10, "java.lang.ArithmeticException: / by zero")));
 
@@ -211,7 +212,7 @@ class RootCausesTest {
         RootCauses.of(
             List.of(
                 exited(1, 10, "java.net.ConnectException: Connection refused"),
-                exited(0, 20, "java.util.concurrent.TimeoutException"),
+                exited(0, 20, "java.net.SocketTimeoutException"),
                 exited(2, 3_600_000, "java.lang.Error: much later")));
 
     assertThat(problems.problems())
@@ -245,14 +246,10 @@ class RootCausesTest {
         "BrokenPipeError: [Errno 32] Broken pipe",
         "io.rankmesh.MeshException: train[9].a[0] did not reply within 5000 ms",
         "http.client.RemoteDisconnected: Remote end closed connection without response",
-        "urllib.error.HTTPError: HTTP Error 503: Service Unavailable",
         "io.grpc.StatusRuntimeException: DEADLINE_EXCEEDED: after 9.9 s",
-        "mpi4py.MPI.Exception: MPI_ERR_PROC_FAILED: Process Failure",
-        "shop.PeerGone: no more data",
-        "ray.exceptions.ActorDiedError: The actor died unexpectedly before finishing this task",
         "java.util.concurrent.CancellationException",
-        "psycopg2.OperationalError: server closed the connection unexpectedly",
-        "shop.NoData: worker 2 sends nothing"
+        "mpi4py.MPI.Exception: MPI_ERR_PROC_FAILED: Process Failure",
+        "java.util.concurrent.CompletionException: java.net.SocketException: Connection reset"
       })
   @DisplayName("errors about peers follow from an earlier failure")
   void errorsAboutPeersAreSymptoms(String error) {
@@ -260,6 +257,28 @@ class RootCausesTest {
         RootCauses.of(List.of(exited(1, 0, error), exited(2, 500, "ValueError: no data")));
 
     assertThat(problems.first().orElseThrow().rank()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ValueError: timeout must be positive",
+        "KeyError: 'barrier_height'",
+        "ValueError: Connection reset by peer",
+        "RuntimeError: unknown backend nccl or gloo",
+        "AssertionError: rank 2 has no shard, see train[2]",
+        "TimeoutError: the data set took too long",
+        "shop.PeerGone: no heartbeat in the ECG",
+        "java.lang.IllegalArgumentException: java.net.SocketException is not retried"
+      })
+  @DisplayName("the words of an error do not make it a consequence of a later failure")
+  void wordsDecideNothing(String error) {
+    ProcHealth printed = killed(new ProcExit.Outcome.Exited(3), error);
+    for (RankFailure first : List.of(exited(1, 0, error), lost(1, printed, 0))) {
+      WorldProblems problems = RootCauses.of(List.of(first, exited(2, 500, "ValueError: no data")));
+
+      assertThat(problems.first()).contains(first);
+    }
   }
 
   @Test

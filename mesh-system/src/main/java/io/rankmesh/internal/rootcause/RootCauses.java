@@ -1,5 +1,6 @@
-package io.rankmesh.rootcause;
+package io.rankmesh.internal.rootcause;
 
+import io.rankmesh.admin.ErrorOrigin;
 import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.Problem;
 import io.rankmesh.admin.ProcExit;
@@ -16,30 +17,26 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
- * Distinguishes root causes from the failures that they trigger.
+ * Distinguishes root causes from the failures that they trigger. Only the control plane calls it.
  *
- * <p>A failure is a <em>symptom</em> if its error refers to another process: a broken connection, a
- * timeout, a PyTorch collective operation, or another rank that has failed. Programs can word their
- * errors in any way, so there is a second rule: if many ranks fail with one type of error while a
- * single rank fails differently, those are symptoms too, unless they point to a defect of the
- * program or its installation. All other failures are causes.
+ * <p>A failure is a <em>symptom</em> if its {@link ErrorOrigin} is a peer. Few errors can be
+ * recognized, so there is a second rule: if many ranks fail with one type of error while a single
+ * rank fails differently, those are symptoms too, unless their origin is the rank itself. All other
+ * failures are causes.
  *
- * <p>A symptom is attributed to the failed rank that its error names, or else to the earliest cause
- * before it. Reports may be late, so a cause may also be slightly more recent than its symptom. A
- * symptom without such a cause is a cause itself.
+ * <p>A symptom is attributed to the earliest cause before it. Reports may be late, so a cause may
+ * also be slightly more recent than its symptom. A symptom without such a cause is a cause itself.
  *
- * <p>Causes are ordered by time. Lost hosts and unresponsive processes are detected late, so they
- * are backdated. No failure is omitted.
+ * <p>Causes are ordered by time, except that ranks that are only unreachable come last. No failure
+ * is omitted.
  */
 public final class RootCauses {
   /** How much later than its symptom a cause may be reported. */
   private static final Duration LATE = Duration.ofSeconds(10);
 
-  /** How long it takes to detect the loss of a host. */
+  /** How much sooner than the failure detector a peer may notice that a host is gone. */
   private static final Duration HOST_DETECTION = Duration.ofMinutes(1);
 
   /** A failed actor does not crash its proc, so it does not explain procs that exit much later. */
@@ -47,17 +44,6 @@ public final class RootCauses {
 
   /** Minimum ratio at which the more frequent of two kinds of errors may follow from the other. */
   private static final int CROWD = 3;
-
-  private static final Pattern OWN_DEFECT =
-      Pattern.compile(
-          "ClassNotFound|NoClassDefFound|NoSuchMethodError|UnsupportedClassVersion|LinkageError"
-              + "|ExceptionInInitializer|OutOfMemoryError|MemoryError|ImportError"
-              + "|ModuleNotFoundError|SyntaxError|IndentationError|(?i:command not found|usage:)");
-
-  private static final Pattern OTHER_RANK =
-      Pattern.compile(
-          "\\b([A-Za-z_][\\w-]*)\\[(\\d{1,9})\\]|\\b(?:rank|worker|peer):? ?(\\d{1,9})\\b",
-          Pattern.CASE_INSENSITIVE);
 
   private RootCauses() {}
 
@@ -79,16 +65,14 @@ public final class RootCauses {
             .min(Comparator.naturalOrder());
     Comparator<FailureGroup> order =
         Comparator.comparing((FailureGroup group) -> isOver(group, firstEnd))
+            .thenComparing(group -> group.first().isUnreachable())
             .thenComparing(RootCauses::began)
             .thenComparing(group -> group.first().proc());
     List<FailureGroup> sorted = failures.stream().sorted(order).toList();
     Map<FailureGroup, List<FailureGroup>> causes = new LinkedHashMap<>();
     List<FailureGroup> aboutPeer = new ArrayList<>();
-    List<FailureGroup> aboutRank = new ArrayList<>();
     for (FailureGroup group : sorted) {
-      if (named(group, sorted).isPresent()) {
-        aboutRank.add(group);
-      } else if (group.first().isAboutPeer()) {
+      if (group.first().isAboutPeer()) {
         aboutPeer.add(group);
       } else {
         causes.put(group, new ArrayList<>());
@@ -97,10 +81,11 @@ public final class RootCauses {
     List<FailureGroup> crowds = crowds(causes.keySet());
     causes.keySet().removeAll(crowds);
     aboutPeer.addAll(crowds);
-    aboutPeer.addAll(aboutRank);
+
     for (FailureGroup symptom : aboutPeer) {
-      named(symptom, causes.keySet())
-          .or(() -> causes.keySet().stream().filter(c -> mayCause(c, symptom)).findFirst())
+      causes.keySet().stream()
+          .filter(cause -> mayCause(cause, symptom))
+          .findFirst()
           .ifPresentOrElse(
               cause -> causes.get(cause).add(symptom),
               () -> causes.put(symptom, new ArrayList<>()));
@@ -123,7 +108,7 @@ public final class RootCauses {
         && exited.exit().outcome() instanceof ProcExit.Outcome.Unresponsive silent) {
       return at.minus(silent.after());
     }
-    return group.first().health() instanceof ProcHealth.Expired ? at.minus(HOST_DETECTION) : at;
+    return at;
   }
 
   /** Returns the groups whose errors are frequent, if another error at that time is not. */
@@ -175,7 +160,7 @@ public final class RootCauses {
             || group.first().isAboutToExit()
             || group.first().health() instanceof ProcHealth.Exited exited
                 && exited.exit().outcome() instanceof ProcExit.Outcome.Exited;
-    return hasEndedItself && !OWN_DEFECT.matcher(group.first().errorText()).find();
+    return hasEndedItself && group.first().origin() != ErrorOrigin.OWN;
   }
 
   private static boolean isAtSameTime(FailureGroup cause, FailureGroup symptom) {
@@ -183,36 +168,9 @@ public final class RootCauses {
   }
 
   private static boolean mayCause(FailureGroup cause, FailureGroup symptom) {
-    return !began(cause).isAfter(symptom.first().at().plus(LATE));
-  }
-
-  /** Returns the group of the failed rank that the error of another group names. */
-  private static Optional<FailureGroup> named(
-      FailureGroup group, Collection<FailureGroup> failures) {
-    RankFailure failure = group.first();
-    Matcher names = OTHER_RANK.matcher(failure.errorText());
-    while (names.find()) {
-      boolean isOfWorld =
-          names.group(1) == null || names.group(1).equals(failure.proc().world().name());
-      int rank = Integer.parseInt(names.group(1) == null ? names.group(3) : names.group(2));
-      if (isOfWorld && rank != failure.rank()) {
-        Optional<FailureGroup> named =
-            failures.stream()
-                .filter(other -> other.ranks().contains(rank) && isExplanation(other, group))
-                .findFirst();
-        if (named.isPresent()) {
-          return named;
-        }
-      }
-    }
-    return Optional.empty();
-  }
-
-  /** An error can name a rank that fails because of it, so the order of symptoms matters. */
-  private static boolean isExplanation(FailureGroup named, FailureGroup symptom) {
-    return !named.equals(symptom)
-        && (named.first().isAboutPeer()
-            ? named.first().at().isBefore(symptom.first().at())
-            : mayCause(named, symptom));
+    boolean isSilent =
+        cause.first().isUnreachable() || cause.first().health() instanceof ProcHealth.Expired;
+    Duration late = isSilent && symptom.first().isAboutPeer() ? HOST_DETECTION : LATE;
+    return !began(cause).isAfter(symptom.first().at().plus(late));
   }
 }
