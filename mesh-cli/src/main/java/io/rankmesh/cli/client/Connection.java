@@ -122,7 +122,7 @@ public final class Connection implements AutoCloseable {
    * Returns whether a seed accepts TCP connections; tries all at once. Akka does not report refused
    * connections, so a command without a mesh would otherwise wait for its full timeout.
    */
-  public boolean isAnySeedListening() {
+  private boolean isAnySeedListening() {
     if (config.getString("akka.remote.artery.transport").equals("aeron-udp")) {
       return true;
     }

@@ -9,8 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A subscription to the events of all worlds that resubscribes after a failure. Each subscription
- * starts with {@link WorldEvent.Current}, so that event also signals a gap. Thread-safe.
+ * A subscription to the events of all worlds for a server, which outlives the mesh: it starts
+ * another subscription when one has ended. Each subscription starts with {@link
+ * WorldEvent.Current}, so that event also signals a gap. Thread-safe.
  */
 public final class EventFeed implements AutoCloseable {
   private static final Executor AFTER_BACKOFF =
