@@ -79,6 +79,11 @@ final class ChangeChecker {
             .noneMatch(other -> other.isStored && other.generation.equals(change.generation)),
         "%s gets a generation that is taken",
         change);
+    check(
+        change.world.stream()
+            .allMatch(world -> world.spec.uid().equals(change.change.world().uid())),
+        "%s is accepted for a later world",
+        change);
     if (!open.isEmpty()) {
       mesh.seen.add("overlap");
     }

@@ -146,7 +146,11 @@ final class ChangeHistory {
     if (change instanceof Change.Drain) {
       SimulatedHost drained = host.orElseThrow();
       boolean isGone = drained.isShuttingDown() || drained.node.wasRemoved();
-      return !drained.node.isAlive() || isGone && drained.procs().isEmpty()
+      // Only a lease stops the procs of a host that was removed.
+      boolean mayRun =
+          drained.procs().stream()
+              .anyMatch(proc -> proc.spawn.isLeased() || !drained.node.wasRemoved());
+      return !drained.node.isAlive() || isGone && !mayRun
           ? Optional.empty()
           : Optional.of(drained + " is still running, with " + drained.procs());
     }

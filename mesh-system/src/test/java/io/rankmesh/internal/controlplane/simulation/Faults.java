@@ -48,8 +48,10 @@ final class Faults {
       pauseAny();
     } else if (dice < 84) {
       isolate();
-    } else if (dice < 90) {
+    } else if (dice < 89) {
       oneWay();
+    } else if (dice < 95) {
+      fillDisks();
     } else {
       rollingRestart();
     }
@@ -85,6 +87,16 @@ final class Faults {
     }
   }
 
+  /** Lets all writes wait, while a client keeps asking. */
+  private void fillDisks() {
+    long millis = clock.between(3_000, 90_000);
+    clock.say("FAULT: the disks are full for %s ms", millis);
+    mesh.store.isFullFor(millis);
+    disturbed();
+    clock.in(millis, this::disturbed);
+    new QueryChecker(mesh).ask();
+  }
+
   /** Takes the sole control-plane node away for longer than any timeout of the control plane. */
   private void longOutage() {
     Node node = anyOf(Node.Role.CONTROL_PLANE).get(0);
@@ -107,6 +119,7 @@ final class Faults {
     clock.say("all is healed");
     isOver = true;
     mesh.steps.cancel();
+    mesh.store.isFullFor(0);
     heal();
     mesh.nodes().stream().filter(Node::isPaused).toList().forEach(Node::wake);
     mesh.runningProcs().stream().map(p -> p.node).filter(Node::isPaused).forEach(Node::wake);

@@ -27,6 +27,7 @@ final class MajorityStore {
   private final HostCopies copies;
   private final Map<WorldId, WorldRecord> saved = new TreeMap<>();
   private Epoch epoch = new Epoch(0);
+  private long fullUntil;
 
   MajorityStore(Mesh mesh) {
     this.mesh = mesh;
@@ -34,6 +35,15 @@ final class MajorityStore {
     this.cluster = mesh.cluster;
     this.replicas = new Replicas(clock, cluster.majority(), cluster::reachedVoters);
     this.copies = new HostCopies(mesh);
+  }
+
+  /** Fills the disks of a majority, so that all writes wait for this time. */
+  void isFullFor(long millis) {
+    fullUntil = clock.now() + millis;
+  }
+
+  boolean isFull() {
+    return clock.now() < fullUntil;
   }
 
   /** A control-plane node starts with what its disk has kept. */
@@ -162,14 +172,14 @@ final class MajorityStore {
   }
 
   /**
-   * Runs the task when the node reaches a majority. A request in transit continues without its
-   * sender; a paused node does not repeat it.
+   * Runs the task when the node reaches a majority with free disks. A request in transit continues
+   * without its sender; a paused node does not repeat it.
    */
   private void whenMajority(Node node, BooleanSupplier isThere, Runnable then) {
     clock.in(
         clock.chance(0.05) ? clock.between(30, 1_500) : clock.between(1, 20),
         () -> {
-          if (isThere.getAsBoolean()) {
+          if (!isFull() && isThere.getAsBoolean()) {
             then.run();
           } else {
             node.later(RETRY, () -> whenMajority(node, isThere, then));

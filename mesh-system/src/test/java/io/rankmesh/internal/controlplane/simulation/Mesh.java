@@ -48,7 +48,7 @@ final class Mesh {
     this.cluster = new Cluster(clock, network, controlPlaneNodes);
     this.checker = new Checker(this);
     this.store = new MajorityStore(this);
-    this.singleton = new Singleton(clock, cluster, this::newPlane);
+    this.singleton = new Singleton(clock, cluster, store, this::newPlane);
     this.faultLevel = FaultLevel.any(clock);
     this.hostCount = (int) clock.between(3, 6);
     this.client = newNode(CLIENT, Node.Role.PROC, CLIENT);
@@ -60,7 +60,7 @@ final class Mesh {
     liveHosts.removeIf(host -> host.node.wasRemoved() && !host.node.isAlive());
     liveHosts.forEach(SimulatedHost::tick);
     singleton.tick();
-    if (isDisturbed() && (!network.isWhole() || hasPausedOrLostNode())) {
+    if (isDisturbed() && (!network.isWhole() || store.isFull() || hasPausedOrLostNode())) {
       disturbed();
     }
     checker.tick();

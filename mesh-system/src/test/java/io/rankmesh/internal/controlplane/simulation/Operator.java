@@ -33,7 +33,15 @@ final class Operator {
         mesh.checker.worlds.histories().stream()
             .filter(world -> world.isThere() || clock.chance(0.1))
             .toList();
-    Change change = worlds.isEmpty() || clock.chance(0.25) ? ofHost() : of(clock.any(worlds));
+    request(worlds.isEmpty() || clock.chance(0.25) ? ofHost() : of(clock.any(worlds)));
+  }
+
+  /** Requests a random change of this world, even if it has ended. */
+  void operate(WorldHistory world) {
+    request(of(world));
+  }
+
+  private void request(Change change) {
     Client client = new Client("change " + clients.size(), change);
     clients.add(client);
     client.ask();

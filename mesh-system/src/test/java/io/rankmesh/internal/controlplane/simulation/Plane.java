@@ -43,6 +43,7 @@ final class Plane {
   private Epoch epoch;
   private boolean isRestoring;
   private boolean isSaving;
+  private long writes;
 
   Plane(Mesh mesh, Node node, long skew) {
     this.mesh = mesh;
@@ -86,6 +87,14 @@ final class Plane {
   private void save(List<WorldRecord> records) {
     isSaving = true;
     mesh.checker.changes.saving(this, records);
+    long write = ++writes;
+    node.later(
+        Times.SLOW_WRITE,
+        () -> {
+          if (write == writes) {
+            commits.overdue();
+          }
+        });
     mesh.store.save(
         node,
         epoch,
@@ -229,6 +238,23 @@ final class Plane {
   void on(BiConsumer<Worlds, Instant> input, Runnable reply) {
     input.accept(worlds, now());
     commit(reply);
+  }
+
+  /** Answers from the stored state if a write is overdue. */
+  void onSnapshot(Consumer<List<WorldSnapshot>> replyTo) {
+    if (!commits.isOverdue()) {
+      List<WorldSnapshot> current = snapshot();
+      commit(() -> replyTo.accept(current));
+    } else if (commits.stored().isKnown()) {
+      mesh.seen.add("query during an overdue write");
+      List<WorldSnapshot> stored = commits.view(SnapshotFilter.all()).worlds();
+      commits.bypass(() -> replyTo.accept(stored), now());
+    }
+  }
+
+  /** Returns whether it has stored a complete state, from which it can answer queries. */
+  boolean hasStoredState() {
+    return isRestored() && commits.stored().isKnown();
   }
 
   void onCreate(WorldRequest spec, Consumer<UpsertWorldReply> replyTo) {

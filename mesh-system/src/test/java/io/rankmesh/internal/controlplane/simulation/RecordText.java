@@ -2,6 +2,7 @@ package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.protocol.system.WorldRequest;
 
 /** Formats records and effects briefly. */
 final class RecordText {
@@ -11,8 +12,19 @@ final class RecordText {
     return record instanceof WorldRecord.Created created ? new Short(created) : record;
   }
 
+  static Object of(WorldRequest request) {
+    return new ShortRequest(request);
+  }
+
   static Object of(Effect effect) {
     return effect instanceof Effect.SpawnProcs spawn ? new ShortSpawn(spawn) : effect;
+  }
+
+  private record ShortRequest(WorldRequest request) {
+    @Override
+    public String toString() {
+      return request.toString().replaceAll("x{100,}", "...");
+    }
   }
 
   private record ShortSpawn(Effect.SpawnProcs spawn) {

@@ -165,8 +165,18 @@ final class Simulation {
       clock.in(clock.between(5_000, 15_000), faults::happenSoon);
     }
     clock.in(
-        clock.between(0, clock.any(List.of(500, 20_000))),
-        () -> stop(world, () -> user.createWhenFree(() -> spec(world))));
+        clock.between(0, clock.any(List.of(500, 20_000))), () -> stop(world, () -> succeed(world)));
+  }
+
+  /** Creates the next world of a name, while clients of the earlier ones wake up. */
+  private void succeed(WorldId world) {
+    for (WorldHistory earlier : mesh.checker.worlds.histories()) {
+      if (earlier.spec.world().equals(world) && earlier.isEnded) {
+        clock.in(clock.between(0, 30_000), () -> user.stopStale(earlier.spec));
+        clock.in(clock.between(0, 30_000), () -> operator.operate(earlier));
+      }
+    }
+    user.createWhenFree(() -> spec(world));
   }
 
   /** Stops a world only after its creation was answered. Otherwise there may be nothing to stop. */
@@ -211,11 +221,16 @@ final class Simulation {
         perHost,
         environment,
         new OutputSelection.OfReader(id).label(),
-        Labels.none(),
+        clock.chance(0.08) ? longLabel() : Labels.none(),
         recovery,
         ProcLifecycle.MANAGED_BY_SYSTEM,
         Duration.ofSeconds(clock.any(List.of(2, 2, 10, 40))),
         Optional.empty());
+  }
+
+  /** Returns a label of up to twice the size of a frame. */
+  private Labels longLabel() {
+    return Labels.of("note", "x".repeat((int) clock.between(1, 2 * WorldChecker.FRAME_BYTES)));
   }
 
   private void check(boolean holds, String format, Object... arguments) {

@@ -15,6 +15,7 @@ import java.util.function.Function;
 final class Singleton {
   private final VirtualClock clock;
   private final Cluster cluster;
+  private final MajorityStore store;
   private final Function<Node, Plane> start;
   private final List<Plane> all = new ArrayList<>();
   private final NavigableMap<Long, Plane> byStart = new TreeMap<>();
@@ -23,9 +24,10 @@ final class Singleton {
   private long freeAt;
   private long presentSince = -1;
 
-  Singleton(VirtualClock clock, Cluster cluster, Function<Node, Plane> start) {
+  Singleton(VirtualClock clock, Cluster cluster, MajorityStore store, Function<Node, Plane> start) {
     this.clock = clock;
     this.cluster = cluster;
+    this.store = store;
     this.start = start;
   }
 
@@ -71,6 +73,7 @@ final class Singleton {
     return current
         .filter(plane -> plane.node.isRunning() && cluster.isInMajority(plane.node))
         .filter(plane -> plane.isRestored() && cluster.reachesMajority(plane.node))
+        .filter(plane -> !store.isFull())
         .isPresent();
   }
 

@@ -49,6 +49,7 @@ final class Times {
   static final long HOST_REPORT = 10_000;
   static final long LEASE = 20_000;
   static final long RENEWAL = 5_000;
+  static final long SLOW_WRITE = 2_000;
   static final long JOIN_INTERVAL = 250;
   static final long JOIN_INTERVAL_MOST = 5_000;
 

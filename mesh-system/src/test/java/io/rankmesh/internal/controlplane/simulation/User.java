@@ -36,13 +36,19 @@ final class User {
 
   /** Creates a world whose name was in use, and tries again as long as that is refused. */
   void createWhenFree(Supplier<WorldRequest> spec) {
-    create(
-        spec.get(), () -> mesh.clock.in(mesh.clock.between(0, REPEAT), () -> createWhenFree(spec)));
+    WorldRequest next = spec.get();
+    // The repetition of a refused request may have been accepted.
+    if (mesh.checker.worlds.histories().stream()
+        .noneMatch(
+            other ->
+                other.spec.world().equals(next.world()) && other.isThere() && !other.isGivenUp())) {
+      create(next, () -> mesh.clock.in(mesh.clock.between(0, REPEAT), () -> createWhenFree(spec)));
+    }
   }
 
   private void create(WorldRequest spec, Runnable onRefusal) {
     mesh.checker.worlds.wanted(spec);
-    mesh.clock.say("%s", spec);
+    mesh.clock.say("%s", RecordText.of(spec));
     ask(
         "create " + spec.uid().value(),
         (plane, question) -> createBy(plane, spec, question, onRefusal));
@@ -87,6 +93,17 @@ final class User {
         },
         awaitOutcome,
         then);
+  }
+
+  /** Stops a world that has ended, like a client that was paused. That must have no effect. */
+  void stopStale(WorldRequest ended) {
+    mesh.seen.add("stale client");
+    WorldRef world = new WorldRef(ended.world(), ended.uid());
+    stop(
+        ended.uid(),
+        plane -> new StopScope.Worlds(List.of(world)),
+        mesh.clock.chance(0.5),
+        () -> {});
   }
 
   void stopEverything(boolean awaitOutcome) {

@@ -18,6 +18,9 @@ import java.util.stream.IntStream;
 
 /** Checks that worlds are in the state that their users requested, under any control plane. */
 final class WorldChecker {
+  /** The size of the largest message. The request of a world must fit into one. */
+  static final int FRAME_BYTES = 256 * 1024;
+
   /** After this time without a fault, each control plane must know that a world is complete. */
   private static final long CALM = 15_000;
 
@@ -111,6 +114,10 @@ final class WorldChecker {
     check(!history.isEnded, "%s has ended and is there again", history);
     check(record.request().equals(spec), "%s is kept as %s", history, record);
     if (history.kept.isEmpty()) {
+      int bytes = spec.procLabels().toString().length();
+      check(
+          bytes < FRAME_BYTES, "%s is admitted with %s bytes, which can't be sent", history, bytes);
+      mesh.seen.add(bytes > FRAME_BYTES / 2 ? "large record" : "small record");
       history.lastWhole = mesh.clock.now();
     }
     history.kept = Optional.of(record);
@@ -145,6 +152,10 @@ final class WorldChecker {
         "%s is given up at once: it was whole until %s",
         history,
         history.lastWhole / 1000.0);
+    check(
+        hasGivenUp || history.evictedAt - history.restoredAt >= Times.EVICTION / 2,
+        "%s is evicted for the time in which there was no control plane",
+        history);
   }
 
   /** Checks that each world reported to a user still exists after a takeover. */
@@ -157,6 +168,7 @@ final class WorldChecker {
           "%s is not there after the takeover: %s",
           history,
           world);
+      history.restoredAt = mesh.clock.now();
       boolean hadDeadline = world.flatMap(some -> some.problems().keptUntil()).isPresent();
       history.timeAfterTakeover = history.recoveryMillis() / (hadDeadline ? 2 : 1);
     }
