@@ -267,6 +267,13 @@ public final class MeshAdmin {
   }
 
   /**
+   * Sends a signal to all ranks of the matching worlds, like {@link #signal(SliceName, Signal)}.
+   */
+  public CompletableFuture<Done> signal(SnapshotFilter worlds, Signal signal) {
+    return RankSignal.send(client, worlds, signal);
+  }
+
+  /**
    * Drains a host: it receives no new ranks, its ranks move to other hosts, and then it shuts down.
    *
    * <p>The control plane continues the drain even if this application exits or the result times

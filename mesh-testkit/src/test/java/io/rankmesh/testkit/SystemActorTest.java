@@ -38,6 +38,7 @@ import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
@@ -285,7 +286,8 @@ class SystemActorTest {
     TestProbe<ProcMessage> asker = plane.proc(PROC, "n0");
     TestProbe<ProcMessage> before = plane.proc(other, "n1");
     TestProbe<ProcMessage> answered = KIT.createTestProbe(ProcMessage.class);
-    plane.system.tell(new SystemMessage.Resolve(PROC, other, answered.ref()));
+    plane.system.tell(
+        new SystemMessage.Resolve(new ProcStart(PROC, Long.MAX_VALUE), other, answered.ref()));
     answered.expectMessage(new UpdateAddress(EPOCH, other, life(plane.start()), addressOf(before)));
 
     plane.timePasses(Duration.ofSeconds(1));

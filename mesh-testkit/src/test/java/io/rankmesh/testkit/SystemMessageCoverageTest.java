@@ -24,6 +24,7 @@ import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldRef;
 import io.rankmesh.topology.WorldUid;
@@ -85,9 +86,9 @@ class SystemMessageCoverageTest {
         new HostReport.ProcExited(PROC, 1, EXIT),
         new HostReport.AckRequested(new HostReport.ProcExited(PROC, 1, EXIT), anyone()),
         new SystemMessage.QuerySupervision(TRAIN, anyone()),
-        new SystemMessage.Resolve(PROC, TRAIN.proc(1), anyone()),
+        new SystemMessage.Resolve(new ProcStart(PROC, Long.MAX_VALUE), TRAIN.proc(1), anyone()),
         new SystemMessage.ReportUnreachable(PROC),
-        new SystemMessage.ReportCheckpoint(PROC, "step 1"),
+        new SystemMessage.ReportCheckpoint(new ProcStart(PROC, Long.MAX_VALUE), "step 1"),
         new SystemMessage.ReportSupervision(
             new ProcSupervisionState(
                 PROC,

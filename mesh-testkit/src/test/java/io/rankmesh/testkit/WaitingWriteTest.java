@@ -19,6 +19,7 @@ import io.rankmesh.protocol.system.WorldSupervisionReply;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
@@ -89,7 +90,8 @@ class WaitingWriteTest {
 
     plane.system.tell(
         new SystemMessage.Subscribe(SnapshotFilter.world(TRAIN), false, subscriber.ref()));
-    plane.system.tell(new SystemMessage.Resolve(EVAL.proc(0), TRAIN.proc(0), asker.ref()));
+    plane.system.tell(
+        new SystemMessage.Resolve(new ProcStart(EVAL.proc(0), 1), TRAIN.proc(0), asker.ref()));
 
     subscriber.expectMessageClass(WorldEvent.Current.class);
     asker.expectMessageClass(MailboxAdminMessage.UpdateAddress.class);

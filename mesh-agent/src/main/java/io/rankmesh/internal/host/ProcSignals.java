@@ -42,8 +42,8 @@ final class ProcSignals {
       seen.remove(seen.iterator().next());
     }
     if (seen.add(request.id())) {
-      table
-          .select(request.world(), request.ranks())
+      table.select(request.world().name(), request.ranks()).stream()
+          .filter(child -> child.launch().uid().equals(request.world().uid()))
           .forEach(child -> send(child, request.signal()));
     }
     sent.thenRun(() -> request.replyTo().tell(new Ack()));

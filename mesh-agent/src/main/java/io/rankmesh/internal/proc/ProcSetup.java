@@ -7,6 +7,7 @@ import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcStart;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -58,5 +59,10 @@ public record ProcSetup(
   /** Returns the monotonic time, without the pauses of this JVM. */
   public Instant awakeTime() {
     return awakeClock.instant();
+  }
+
+  /** Returns this start of the proc. */
+  public ProcStart start() {
+    return new ProcStart(proc, incarnation.start());
   }
 }

@@ -34,6 +34,7 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
@@ -223,6 +224,7 @@ class ManyLocalProcsTest {
             TestHost.EPOCH,
             new Environment.Local(),
             ALL,
+            WorldUid.random(),
             Shape.of(PROCS),
             Optional.empty(),
             false,

@@ -17,6 +17,7 @@ import io.rankmesh.protocol.host.OutputSelection;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldUid;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -229,12 +230,28 @@ class ReadOutputTest extends HostTest {
   }
 
   @Test
+  @DisplayName("SA-21: a client of an earlier world of the name gets no output")
+  void aClientOfAnEarlierWorldGetsNothing() {
+    host.spawn(TestHost.sh("echo up; exec sleep 600"), TRAIN, 0);
+    host.lines.receiveMessage();
+    Optional<WorldUid> earlier = Optional.of(new WorldUid("earlier"));
+
+    TestReader late =
+        new TestReader(
+            host, new OutputSelection.OfRanks(TRAIN, earlier, RankSet.range(0, 1), 0, false));
+
+    assertThat(late.readToEnd().events).isEmpty();
+  }
+
+  @Test
   void aClientThatDoesNotFollowGetsNoEndOfARunningProc() {
     host.spawn(TestHost.sh("echo up; exec sleep 600"), TRAIN, 0);
     host.lines.receiveMessage();
 
     TestReader now =
-        new TestReader(host, new OutputSelection.OfRanks(TRAIN, RankSet.range(0, 1), 0, false));
+        new TestReader(
+            host,
+            new OutputSelection.OfRanks(TRAIN, Optional.empty(), RankSet.range(0, 1), 0, false));
 
     assertThat(now.readToEnd().events).hasSize(1);
     assertThat(now.text(0, STDOUT)).isEqualTo("up\n");

@@ -9,6 +9,7 @@ import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,18 @@ class SignalsTest extends HostTest {
 
     assertThat(host.lines.receiveMessage().text()).isEqualTo("USR2");
     assertThat(child.isAlive()).isTrue();
+  }
+
+  @Test
+  @DisplayName("SA-21: a signal for an earlier world of the name does not reach a rank")
+  void aSignalForAnEarlierWorldIsIgnored() {
+    host.running(PARENT, TRAIN);
+    printedProcess();
+
+    host.signal("late", new WorldUid("earlier"), FIRST, Signal.USR1);
+    host.signal("own", FIRST, Signal.USR2);
+
+    assertThat(host.lines.receiveMessage().text()).isEqualTo("USR2");
   }
 
   @Test

@@ -44,6 +44,8 @@ import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldUid;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -91,6 +93,7 @@ final class TestHost implements AutoCloseable {
   final ActorRef<HostMessage> agent;
   Optional<ProcessGroup> group = Optional.empty();
   Duration gracePeriod;
+  WorldUid uid = new WorldUid("first");
   Optional<String> outputReader = Optional.empty();
   boolean isLeased;
 
@@ -234,6 +237,7 @@ final class TestHost implements AutoCloseable {
             epoch,
             environment,
             starts,
+            uid,
             SHAPE,
             group,
             isLeased,
@@ -265,8 +269,14 @@ final class TestHost implements AutoCloseable {
 
   /** Returns when the host has sent the signal to these ranks of the world train. */
   void signal(String id, RankSet ranks, Signal signal) {
+    signal(id, uid, ranks, signal);
+  }
+
+  void signal(String id, WorldUid world, RankSet ranks, Signal signal) {
     TestProbe<Ack> caller = probe(Ack.class);
-    agent.tell(new HostMessage.SignalProcs(id, TRAIN, ranks, signal, caller.getRef()));
+    agent.tell(
+        new HostMessage.SignalProcs(
+            id, new WorldRef(TRAIN, world), ranks, signal, caller.getRef()));
     caller.receiveMessage();
   }
 

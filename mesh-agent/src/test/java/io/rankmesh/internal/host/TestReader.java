@@ -14,6 +14,7 @@ import io.rankmesh.protocol.host.OutputSelection;
 import io.rankmesh.topology.RankSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
@@ -38,7 +39,8 @@ final class TestReader {
   /** Returns a client that follows all ranks of the world {@code train}. */
   static TestReader ofRanks(TestHost host, int lastLines) {
     RankSet all = RankSet.range(0, Integer.MAX_VALUE);
-    return new TestReader(host, new OutputSelection.OfRanks(TestHost.TRAIN, all, lastLines, true));
+    return new TestReader(
+        host, new OutputSelection.OfRanks(TestHost.TRAIN, Optional.empty(), all, lastLines, true));
   }
 
   /** Requests the next batch, and acts as if the reply was lost. */

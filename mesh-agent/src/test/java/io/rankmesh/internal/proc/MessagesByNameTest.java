@@ -128,6 +128,25 @@ class MessagesByNameTest {
   }
 
   @Test
+  @DisplayName("SA-21: a thread that outlives its proc affects no later proc on its node")
+  void aThreadOfAnEndedProcReachesNobody() {
+    here.kit.stop(near.agent);
+    NodeProc next = here.proc(near.id.toString(), 2);
+    TestProbe<Integer> taken = here.probe(Integer.class);
+    ProcClient namesake = next.client();
+    assertThat(namesake.id()).isEqualTo(client.id());
+    PortId port = namesake.open(Integer.class, taken.getRef());
+
+    client.send(port, 1);
+    namesake.send(port, 2);
+    namesake.send(next.actor("missing"), 3);
+
+    taken.expectMessage(2);
+    assertThat(next.returned.receiveMessage().destination())
+        .isEqualTo(next.actor("missing").inbox());
+  }
+
+  @Test
   @DisplayName("RT-5: a message to a missing port is returned with the port's name")
   void aMessageToAMissingPortIsReturned() {
     far.spawn("taker", Integer.class, passOn());

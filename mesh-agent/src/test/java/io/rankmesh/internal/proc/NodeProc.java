@@ -23,6 +23,7 @@ import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcStart;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -111,7 +112,7 @@ final class NodeProc {
 
   /** Expects a request for the address of that proc at the control plane. */
   void expectAsks(NodeProc other) {
-    system.expectMessage(new Resolve(id, other.id, agent));
+    system.expectMessage(new Resolve(new ProcStart(id, incarnation.start()), other.id, agent));
   }
 
   /** Waits until the agent has handled all earlier messages. */

@@ -86,7 +86,7 @@ record JobWorlds(String id, Duration gracePeriod) {
   }
 
   CompletableFuture<Done> signal(Mesh mesh, Signal signal) {
-    return forEach(mesh, world -> mesh.admin().signal(SliceName.all(world), signal));
+    return mesh.admin().signal(filter(), signal);
   }
 
   /** Passes on the text of {@code mesh stacks} for each world. */

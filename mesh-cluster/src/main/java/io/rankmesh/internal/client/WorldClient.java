@@ -143,7 +143,7 @@ public final class WorldClient {
             id(),
             ranks,
             this::placement,
-            () -> termination.getNow(TerminationCause.GONE),
+            () -> termination.getNow(controlPlane.whyMissing(ref)),
             WallClock.now());
     CompletableFuture<WorldSnapshot> running =
         WorldWaiter.follow(

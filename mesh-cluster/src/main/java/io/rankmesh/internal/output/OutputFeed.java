@@ -12,6 +12,7 @@ import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.protocol.host.OutputSelection;
 import io.rankmesh.topology.SliceName;
+import io.rankmesh.topology.WorldUid;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -84,13 +85,14 @@ public final class OutputFeed {
             : client.finished(where.world(), Optional.empty());
     return lookup.thenApply(
         finished -> {
+          Optional<WorldSnapshot> known = existing.or(() -> finished.map(FinishedWorld::last));
+          Optional<WorldUid> uid =
+              known.map(WorldSnapshot::uid).filter(its -> !its.equals(WorldUid.NONE));
           Ranks ranks =
-              existing
-                  .or(() -> finished.map(FinishedWorld::last))
-                  .map(world -> Ranks.of(where, world))
-                  .orElseGet(() -> Ranks.ofTerminated(where));
+              known.map(world -> Ranks.of(where, world)).orElseGet(() -> Ranks.ofTerminated(where));
           return new OutputScope(
-              new OutputSelection.OfRanks(where.world(), ranks.set(), lastLines, follow), finished);
+              new OutputSelection.OfRanks(where.world(), uid, ranks.set(), lastLines, follow),
+              finished);
         });
   }
 

@@ -47,7 +47,8 @@ record OutputScope(OutputSelection selection, Optional<FinishedWorld> finished) 
   SnapshotFilter filter() {
     return selection instanceof OfReader reader
         ? new SnapshotFilter(List.of(), reader.label(), Labels.none())
-        : SnapshotFilter.world(world().orElseThrow());
+        : new SnapshotFilter(
+            world().stream().toList(), ((OfRanks) selection).uid(), Labels.none(), Labels.none());
   }
 
   /** Returns whether a rank of one of the worlds is selected. */

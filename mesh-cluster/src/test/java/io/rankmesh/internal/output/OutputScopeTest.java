@@ -82,7 +82,8 @@ class OutputScopeTest {
         new SystemSnapshot(
             worlds, List.of(), List.of(), "run", 1, Optional.of(List.of("a")), List.of());
     OutputScope scope =
-        new OutputScope(new OfRanks(TRAIN, RankSet.range(firstRank, 2), 0, false), finished);
+        new OutputScope(
+            new OfRanks(TRAIN, Optional.empty(), RankSet.range(firstRank, 2), 0, false), finished);
     return scope.lostUnlessReported(state).values().stream().map(Lost::why).toList();
   }
 

@@ -83,6 +83,7 @@ final class Records {
             ProcLifecycle.MANAGING_SYSTEM,
             Duration.ofSeconds(30),
             Optional.of(new ProcAddress("akka://driver@10.0.0.9:25520/system/mesh-create-1#7"))),
+        5,
         List.of(
             new WorldRecord.Restart(
                 RankSet.range(1, 2), new RankGoal(9, RankGoal.Cause.MOVE, Optional.of(0), true))),
@@ -128,7 +129,8 @@ final class Records {
   }
 
   static WorldRecord.Ended ended(String name, Instant at) {
-    return new WorldRecord.Ended(VERSION, new WorldId(name), 9, at, List.of(), Optional.empty());
+    return new WorldRecord.Ended(
+        VERSION, new WorldId(name), WorldUid.NONE, 9, at, List.of(), Optional.empty());
   }
 
   private static WorldRecord.Host host(WorldId world, int rank) {

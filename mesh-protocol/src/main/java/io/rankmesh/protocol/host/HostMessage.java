@@ -19,6 +19,8 @@ import io.rankmesh.topology.Rank;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -93,6 +95,7 @@ public sealed interface HostMessage extends MeshSerializable {
    * start as not started.
    *
    * @param procs the procs to start; refused if their world is the host's own
+   * @param uid that of their world
    * @param shape shape of the world; its size is passed to the procs as the size of the world
    * @param group what the programs of the world are told about it; empty for procs that are not
    *     {@link Environment.Exec}
@@ -106,6 +109,7 @@ public sealed interface HostMessage extends MeshSerializable {
       Epoch epoch,
       Environment environment,
       ProcStarts procs,
+      WorldUid uid,
       Shape shape,
       Optional<ProcessGroup> group,
       boolean isLeased,
@@ -322,7 +326,7 @@ public sealed interface HostMessage extends MeshSerializable {
    * @param id unique id of the request
    * @param ranks ranks that the host does not run are ignored
    */
-  record SignalProcs(String id, WorldId world, RankSet ranks, Signal signal, ActorRef<Ack> replyTo)
+  record SignalProcs(String id, WorldRef world, RankSet ranks, Signal signal, ActorRef<Ack> replyTo)
       implements HostMessage {}
 
   /** What a {@link Stop} is part of. */

@@ -3,6 +3,7 @@ package io.rankmesh.protocol.host;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.util.Optional;
 
 /** The output that a client reads from hosts. */
@@ -29,9 +30,11 @@ public sealed interface OutputSelection {
   /**
    * What the hosts still have of the output of some ranks. Reading it has no effect on the ranks.
    *
+   * @param uid empty if the client knows only the name of the world
    * @param lastLines number of earlier lines to read for each rank; 0 for all
    * @param follow whether to include output that is written after the first request
    */
-  record OfRanks(WorldId world, RankSet ranks, int lastLines, boolean follow)
+  record OfRanks(
+      WorldId world, Optional<WorldUid> uid, RankSet ranks, int lastLines, boolean follow)
       implements OutputSelection {}
 }

@@ -220,9 +220,10 @@ public sealed interface SystemMessage extends MeshSerializable
    * MailboxAdminMessage.UpdateAddress} or {@link MailboxAdminMessage.NoSuchProc}. Each repetition
    * gets a reply.
    *
-   * @param asker the proc that is notified when the address changes, unless it is in {@code user}
+   * @param asker the proc that is notified when the address changes, unless it is in {@code user}.
+   *     If its world has stopped, it gets no address in a later world of that name.
    */
-  record Resolve(ProcId asker, ProcId proc, ActorRef<ProcMessage> replyTo) implements Request {}
+  record Resolve(ProcStart asker, ProcId proc, ActorRef<ProcMessage> replyTo) implements Request {}
 
   /**
    * Reports that an envelope was returned because the proc was unreachable. Each proc that loses
@@ -235,7 +236,7 @@ public sealed interface SystemMessage extends MeshSerializable
    * Reports that an actor has committed a checkpoint. Its proc sends this message once. There is no
    * reply. If it is lost, so is the {@link WorldEvent.Checkpointed}.
    */
-  record ReportCheckpoint(ProcId proc, String checkpoint) implements SystemMessage {}
+  record ReportCheckpoint(ProcStart proc, String checkpoint) implements SystemMessage {}
 
   /**
    * Reports the state of a proc. The proc's agent sends this message when actors have failed, and

@@ -11,6 +11,7 @@ import io.rankmesh.protocol.host.Rendezvous;
 import io.rankmesh.protocol.host.RestartCounts;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -35,6 +36,8 @@ public sealed interface WorldRecord extends MeshSerializable {
    * A world that was created and has not terminated.
    *
    * @param request the request that created the world
+   * @param newestStartOfStopped the {@link Ended#newestStart} of the previous world of this name,
+   *     or -1
    * @param restarts the goals of the ranks that must restart
    * @param changes its recent changes, oldest first
    * @param hosts the host of each host rank, in rank order
@@ -47,6 +50,7 @@ public sealed interface WorldRecord extends MeshSerializable {
   record Created(
       RecordVersion version,
       WorldRequest request,
+      long newestStartOfStopped,
       List<Restart> restarts,
       List<ChangeRecord> changes,
       WorldStatus status,
@@ -67,6 +71,7 @@ public sealed interface WorldRecord extends MeshSerializable {
   /**
    * A world that has terminated.
    *
+   * @param uid a repeated request to create the world is refused
    * @param newestStart procs with this start number or an older one belonged to the world and may
    *     not join
    * @param at time at which the world terminated. The record is kept for a limited time, and as
@@ -77,6 +82,7 @@ public sealed interface WorldRecord extends MeshSerializable {
   record Ended(
       RecordVersion version,
       WorldId world,
+      WorldUid uid,
       long newestStart,
       Instant at,
       List<ChangeRecord> changes,

@@ -19,6 +19,7 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -60,6 +61,7 @@ class LargeWorldsOnTheWireTest {
             new Epoch(1),
             new Environment.Local(),
             procs,
+            WorldUid.random(),
             Shape.of(RANKS),
             Optional.empty(),
             true,

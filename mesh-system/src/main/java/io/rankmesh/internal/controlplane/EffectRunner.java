@@ -167,6 +167,7 @@ final class EffectRunner {
                 epoch,
                 spawn.environment(),
                 spawn.procs(),
+                spawn.uid(),
                 spawn.shape(),
                 spawn.group(),
                 spawn.isLeased(),

@@ -330,7 +330,7 @@ class ActorRuntimeTest {
   }
 
   private void expectOnlyCheckpoint(String checkpoint) {
-    proc.system.expectMessage(new ReportCheckpoint(TestProc.ID, checkpoint));
+    proc.system.expectMessage(new ReportCheckpoint(TestProc.START, checkpoint));
     Probes.expectEmpty(proc.system);
   }
 }

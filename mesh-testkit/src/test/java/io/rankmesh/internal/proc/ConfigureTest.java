@@ -146,7 +146,7 @@ class ConfigureTest {
 
     configure(9);
 
-    forwarder.expectMessage(new Resolve(TestProc.ID, THERE, proc.agent));
+    forwarder.expectMessage(new Resolve(TestProc.START, THERE, proc.agent));
     proc.agent.tell(new NoSuchProc(TestProc.EPOCH, THERE, THERE, Optional.empty()));
     assertThat(IntStream.range(0, 2).mapToObj(i -> returned.receiveMessage()))
         .extracting(Undeliverable::message)

@@ -114,7 +114,7 @@ class ProcClientTest {
     ProcId far = STRANGER.owner();
     joined();
     client.send(STRANGER.port(1), "hello");
-    assertThat(nextToSystem()).isEqualTo(new Resolve(TestProc.ID, far, proc.agent));
+    assertThat(nextToSystem()).isEqualTo(new Resolve(TestProc.START, far, proc.agent));
 
     proc.agent.tell(new NoSuchProc(TestProc.EPOCH, far, far.world(), Optional.empty()));
 
@@ -157,7 +157,7 @@ class ProcClientTest {
   void theControlPlaneIsReachableByItsName() {
     ActorId root = ActorId.parse("system[0].root[0]");
     ActorId other = ActorId.parse("system[0].other[0]");
-    Resolve request = new Resolve(TestProc.ID, STRANGER.owner(), proc.agent);
+    Resolve request = new Resolve(TestProc.START, STRANGER.owner(), proc.agent);
 
     client.send(root, request);
     client.send(root, "hello");

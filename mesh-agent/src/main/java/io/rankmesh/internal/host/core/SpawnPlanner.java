@@ -8,6 +8,7 @@ import io.rankmesh.protocol.host.ProcessGroup;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ public final class SpawnPlanner {
   /** One proc of a SpawnProc, with everything that is needed to start it. */
   public record Launch(
       ProcStart proc,
+      WorldUid uid,
       Environment environment,
       Shape shape,
       Optional<ProcessGroup> group,
@@ -41,6 +43,7 @@ public final class SpawnPlanner {
               proc ->
                   new Launch(
                       proc,
+                      spawn.uid(),
                       spawn.environment(),
                       spawn.shape(),
                       spawn.group(),

@@ -59,7 +59,8 @@ public final class OutputStore {
     Optional<String> reader = launch.outputReader();
     Spool spool = directory.newSpool(reader.isPresent());
     server.tell(
-        new OutputServer.Begun(new StoredOutput(launch.proc(), Optional.of(spool), reader)));
+        new OutputServer.Begun(
+            new StoredOutput(launch.proc(), launch.uid(), Optional.of(spool), reader)));
     Optional<Pattern> awaited =
         launch.environment() instanceof Exec program
                 && program.ready() instanceof Ready.Printed text
@@ -77,7 +78,8 @@ public final class OutputStore {
   public void beginInHost(Launch launch) {
     server.tell(
         new OutputServer.Begun(
-            new StoredOutput(launch.proc(), Optional.empty(), launch.outputReader())));
+            new StoredOutput(
+                launch.proc(), launch.uid(), Optional.empty(), launch.outputReader())));
   }
 
   /** Called when the host has forgotten an exited proc. */

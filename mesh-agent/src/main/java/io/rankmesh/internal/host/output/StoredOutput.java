@@ -6,11 +6,13 @@ import io.rankmesh.protocol.host.OutputSelection;
 import io.rankmesh.protocol.host.OutputSelection.OfRanks;
 import io.rankmesh.protocol.host.OutputSelection.OfReader;
 import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.WorldUid;
 import java.util.Optional;
 
 /** The output of one start of a proc. It is needed while it is listed, or owed to its reader. */
 final class StoredOutput {
   private final ProcStart proc;
+  private final WorldUid uid;
   private final Optional<Spool> spool;
   private Optional<String> owedTo;
   private Position acknowledged = Position.START;
@@ -20,8 +22,9 @@ final class StoredOutput {
   /**
    * @param spool empty for a LOCAL proc
    */
-  StoredOutput(ProcStart proc, Optional<Spool> spool, Optional<String> reader) {
+  StoredOutput(ProcStart proc, WorldUid uid, Optional<Spool> spool, Optional<String> reader) {
     this.proc = proc;
+    this.uid = uid;
     this.spool = spool;
     this.owedTo = reader;
   }
@@ -52,6 +55,7 @@ final class StoredOutput {
     if (selection instanceof OfRanks some) {
       return isListed
           && proc.proc().world().equals(some.world())
+          && some.uid().map(uid::equals).orElse(true)
           && some.ranks().contains(proc.proc().rank().value());
     }
     return owedTo.equals(Optional.of(((OfReader) selection).name()));

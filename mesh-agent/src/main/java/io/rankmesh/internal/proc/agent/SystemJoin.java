@@ -15,7 +15,6 @@ import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.time.Timers;
-import io.rankmesh.topology.ProcStart;
 import java.time.Duration;
 
 /**
@@ -110,11 +109,7 @@ final class SystemJoin {
       return Behaviors.stopped();
     }
     HostMessage ready =
-        new HostMessage.ProcReady(
-            new ProcStart(setup.proc(), setup.incarnation().start()),
-            reply.epoch(),
-            agent,
-            context.getSelf().narrow());
+        new HostMessage.ProcReady(setup.start(), reply.epoch(), agent, context.getSelf().narrow());
     hasJoined = true;
     request = () -> setup.host().get().tell(ready);
     return onAsk(new Ask(setup.settings().joinInterval()));

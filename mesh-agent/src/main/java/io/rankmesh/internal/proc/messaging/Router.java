@@ -35,6 +35,7 @@ import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.Map;
@@ -59,7 +60,7 @@ public final class Router {
   private static final PortId CONTROL_PLANE = WorldId.SYSTEM.proc(0).actor("root", 0).inbox();
 
   private final Links links;
-  private final ProcId proc;
+  private final ProcStart proc;
   private final ProcMessaging ports;
   private final PayloadCodec codec;
   private final Function<Payload, Object> reader;
@@ -69,9 +70,9 @@ public final class Router {
   private volatile ActorRef<SystemMessage> system;
   private volatile LocalPort<?> controlPlane;
   private volatile boolean mayBeBuffering;
+  private volatile boolean closed;
   private final Outbox<SentMessage> outbox; // this and the following fields are guarded by "this"
   private boolean isTickScheduled;
-  private boolean closed;
 
   /** The route to a proc: the link to its node, and the incarnation of the proc. */
   static final class Route {
@@ -104,7 +105,7 @@ public final class Router {
   }
 
   Router(ActorSystem<?> akka, ProcSetup setup, ActorRef<ProcMessage> agent, ProcMessaging ports) {
-    this.proc = setup.proc();
+    this.proc = setup.start();
     this.ports = ports;
     this.links = Links.get(akka);
     this.codec = new PayloadCodec(akka);
@@ -130,7 +131,7 @@ public final class Router {
     LinkedProc here = links.local(destination.owner().owner());
     MessageEnvelope envelope =
         new MessageEnvelope(sender, destination, body(message, here), headers);
-    route(new SentMessage(links, envelope, Optional.empty()), here);
+    route(new SentMessage(links, ports, envelope, Optional.empty()), here);
   }
 
   /** Sends a message like {@link #send}, and returns its outcome. */
@@ -138,7 +139,7 @@ public final class Router {
     LinkedProc here = links.local(destination.owner().owner());
     MessageEnvelope envelope = MessageEnvelope.of(sender, destination, body(message, here));
     CompletableFuture<Done> outcome = links.outcomes().add();
-    route(new SentMessage(links, envelope, Optional.of(outcome)), here);
+    route(new SentMessage(links, ports, envelope, Optional.of(outcome)), here);
     return outcome;
   }
 
@@ -161,7 +162,8 @@ public final class Router {
   }
 
   private void route(SentMessage message, LinkedProc here) {
-    if (here != null) {
+    // A thread can outlive its proc, and the procs here may then be those of a later world.
+    if (here != null && !closed) {
       if (mayBeBuffering) {
         flushHere(message.proc());
       }
@@ -232,7 +234,7 @@ public final class Router {
     if (route != null) { // the route has just opened, and all buffered messages were sent
       route.post(message);
     } else if (closed) {
-      message.returnToSender(new NoSuchName(proc));
+      message.returnToSender(new NoSuchName(proc.proc()));
     } else {
       mayBeBuffering = true;
       tickLater();
@@ -353,7 +355,7 @@ public final class Router {
     closed = true;
     outbox
         .takeSince(AwakeClock.nanos())
-        .forEach(waiting -> waiting.returnToSender(new NoSuchName(proc)));
+        .forEach(waiting -> waiting.returnToSender(new NoSuchName(proc.proc())));
   }
 
   /**

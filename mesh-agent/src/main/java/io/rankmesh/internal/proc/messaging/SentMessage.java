@@ -2,6 +2,7 @@ package io.rankmesh.internal.proc.messaging;
 
 import akka.Done;
 import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.protocol.routing.MessageEnvelope;
@@ -17,7 +18,11 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param outcome present if the sender waits
  */
-record SentMessage(Links links, MessageEnvelope envelope, Optional<CompletableFuture<Done>> outcome)
+record SentMessage(
+    Links links,
+    LinkedProc sender,
+    MessageEnvelope envelope,
+    Optional<CompletableFuture<Done>> outcome)
     implements Outgoing.Listener {
   /** Returns the proc of the destination. */
   ProcId proc() {
@@ -46,7 +51,11 @@ record SentMessage(Links links, MessageEnvelope envelope, Optional<CompletableFu
 
   void returnToSender(UndeliverableReason why) {
     ReturnedMessage returned = new ReturnedMessage(envelope, why);
-    links.returnToSender(returned);
+    if (links.local(sender.id()) == sender) {
+      links.returnToSender(returned);
+    } else { // a later proc of its name must not get it
+      links.lost(returned);
+    }
     outcome.ifPresent(future -> links.outcomes().complete(future, List.of(returned)));
   }
 }

@@ -4,6 +4,7 @@ import io.rankmesh.admin.Environment;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,7 @@ final class Launches {
         insideHost ? new Environment.Local() : new Environment.Exec("sleep", List.of("600"));
     return new Launch(
         proc,
+        WorldUid.NONE,
         environment,
         Shape.of(1000),
         Optional.empty(),

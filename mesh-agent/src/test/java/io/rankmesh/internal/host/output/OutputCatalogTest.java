@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ class OutputCatalogTest {
   private final OutputCatalog catalog = new OutputCatalog();
 
   private void add(ProcStart proc) {
-    catalog.add(new StoredOutput(proc, Optional.empty(), Optional.empty()));
+    catalog.add(new StoredOutput(proc, WorldUid.NONE, Optional.empty(), Optional.empty()));
   }
 
   private List<ProcStart> kept() {
@@ -61,7 +62,8 @@ class OutputCatalogTest {
 
   @Test
   void outputThatIsOwedToAReaderOutlivesItsWorld() {
-    StoredOutput owed = new StoredOutput(FIRST, Optional.empty(), Optional.of("job"));
+    StoredOutput owed =
+        new StoredOutput(FIRST, WorldUid.NONE, Optional.empty(), Optional.of("job"));
     catalog.add(owed);
     catalog.forget(FIRST);
     catalog.remove(TRAIN);

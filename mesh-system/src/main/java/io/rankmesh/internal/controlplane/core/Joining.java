@@ -18,6 +18,7 @@ import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.Optional;
@@ -146,7 +147,7 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
     if (proc.world().equals(WorldId.USER)) {
       return refuse(proc, "procs of world user are detached", "join with lifecycle DETACHED");
     }
-    if (start <= state.newestStartOfStopped(proc.world())) {
+    if (state.isOfStoppedWorld(new ProcStart(proc, start))) {
       return refuse(proc, "the world it was started for has stopped", STOP_IT);
     }
     Optional<WorldState> world = state.world(proc.world());

@@ -29,6 +29,7 @@ import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldRef;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -62,9 +63,11 @@ public record Supervision(
   }
 
   /** Publishes a checkpoint, even if its proc has exited or was replaced since. */
-  public void checkpointed(ProcId proc, String checkpoint) {
+  public void checkpointed(ProcStart start, String checkpoint) {
+    ProcId proc = start.proc();
     state
         .world(proc.world())
+        .filter(world -> !state.isOfStoppedWorld(start))
         .ifPresent(world -> world.publish(new WorldEvent.Checkpointed(proc, checkpoint)));
   }
 

@@ -23,6 +23,8 @@ import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.protocol.system.WorldRecord.DrainedHost;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldUid;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +53,7 @@ record WorldRecords(MeshState state) {
       return new WorldRecord.Ended(
           version,
           id,
+          state.lastStopped(id),
           state.newestStartOfStopped(id),
           now,
           changes,
@@ -62,6 +65,7 @@ record WorldRecords(MeshState state) {
     return new WorldRecord.Created(
         version,
         world.request().orElseThrow(),
+        state.newestStartOfStopped(id),
         world.goal().toRecord(),
         changes,
         world.status(),
@@ -90,7 +94,7 @@ record WorldRecords(MeshState state) {
       load(created, now);
       load(record.world(), created.changes());
     } else if (record instanceof WorldRecord.Ended ended) {
-      state.worldStopped(ended.world(), ended.newestStart());
+      state.worldStopped(new WorldRef(ended.world(), ended.uid()), ended.newestStart());
       ended.remains().ifPresent(remains -> state.remains(ended.world(), remains));
       load(record.world(), ended.changes());
     } else if (record instanceof WorldRecord.Draining draining) {
@@ -105,6 +109,7 @@ record WorldRecords(MeshState state) {
   }
 
   private void load(WorldRecord.Created record, Instant now) {
+    state.worldStopped(new WorldRef(record.world(), WorldUid.NONE), record.newestStartOfStopped());
     WorldState world = state.worldOrAwaiting(record.world());
     world.request(record.request());
     world.status(record.status());

@@ -37,6 +37,7 @@ import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.protocol.system.WorldSupervisionReply;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
@@ -221,7 +222,7 @@ public final class Worlds {
   // Messages
 
   /** Resolves the address of a proc and sends the reply to {@code replyTo}. */
-  public void resolve(ProcId asker, ProcId proc, ProcAddress replyTo) {
+  public void resolve(ProcStart asker, ProcId proc, ProcAddress replyTo) {
     routing.resolve(asker, proc, replyTo);
   }
 

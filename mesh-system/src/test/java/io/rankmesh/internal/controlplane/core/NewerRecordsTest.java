@@ -6,6 +6,7 @@ import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.RecordVersion;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,6 @@ class NewerRecordsTest {
   private static WorldRecord record(String world, long epoch, long revision) {
     RecordVersion version = new RecordVersion(new Epoch(epoch), revision);
     return new WorldRecord.Ended(
-        version, new WorldId(world), 1, Instant.EPOCH, List.of(), Optional.empty());
+        version, new WorldId(world), WorldUid.NONE, 1, Instant.EPOCH, List.of(), Optional.empty());
   }
 }

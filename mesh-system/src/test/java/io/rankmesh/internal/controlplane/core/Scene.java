@@ -400,7 +400,11 @@ final class Scene {
   // Envelopes
 
   void asks(ProcId asker, ProcId proc) {
-    worlds.resolve(asker, proc, EffectQueries.askerAt(asker));
+    asks(new ProcStart(asker, Long.MAX_VALUE), proc);
+  }
+
+  void asks(ProcStart asker, ProcId proc) {
+    worlds.resolve(asker, proc, EffectQueries.askerAt(asker.proc()));
     keep();
   }
 

@@ -89,6 +89,7 @@ public record Launcher(MeshState state) {
             new Effect.SpawnProcs(
                 host,
                 starts,
+                request.uid(),
                 request.environment(),
                 request.shape(),
                 rendezvous.map(

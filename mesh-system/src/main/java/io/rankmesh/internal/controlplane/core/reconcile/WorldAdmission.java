@@ -85,6 +85,9 @@ public record WorldAdmission(MeshState state) {
               + String.join(", ", Causes.first(MAX_LISTED, silent)),
           "try again when they are back or have been removed from the cluster, or choose another name");
     }
+    if (state.hasStopped(request.uid())) {
+      return refuse(id, "it was created, and has terminated since", "create it again");
+    }
     if (id.isReserved()) {
       return refuse(
           id,

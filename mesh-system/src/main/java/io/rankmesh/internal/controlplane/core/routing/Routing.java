@@ -18,6 +18,7 @@ import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.util.HashMap;
 import java.util.List;
@@ -51,7 +52,12 @@ public final class Routing {
   /**
    * Replies to a request for the address of a proc, and notifies the requester of later changes.
    */
-  public void resolve(ProcId asker, ProcId proc, ProcAddress replyTo) {
+  public void resolve(ProcStart start, ProcId proc, ProcAddress replyTo) {
+    ProcId asker = start.proc();
+    if (proc.world().equals(asker.world()) && state.isOfStoppedWorld(start)) {
+      send(List.of(replyTo), new NoSuchProc(state.epoch(), proc, proc.world(), Optional.empty()));
+      return;
+    }
     Optional<ProcLost> restarting = restarting(proc);
     Optional<JoinRequest> running =
         find(proc).filter(join -> restarting.isEmpty() && !state.ledger().isGone(proc));

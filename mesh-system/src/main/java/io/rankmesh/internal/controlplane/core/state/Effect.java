@@ -54,6 +54,7 @@ public sealed interface Effect {
   record SpawnProcs(
       HostNode host,
       ProcStarts procs,
+      WorldUid uid,
       Environment environment,
       Shape shape,
       Optional<ProcessGroup> group,

@@ -12,6 +12,7 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -49,6 +50,7 @@ public final class MeshState {
   private final Map<WorldId, StoppedWorld> stoppedWorlds = new Latest<>();
   private final Map<WorldId, Remains> remains = new TreeMap<>();
   private final EndedWorlds ended = new EndedWorlds();
+  private final Map<WorldUid, Boolean> stoppedUids = new Latest<>();
   private final ChangeLog hostChanges = newLog(WorldId.SYSTEM);
   private final NavigableSet<WorldId> awake = new TreeSet<>();
   private final Set<WorldId> needHosts = new HashSet<>();
@@ -58,7 +60,7 @@ public final class MeshState {
   private long newestNumber;
   private long lastRevision;
 
-  private record StoppedWorld(long newestStart, ChangeLog changes) {}
+  private record StoppedWorld(WorldUid uid, long newestStart, ChangeLog changes) {}
 
   private static final class Latest<K, V> extends LinkedHashMap<K, V> {
     private static final long serialVersionUID = 1;
@@ -251,7 +253,7 @@ public final class MeshState {
   /** Removes a world with its slots and supervision, and releases its hosts. */
   public void remove(WorldState world) {
     world.changed();
-    worldStopped(world.id(), newestStart(world));
+    worldStopped(world.ref(), newestStart(world));
     worlds.remove(world.id());
     awake.remove(world.id());
     needHosts.remove(world.id());
@@ -344,10 +346,12 @@ public final class MeshState {
   }
 
   /** Records that a world has stopped, with the newest start number of its procs. */
-  public void worldStopped(WorldId world, long newestStart) {
+  public void worldStopped(WorldRef ref, long newestStart) {
+    WorldId world = ref.name();
+    stoppedUids.put(ref.uid(), true);
     long newest = Math.max(newestStart, newestStartOfStopped(world));
     stoppedWorlds.put(
-        world, new StoppedWorld(newest, changes(world).orElseGet(() -> newLog(world))));
+        world, new StoppedWorld(ref.uid(), newest, changes(world).orElseGet(() -> newLog(world))));
     numberUsed(newestStart);
   }
 
@@ -355,6 +359,20 @@ public final class MeshState {
   public long newestStart(WorldState world) {
     long own = world.ranks().all().stream().mapToLong(ProcSlot::start).max().orElse(ProcSlot.NEVER);
     return Math.max(own, newestStartOfStopped(world.id()));
+  }
+
+  public boolean hasStopped(WorldUid world) {
+    return stoppedUids.containsKey(world);
+  }
+
+  /** Returns the uid of the last world with this name that has stopped. */
+  public WorldUid lastStopped(WorldId world) {
+    return stoppedWorlds.containsKey(world) ? stoppedWorlds.get(world).uid() : WorldUid.NONE;
+  }
+
+  /** Returns whether the proc belongs to a world that has stopped, whichever has its name now. */
+  public boolean isOfStoppedWorld(ProcStart proc) {
+    return proc.start() <= newestStartOfStopped(proc.proc().world());
   }
 
   /** Returns the newest start number of the stopped worlds with this name, or -1. */

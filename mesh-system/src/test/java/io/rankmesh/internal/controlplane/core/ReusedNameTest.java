@@ -1,0 +1,117 @@
+package io.rankmesh.internal.controlplane.core;
+
+import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
+import io.rankmesh.protocol.system.Change;
+import io.rankmesh.protocol.system.ChangeReply;
+import io.rankmesh.protocol.system.JoinReply;
+import io.rankmesh.protocol.system.StopScope;
+import io.rankmesh.protocol.system.UpsertWorldReply;
+import io.rankmesh.protocol.system.WorldRequest;
+import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldRef;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Late messages from the clients and procs of a stopped world, whose name is used again. */
+class ReusedNameTest {
+  private final Scene scene = new Scene();
+  private WorldRequest request;
+  private WorldRef old;
+  private ProcStart survivor;
+
+  @BeforeEach
+  void stopAWorld() {
+    scene.poolHosts("p");
+    scene.create(TRAIN, 2, 2);
+    scene.join(TRAIN, 2);
+    request = scene.recordOf(TRAIN).request();
+    old = scene.ref(TRAIN);
+    survivor = new ProcStart(TRAIN.proc(1), scene.startOf(TRAIN.proc(1)));
+    scene.stop(TRAIN);
+    scene.removed("p");
+    scene.graceIsOver(TRAIN);
+    assertThat(scene.snapshots()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("SA-21: the stop, change and result of a stopped world leave its successor alone")
+  void requestsConcernTheOldWorld() {
+    createSuccessor();
+
+    scene.stopAndWait(1, new StopScope.Worlds(List.of(old)));
+
+    assertThat(scene.worlds.procs().isEnding(scene.ref(TRAIN))).isFalse();
+    assertThat(scene.worlds.procs().isEnding(old)).isTrue();
+    assertThat(scene.apply(new Change.Restart(old, RankSet.none())))
+        .isInstanceOfSatisfying(
+            ChangeReply.Refused.class,
+            refused -> assertThat(refused.refusal().reason()).isEqualTo("it has terminated"));
+    assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
+  }
+
+  @Test
+  @DisplayName("SA-21: the filter of a stopped world matches no state or event of its successor")
+  void aFilterSelectsTheOldWorld() {
+    List<Effect> effects = scene.effectsOf(worlds -> createSuccessor());
+
+    assertThat(scene.worlds.snapshot(SnapshotFilter.world(old))).isEmpty();
+    assertThat(
+            effects.stream()
+                .filter(Effect.Publish.class::isInstance)
+                .map(Effect.Publish.class::cast))
+        .isNotEmpty()
+        .noneMatch(publish -> publish.matches(SnapshotFilter.world(old)));
+  }
+
+  @Test
+  @DisplayName(
+      "SA-21: a repeated request does not bring a stopped world back, even after a takeover")
+  void aRepeatedCreationIsRefused() {
+    assertThat(scene.create(request)).isInstanceOf(UpsertWorldReply.Refused.class);
+    scene.movesControlPlane();
+    assertThat(scene.create(request)).isInstanceOf(UpsertWorldReply.Refused.class);
+  }
+
+  @Test
+  @DisplayName("SA-21: a proc of a stopped world neither reaches its successor nor reports for it")
+  void aSurvivorIsIgnored() {
+    createSuccessor();
+
+    scene.worlds.procs().checkpointed(survivor, "step 7");
+    scene.asks(survivor, TRAIN.proc(0));
+
+    assertThat(scene.events()).noneMatch(WorldEvent.Checkpointed.class::isInstance);
+    assertThat(scene.all(Effect.NotifyProcs.class))
+        .last()
+        .isEqualTo(
+            new Effect.NotifyProcs(
+                List.of(EffectQueries.askerAt(survivor.proc())),
+                new NoSuchProc(Scene.EPOCH, TRAIN.proc(0), TRAIN, Optional.empty())));
+  }
+
+  @Test
+  @DisplayName("SA-21: a proc of a stopped world can't join its successor after a takeover")
+  void aSurvivorIsRefusedAfterATakeover() {
+    scene.create(TRAIN, 2, 2);
+    scene.movesControlPlane();
+
+    assertThat(scene.join(survivor.proc(), survivor.start())).isInstanceOf(JoinReply.Refused.class);
+  }
+
+  private void createSuccessor() {
+    scene.poolHosts("q");
+    scene.create(TRAIN, 2, 2);
+    scene.join(TRAIN, 2);
+  }
+}
