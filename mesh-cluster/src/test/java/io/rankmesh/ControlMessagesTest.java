@@ -23,6 +23,7 @@ import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.system.ReplyInTransit;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.testing.Waiting;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +70,18 @@ class ControlMessagesTest {
           .isEqualTo(500);
     }
     get(world.stop());
+  }
+
+  @Test
+  @DisplayName("SA-20: a remote client's world is either created, or refused with the limit")
+  void aWorldFitsItsMessagesOrIsRefused() {
+    Mesh mesh = get(Mesh.attach(outside.client("remote"), List.of(local.mesh().address())));
+    WorldSpec spec = WorldSpec.named("noted").shape("slot=1");
+
+    assertThatThrownBy(() -> get(mesh.createWorld(spec.label("note", LARGE))))
+        .hasMessageContaining("bytes, but the limit is " + WorldRequest.MAX_BYTES);
+    String largest = LARGE.substring(0, WorldRequest.MAX_BYTES - 100);
+    get(get(mesh.createWorld(spec.label("note", largest))).stop());
   }
 
   @Test
