@@ -77,7 +77,21 @@ final class Replica {
 
   private record Entry(StoredData data, Value serialized) {}
 
-  private record Round(Operation operation, Set<ClusterNode> replied, long startedAtNanos) {}
+  private static final class Round {
+    final Operation operation;
+    final Set<ClusterNode> replied = new HashSet<>();
+    final long startedAtNanos = AwakeClock.nanos();
+    int ticks;
+
+    Round(Operation operation) {
+      this.operation = operation;
+    }
+
+    /** Backs off to every fourth tick, so that repetitions do not slow down a busy node further. */
+    boolean isRepeatedAtThisTick() {
+      return ++ticks == 2 || ticks % 4 == 0;
+    }
+  }
 
   private record Transfer(ClusterNode to, String name) {}
 
@@ -157,14 +171,17 @@ final class Replica {
       operation.result().completeExceptionally(e);
       return;
     }
-    rounds.put(++lastRound, new Round(operation, new HashSet<>(), AwakeClock.nanos()));
+    rounds.put(++lastRound, new Round(operation));
     ask(lastRound);
   }
 
   private void onRetry() {
     for (long id : List.copyOf(rounds.keySet())) {
-      members.missed(AwakeClock.since(rounds.get(id).startedAtNanos()));
-      ask(id);
+      Round round = rounds.get(id);
+      members.missed(AwakeClock.since(round.startedAtNanos));
+      if (round.isRepeatedAtThisTick()) {
+        ask(id);
+      }
     }
   }
 
@@ -173,12 +190,12 @@ final class Replica {
       return;
     }
     Round round = rounds.get(id);
-    String name = round.operation().name();
+    String name = round.operation.name();
     for (ClusterNode node : members.admitted()) {
-      if (round.replied().contains(node)) {
+      if (round.replied.contains(node)) {
         continue;
       }
-      if (round.operation().change().isPresent()) {
+      if (round.operation.change().isPresent()) {
         sendValue(node, name, new Write(self, id, name, entries.get(name).serialized()));
       } else {
         send(node, new Read(self, id, name, version(name)));
@@ -191,15 +208,15 @@ final class Replica {
     Round round = rounds.get(id);
     List<ClusterNode> admitted = members.admitted();
     int needed =
-        switch (round.operation().quorum()) {
+        switch (round.operation.quorum()) {
           case NONE -> 0;
           case MAJORITY -> members.quorum();
           case ALL -> admitted.size();
         };
-    boolean isEnough = admitted.stream().filter(round.replied()::contains).count() >= needed;
+    boolean isEnough = admitted.stream().filter(round.replied::contains).count() >= needed;
     if (isEnough) {
       rounds.remove(id);
-      round.operation().result().complete(data(round.operation().name()));
+      round.operation.result().complete(data(round.operation.name()));
     }
     return isEnough;
   }
@@ -236,7 +253,7 @@ final class Replica {
     } else if (message instanceof Reply reply) {
       reply.value().ifPresent(value -> merge(reply.name(), value));
       if (rounds.containsKey(reply.round())) {
-        rounds.get(reply.round()).replied().add(from);
+        rounds.get(reply.round()).replied.add(from);
         completeIfEnough(reply.round());
       }
     }

@@ -25,7 +25,7 @@ public record StoreSettings(
     int hostCopies) {
   private static final String OFF = "off";
 
-  /** Returns the interval at which an unanswered request is repeated. */
+  /** Returns the interval at which unanswered requests are checked. */
   Duration retryInterval() {
     return replyTimeout.dividedBy(4);
   }
