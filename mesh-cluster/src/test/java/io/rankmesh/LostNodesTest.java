@@ -47,13 +47,13 @@ class LostNodesTest {
 
     crashing.terminate();
 
-    WorldEvent.ProcLost lost = next(WorldEvent.ProcLost.class);
-    assertThat(lost.health())
+    WorldEvent.ProcUnreachable silent = next(WorldEvent.ProcUnreachable.class);
+    assertThat(silent.health())
         .isEqualTo(new ProcHealth.Unreachable(Optional.of(Nodes.address(crashing))));
     assertThat(torn.procs())
         .filteredOn(proc -> proc.node().equals(Nodes.address(crashing)))
         .extracting(ProcInfo::proc)
-        .containsExactly(lost.proc());
+        .containsExactly(silent.proc());
     next(WorldEvent.Unhealthy.class);
     next(WorldEvent.Evicted.class);
     World again = get(mesh.createWorld(WorldSpec.named("torn").shape("host=1").procsPerHost(1)));

@@ -295,10 +295,7 @@ public final class WorldWatch {
    * that exits gracefully leaves the cluster first, and its host reports the more precise cause.
    */
   private void onLost(WorldEvent.ProcLost loss, List<WorldEvent.Change> news, Set<ProcId> removed) {
-    if (!TerminationCause.isLoss(loss.health())) {
-      lost.remove(loss.proc());
-      awaitedExits.remove(loss.proc());
-    } else if (!loss.equals(lost.put(loss.proc(), loss))) {
+    if (!loss.equals(lost.put(loss.proc(), loss))) {
       if (loss.health() instanceof ProcHealth.Expired) {
         awaitedExits.add(loss.proc());
         removed.add(loss.proc());

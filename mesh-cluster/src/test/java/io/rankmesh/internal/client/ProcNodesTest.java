@@ -11,6 +11,7 @@ import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.admin.LinkStats;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldEvent.ProcJoined;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.link.Links;
@@ -63,7 +64,7 @@ class ProcNodesTest {
   void anUnreachableProcMayReturn() {
     join(OWN, 1);
 
-    nodes.on(lost(0, Events.UNREACHABLE));
+    nodes.on(new WorldEvent.ProcUnreachable(Events.rank(0), Events.UNREACHABLE));
     nodes.on(lost(0, new ProcHealth.ConnectionFailure("it has not rejoined")));
     join(OWN, 1);
 

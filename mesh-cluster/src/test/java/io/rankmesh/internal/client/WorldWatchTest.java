@@ -284,7 +284,7 @@ class WorldWatchTest {
   @DisplayName("SA-10: an unreachable proc is not lost, because it may be reachable again")
   void anUnreachableProcIsNotLost() {
     TestProbe<News> listener = listener();
-    events.tell(lost(1, UNREACHABLE));
+    events.tell(new WorldEvent.ProcUnreachable(rank(1), UNREACHABLE));
     settle();
     listener.expectNoMessage(Duration.ZERO);
   }
