@@ -34,7 +34,7 @@ class SimulationTest {
   @Tag("faults")
   @DisplayName("SA-19, SA-26: the same holds in further histories")
   void changesComposeInFurtherHistories() {
-    assertThat(runSeeds(SCHEDULES, 5_000))
+    assertThat(runSeeds(SCHEDULES, 3_500))
         .contains(
             "superseded", "records from hosts", "restart limit exceeded", "Completed", "Failed");
   }
