@@ -10,9 +10,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldUid;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,6 +65,27 @@ class StoredDataTest {
     ((ObjectNode) tree.at("/worlds/0/hosts/0")).put("zone", "b");
 
     assertThat(read(tree)).isEqualTo(bucket);
+  }
+
+  @Test
+  void keepsAnOldEndedWorldWhoseProcsMayStillRun() {
+    WorldRecord.Remains remains =
+        new WorldRecord.Remains(
+            List.of(new ClusterNode("akka://mesh@h:1", 1)), Duration.ZERO, false);
+    WorldRecord unconfirmed =
+        new WorldRecord.Ended(
+            Records.VERSION,
+            new WorldId("silent"),
+            WorldUid.NONE,
+            9,
+            Instant.EPOCH,
+            List.of(),
+            Optional.of(remains));
+
+    Bucket bucket = bucket(ENDED, unconfirmed).with(EPOCH, List.of(), Instant.MAX);
+
+    assertThat(bucket.worlds()).containsExactly(unconfirmed);
+    verify(bucket);
   }
 
   private static Bucket bucket(WorldRecord... worlds) {
