@@ -2,6 +2,7 @@ package io.rankmesh;
 
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.admin.ProcHealth;
@@ -56,7 +57,9 @@ class LostNodesTest {
         .containsExactly(silent.proc());
     next(WorldEvent.Unhealthy.class);
     next(WorldEvent.Evicted.class);
-    World again = get(mesh.createWorld(WorldSpec.named("torn").shape("host=1").procsPerHost(1)));
+    assertThatThrownBy(() -> get(mesh.createWorld(WorldSpec.named("torn").shape("host=1"))))
+        .hasMessageContaining("have not confirmed its stop: " + Nodes.address(crashing));
+    World again = get(mesh.createWorld(WorldSpec.named("next").shape("host=1").procsPerHost(1)));
     assertThat(again.procs()).extracting(ProcInfo::node).containsExactly(Nodes.address(survivor));
   }
 
