@@ -266,11 +266,24 @@ public final class ControlPlaneClient {
     }
     hasStoppedAll = false;
     return request(
-        new Request<>(
-            "the request to create a world",
-            UpsertWorldReply.class,
-            settings.controlPlaneTimeout(),
-            replyTo -> new SystemMessage.UpsertWorld(world, replyTo)));
+            new Request<>(
+                "the request to create a world",
+                UpsertWorldReply.class,
+                settings.controlPlaneTimeout(),
+                replyTo -> new SystemMessage.UpsertWorld(world, replyTo)))
+        .thenApply(
+            reply -> {
+              if (reply instanceof UpsertWorldReply.Refused) {
+                withdraw(new WorldRef(spec.id(), uid));
+              }
+              return reply;
+            });
+  }
+
+  /** A repetition of a refused request may be under way, and would find the name free later. */
+  private void withdraw(WorldRef world) {
+    StopScope scope = new StopScope.Worlds(List.of(world));
+    controlPlane.tell(new SystemMessage.Stop(scope, Optional.empty(), false, system.ignoreRef()));
   }
 
   /** Compares a specification with the existing world of its name. */

@@ -93,7 +93,7 @@ class WorldCreationTest {
   }
 
   @Test
-  @DisplayName("SA-5: a refused creation does not stop the existing world of that name")
+  @DisplayName("SA-5: a refused creation withdraws its repetitions, and leaves the existing world")
   void theExistingWorldIsNotStopped() {
     subscription.subscriber().tell(LOST);
     upsert
@@ -101,7 +101,7 @@ class WorldCreationTest {
         .tell(new UpsertWorldReply.Refused(new Refusal("world train", "it exists", "stop it")));
 
     assertThatThrownBy(() -> get(result)).hasMessage("world train: it exists; stop it");
-    assertThatItStoppedNothing();
+    assertThatItStopsOnlyItsOwnWorld();
   }
 
   @Test
@@ -129,7 +129,7 @@ class WorldCreationTest {
   }
 
   @Test
-  @DisplayName("SA-22: a creation without a reply fails in time and stops no world")
+  @DisplayName("SA-22: a creation without a reply fails in time and stops no other world")
   void noAnswerStopsNothing() {
     begin(SPEC.within(Duration.ofMillis(300)));
     TIME.timePasses(Duration.ofMillis(300));
@@ -140,7 +140,7 @@ class WorldCreationTest {
     upsert
         .replyTo()
         .tell(new UpsertWorldReply.Refused(new Refusal("world train", "it exists", "stop it")));
-    assertThatItStoppedNothing();
+    assertThatItStopsOnlyItsOwnWorld();
   }
 
   @Test
@@ -350,6 +350,11 @@ class WorldCreationTest {
     next(SystemMessage.Snapshot.class, question -> question.filter().equals(filter))
         .replyTo()
         .tell(snapshot(world));
+  }
+
+  private void assertThatItStopsOnlyItsOwnWorld() {
+    assertThat(next(SystemMessage.Stop.class, any -> true).scope())
+        .isEqualTo(new StopScope.Worlds(List.of(requested())));
   }
 
   private void assertThatItStoppedNothing() {
