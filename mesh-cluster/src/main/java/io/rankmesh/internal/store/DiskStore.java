@@ -4,11 +4,11 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
 import io.rankmesh.MeshException;
 import io.rankmesh.internal.membership.MeshVersion;
+import io.rankmesh.protocol.time.Timers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +33,7 @@ final class DiskStore {
   private static final Logger LOG = LoggerFactory.getLogger(DiskStore.class);
 
   private final ActorRef<Command> self;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final StoreDirectory directory;
   private final Duration retryInterval;
   private final List<Runnable> waiting = new ArrayList<>();
@@ -49,7 +49,7 @@ final class DiskStore {
 
   private DiskStore(
       ActorRef<Command> self,
-      TimerScheduler<Command> timers,
+      Timers<Command> timers,
       StoreDirectory directory,
       Duration retryInterval) {
     this.self = self;
@@ -61,7 +61,7 @@ final class DiskStore {
   static Behavior<Command> create(StoreDirectory directory, Duration retryInterval) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
+            Timers.withTimers(
                 timers ->
                     new DiskStore(context.getSelf(), timers, directory, retryInterval).running()));
   }
