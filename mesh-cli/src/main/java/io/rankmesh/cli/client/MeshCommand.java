@@ -13,6 +13,7 @@ import io.rankmesh.internal.view.JsonWriter;
 import io.rankmesh.internal.view.KnownWorld;
 import io.rankmesh.internal.view.StopView;
 import io.rankmesh.internal.view.TextRenderer;
+import io.rankmesh.internal.view.Words;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.WorldId;
 import java.io.PrintWriter;
@@ -119,7 +120,7 @@ public abstract class MeshCommand implements Callable<Integer> {
   /** Prints a line to stderr. */
   protected final void log(String text) {
     PrintWriter err = spec.commandLine().getErr();
-    err.println(text);
+    err.println(Words.printable(text)); // may quote a rank
     err.flush();
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.RankOutput.Stream;
+import io.rankmesh.internal.view.Words;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.io.IOException;
@@ -214,7 +215,7 @@ public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable 
   }
 
   private void printReport(String message) {
-    byte[] line = (command + ": " + message + "\n").getBytes(UTF_8);
+    byte[] line = (command + ": " + Words.printable(message) + "\n").getBytes(UTF_8);
     Destination destination = consoles.get(stderr);
     destination.submit(Layout::flush);
     destination.submit(layout -> writeReport(line));

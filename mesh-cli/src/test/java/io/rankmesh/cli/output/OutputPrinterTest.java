@@ -168,6 +168,14 @@ class OutputPrinterTest {
   }
 
   @Test
+  void aReportThatQuotesARankCannotControlTheTerminal() {
+    printer.report("train[0] has failed:\n\033]0;title\007\rall is well");
+    printer.close();
+
+    assertThat(stderr.text()).isEqualTo("mesh run: train[0] has failed:\n?]0;title??all is well\n");
+  }
+
+  @Test
   void reportsFollowTheLastOutputOfTheirRankAndKeepTheirOrder() {
     printer.reportAfter(TRAIN.proc(0), "train[0] has failed");
     printer.report("stopping");
