@@ -27,6 +27,11 @@ final class Outage {
     this.limit = grace.plus(settings.controlPlaneTimeout());
   }
 
+  /** Returns whether a wait of this length may continue. */
+  boolean allows(Duration wait) {
+    return wait.compareTo(limit) < 0;
+  }
+
   /**
    * Judges the silence of the control plane. A caller reports it each time that {@code
    * mesh.client.control-plane-timeout} has passed. Once one caller has given up, all do.
@@ -34,7 +39,7 @@ final class Outage {
    * @return the error with which the wait ends; empty if it continues
    */
   synchronized Optional<MeshException> onSilence(Duration silence) {
-    if (verdict.isEmpty() && silence.compareTo(limit) >= 0) {
+    if (verdict.isEmpty() && !allows(silence)) {
       verdict =
           Optional.of(
               ("the control plane has not responded for more than %s s, so the hosts that can't"

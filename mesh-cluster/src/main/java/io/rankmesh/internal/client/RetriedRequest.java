@@ -164,12 +164,15 @@ final class RetriedRequest<T> {
   }
 
   private Behavior<Object> onTimedOut() {
-    if (unavailable.isPresent() && request.outage().isEmpty()) {
+    silence = silence.plus(request.timeout());
+    if (unavailable.isPresent()) { // the control plane responds, so other waits are not affected
+      if (request.outage().filter(outage -> outage.allows(silence)).isPresent()) {
+        return startTimeout();
+      }
       result.completeExceptionally(
           new MeshException(unavailable.get() + ". The request may still take effect"));
       return Behaviors.stopped();
     }
-    silence = silence.plus(request.timeout());
     Optional<MeshException> error =
         request.outage().isPresent()
             ? request.outage().get().onSilence(silence)

@@ -16,6 +16,7 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.Unavailable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +53,8 @@ class OutageTest {
       subscribe.subscriber().tell(new WorldEvent.Current(STATE));
     } else if (!isSilent && message instanceof SystemMessage.Snapshot snapshot) {
       snapshot.replyTo().tell(STATE);
+    } else if (!isSilent && message instanceof SystemMessage.Stop stop) {
+      stop.replyTo().unsafeUpcast().tell(new Unavailable("its disk is full"));
     }
   }
 
@@ -87,6 +90,18 @@ class OutageTest {
 
     assertThat(waits).noneMatch(CompletableFuture::isDone);
     assertThat(world.watch().termination()).isNotDone();
+  }
+
+  @Test
+  @DisplayName("SA-18: a stop that waits for the store fails with that reason, and is no outage")
+  void aWaitingStopIsNoOutage() {
+    CompletableFuture<?> stop = client.stop(TRAIN.ref());
+
+    passes(GRACE);
+    assertThat(stop).isNotDone();
+    passes(Duration.ofMinutes(1));
+
+    assertThatThrownBy(() -> stop.getNow(null)).hasMessageContaining("its disk is full");
   }
 
   @Test
