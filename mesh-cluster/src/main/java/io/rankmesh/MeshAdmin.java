@@ -221,8 +221,13 @@ public final class MeshAdmin {
    * @return the input; fails with {@link MeshException} if the program has not been started
    */
   public CompletableFuture<ProcInput> input(ProcId proc) {
+    return input(SnapshotFilter.world(proc.world()), proc);
+  }
+
+  /** Opens the standard input like {@link #input(ProcId)}, but only in a world that matches. */
+  public CompletableFuture<ProcInput> input(SnapshotFilter world, ProcId proc) {
     return new HostLookup(client, proc)
-        .find()
+        .find(world)
         .thenApply(found -> new ProcInput(client, found.proc(), found.node()));
   }
 

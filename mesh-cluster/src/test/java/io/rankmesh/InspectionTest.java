@@ -110,7 +110,8 @@ class InspectionTest {
   @Test
   @DisplayName("HA-4: a proc is found on the host that started its newest incarnation")
   void findsTheHostOfTheProc() {
-    var found = new HostLookup(client, rank(0)).find().toCompletableFuture();
+    var found =
+        new HostLookup(client, rank(0)).find(SnapshotFilter.world(TRAIN)).toCompletableFuture();
     answer(List.of(node));
     host.expectMessageClass(HostMessage.ListProcs.class).replyTo().tell(procs(1, rank(0)));
 
@@ -129,15 +130,34 @@ class InspectionTest {
         .hasMessageEndingWith(": no reply within 300 ms from " + NOWHERE);
     assertThatThrownBy(() -> outputWithoutHost(rank(5))).hasMessageEndingWith(": waiting");
 
-    var gone = new HostLookup(client, rank(0)).find().toCompletableFuture();
+    var gone =
+        new HostLookup(client, rank(0)).find(SnapshotFilter.world(TRAIN)).toCompletableFuture();
     answerNothing();
-    answerNothing();
-    assertThatThrownBy(() -> get(gone))
-        .hasMessage("world train: there is no such world; no worlds exist; create it first");
+    assertThatThrownBy(() -> get(gone)).hasMessage("world train: there is no such world");
+  }
+
+  @Test
+  @DisplayName("SA-21: an exited proc of an earlier world does not stand in for a pending rank")
+  void skipsTheProcOfAnEarlierWorld() {
+    var found =
+        new HostLookup(client, rank(0)).find(SnapshotFilter.world(TRAIN)).toCompletableFuture();
+    WorldSnapshot train = world(List.of(node), List.of(), new PendingRanks(rank(0), 8, "waiting"));
+    system
+        .expectMessageClass(SystemMessage.Snapshot.class)
+        .replyTo()
+        .tell(new SystemSnapshot(List.of(train), List.of(), "run", 1));
+    var earlier =
+        new HostProcs.HostProc(new ProcStart(rank(0), 1), ChildState.STOPPED, 1, TIMEOUT, "");
+    host.expectMessageClass(HostMessage.ListProcs.class)
+        .replyTo()
+        .tell(new HostProcs(node, 1, List.of(earlier)));
+
+    assertThatThrownBy(() -> get(found)).hasMessageEndingWith(": waiting");
   }
 
   private void outputWithoutHost(ProcId proc) {
-    var found = new HostLookup(client, proc).find().toCompletableFuture();
+    var found =
+        new HostLookup(client, proc).find(SnapshotFilter.world(TRAIN)).toCompletableFuture();
     WorldSnapshot train =
         world(List.of(NOWHERE), List.of(), new PendingRanks(rank(4), 4, "waiting"));
     system

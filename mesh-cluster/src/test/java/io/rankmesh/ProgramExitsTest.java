@@ -160,6 +160,21 @@ class ProgramExitsTest {
   }
 
   @Test
+  @DisplayName("SA-21: the input for a stopped world does not reach its successor")
+  void theInputKeepsItsWorld() {
+    WorldSpec readers =
+        programs("reused", "").environment(new Environment.Exec("cat", List.of()).hasInput(true));
+    World old = create(readers);
+    get(old.stop());
+    create(readers);
+
+    assertThatThrownBy(
+            () ->
+                get(LOCAL.mesh().admin().input(SnapshotFilter.world(old.ref()), old.id().proc(0))))
+        .hasMessage("world reused: there is no such world");
+  }
+
+  @Test
   @DisplayName("actors run next to a program, and stop with it")
   void actorsRunNextToAProgram() throws IOException {
     World world = create(programs("workers", awaitFile("go")));

@@ -109,7 +109,7 @@ final class ProgramJob implements Job {
       failures.whenFailed().thenRun(() -> mesh.admin().stop(own));
     }
     if (hasInput()) {
-      new RankInput(mesh, spec.id().proc(0), failures.exitCode()).start();
+      new RankInput(mesh, own, spec.id().proc(0), failures.exitCode()).start();
     }
     warnAboutUnreadInput();
   }

@@ -3,6 +3,7 @@ package io.rankmesh.cli.run;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
 import io.rankmesh.ProcInput;
+import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.topology.ProcId;
 import java.io.FileDescriptor;
@@ -21,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  * @param run completes when the run is over; this class fails it if the input can't be read, so
  *     that the program does not mistake a part for the whole
  */
-record RankInput(Mesh mesh, ProcId proc, CompletableFuture<?> run) {
+record RankInput(Mesh mesh, SnapshotFilter world, ProcId proc, CompletableFuture<?> run) {
   private static final int BUFFER_BYTES = 64 * 1024;
   private static final Executor RETRY_DELAY =
       CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
@@ -36,7 +37,7 @@ record RankInput(Mesh mesh, ProcId proc, CompletableFuture<?> run) {
   private void copy() {
     while (!run.isDone()) {
       try {
-        copyTo(Await.value(mesh.admin().input(proc)));
+        copyTo(Await.value(mesh.admin().input(world, proc)));
         return;
       } catch (MeshException e) { // the program has not been started yet
         pause();

@@ -10,7 +10,6 @@ import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.Ranks;
-import io.rankmesh.internal.client.WorldLookup;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
 import java.time.Duration;
@@ -25,46 +24,52 @@ public record HostLookup(ControlPlaneClient client, ProcId proc) {
   /** A start of the proc, and the node address of its host. */
   public record Found(ProcStart proc, String node) {}
 
-  /** Fails with {@link MeshException} if no known host has started the proc. */
-  public CompletableFuture<Found> find() {
-    return client
-        .snapshot(SnapshotFilter.world(proc.world()))
-        .thenCompose(
-            found -> // a host of a terminated world may now run other worlds or be idle
-            found.worlds().isEmpty()
-                    ? client.snapshot(SnapshotFilter.all())
-                    : CompletableFuture.completedFuture(found))
-        .thenCompose(
-            system ->
-                new Inspector(client)
-                    .hosts(system)
-                    .thenApply(hosts -> at(hosts).orElseThrow(() -> missing(system, hosts))));
+  /** Fails with {@link MeshException} if no host has started the proc for a matching world. */
+  public CompletableFuture<Found> find(SnapshotFilter worlds) {
+    return client.snapshot(worlds).thenCompose(this::find);
   }
 
-  private Optional<Found> at(Map<String, HostProcs> hosts) {
+  private CompletableFuture<Found> find(SystemSnapshot system) {
+    WorldSnapshot world =
+        system.worlds().stream()
+            .filter(its -> its.world().equals(proc.world()))
+            .findFirst()
+            .orElseThrow(
+                () -> new MeshException("world " + proc.world() + ": there is no such world"));
+    return new Inspector(client)
+        .hosts(system)
+        .thenApply(hosts -> at(world, hosts).orElseThrow(() -> missing(world, hosts)));
+  }
+
+  /**
+   * While the rank is awaited, a proc that has exited is an earlier one, maybe of another world.
+   */
+  private Optional<Found> at(WorldSnapshot world, Map<String, HostProcs> hosts) {
+    boolean isAwaited = pending(world).stream().anyMatch(rank -> rank.end().isEmpty());
     return hosts.values().stream()
-        .flatMap(host -> host.procs().stream().map(child -> new Found(child.proc(), host.node())))
+        .flatMap(
+            host ->
+                host.procs().stream()
+                    .filter(child -> !(isAwaited && child.state().isOver()))
+                    .map(child -> new Found(child.proc(), host.node())))
         .filter(found -> found.proc().proc().equals(proc))
         .max(Comparator.comparingLong(found -> found.proc().start()));
   }
 
-  private MeshException missing(SystemSnapshot system, Map<String, HostProcs> hosts) {
-    return system.worlds().stream()
-        .filter(world -> world.world().equals(proc.world()))
-        .findFirst()
-        .map(
-            world ->
-                new MeshException(
-                    "proc %s: no host of its world has started it: %s"
-                        .formatted(proc, reason(world, hosts))))
-        .orElseGet(() -> WorldLookup.unknown(proc.world(), system));
+  private List<PendingRanks> pending(WorldSnapshot world) {
+    return new Ranks(List.of(proc.rank().value())).pending(world);
+  }
+
+  private MeshException missing(WorldSnapshot world, Map<String, HostProcs> hosts) {
+    return new MeshException(
+        "proc %s: no host of its world has started it: %s".formatted(proc, reason(world, hosts)));
   }
 
   private String reason(WorldSnapshot world, Map<String, HostProcs> hosts) {
     if (world.shape().isKnown() && !world.shape().contains(proc.rank())) {
       return "its ranks are 0 to " + (world.shape().size() - 1);
     }
-    List<PendingRanks> pending = new Ranks(List.of(proc.rank().value())).pending(world);
+    List<PendingRanks> pending = pending(world);
     if (!pending.isEmpty()) {
       return pending.get(0).activity();
     }
