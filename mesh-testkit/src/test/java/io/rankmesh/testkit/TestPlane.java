@@ -199,7 +199,10 @@ final class TestPlane {
 
   /** Creates a world that ends with the subscription of its owner. */
   UpsertWorldReply create(WorldId world, ActorRef<WorldEvent> owner) {
-    ProcAddress address = addressOf(owner);
+    return create(world, new Recovery.Evict(), Optional.of(addressOf(owner)));
+  }
+
+  UpsertWorldReply create(WorldId world, Recovery recovery, Optional<ProcAddress> owner) {
     return create(
         caller ->
             new SystemMessage.UpsertWorld(
@@ -211,10 +214,10 @@ final class TestPlane {
                     new Environment.Local(),
                     Labels.none(),
                     Labels.none(),
-                    new Recovery.Evict(),
+                    recovery,
                     ProcLifecycle.MANAGED_BY_SYSTEM,
                     Duration.ofSeconds(2),
-                    Optional.of(address)),
+                    owner),
                 caller));
   }
 

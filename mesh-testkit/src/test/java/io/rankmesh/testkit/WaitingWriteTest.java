@@ -9,8 +9,10 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.Membership.Presence;
+import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.Unavailable;
@@ -23,6 +25,7 @@ import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
@@ -128,6 +131,28 @@ class WaitingWriteTest {
     plane.expectNoMessage(caller);
     saved.complete(null);
     caller.receiveMessage();
+  }
+
+  @Test
+  @DisplayName("SA-19: a world whose recovery waits for a write gets its time to recover after it")
+  void aWaitingWriteEvictsNoWorld() {
+    plane.host("h");
+    plane.create(TRAIN, new Recovery.Respawn(1, Duration.ofHours(1), false), Optional.empty());
+    plane.membership.publish(
+        new MembershipEvent.NodeRemoved(plane.membership.host("h").orElseThrow()));
+    plane.timePasses(Duration.ZERO);
+    CompletableFuture<Void> saved = plane.store.hold();
+    requestEval();
+    plane.timePasses(TestPlane.EVICTION.dividedBy(2));
+
+    plane.host("spare");
+    plane.timePasses(OVERDUE);
+    saved.complete(null);
+
+    plane.timePasses(TestPlane.EVICTION.minusSeconds(1));
+    assertThat(plane.snapshot().worlds()).extracting(WorldSnapshot::world).contains(TRAIN);
+    plane.timePasses(TestPlane.EVICTION);
+    assertThat(plane.snapshot().worlds()).extracting(WorldSnapshot::world).containsExactly(EVAL);
   }
 
   private TestProbe<UpsertWorldReply> requestEval() {

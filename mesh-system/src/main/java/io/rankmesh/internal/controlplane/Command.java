@@ -3,6 +3,7 @@ package io.rankmesh.internal.controlplane;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.Worlds;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.system.SystemMessage;
 import java.time.Instant;
@@ -22,8 +23,10 @@ sealed interface Command {
   /** A host's reply to {@link Greet}. */
   record HostAnnounced(HostMessage.Announcement announcement) implements Command {}
 
+  record DeadlineExpired(Effect.StartDeadline start) implements Command {}
+
   /**
-   * The outcome of an effect: a reply, a timeout or an expired deadline.
+   * The outcome of an effect: a reply or a timeout.
    *
    * @param input passes it to the core, with the current time
    */

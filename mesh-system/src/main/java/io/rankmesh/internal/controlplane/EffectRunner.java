@@ -5,6 +5,7 @@ import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.util.Timeout;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.controlplane.Command.DeadlineExpired;
 import io.rankmesh.internal.controlplane.Command.Outcome;
 import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -132,10 +133,7 @@ final class EffectRunner {
           reply -> new HostMessage.Stop(epoch, stop.extent(), stop.gracePeriod(), REASON, reply),
           (worlds, result, now) -> worlds.hosts().stopped(stop, result, now));
     } else if (effect instanceof Effect.StartDeadline start) {
-      timers.startSingleTimer(
-          start.deadline(),
-          new Outcome((worlds, now) -> worlds.deadlineExpired(start.deadline(), now)),
-          start.after());
+      timers.startSingleTimer(start.deadline(), new DeadlineExpired(start), start.after());
     } else if (effect instanceof Effect.CancelDeadline cancel) {
       timers.cancel(cancel.deadline());
     } else if (effect instanceof Effect.AwaitOwner owner) {

@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.ReceiveBuilder;
 import akka.actor.typed.javadsl.StashBuffer;
 import akka.pattern.Patterns;
 import io.rankmesh.internal.controlplane.Command.CreatorProbed;
+import io.rankmesh.internal.controlplane.Command.DeadlineExpired;
 import io.rankmesh.internal.controlplane.Command.EventReturned;
 import io.rankmesh.internal.controlplane.Command.Greet;
 import io.rankmesh.internal.controlplane.Command.HostAnnounced;
@@ -182,6 +183,8 @@ public final class SystemActor {
     return ReceiveBuilder.<Command>create()
         .onMessage(Received.class, this::onReceived)
         .onMessage(Outcome.class, m -> handle(() -> m.input().accept(worlds, setup.now())))
+        .onMessage(
+            DeadlineExpired.class, m -> handle(() -> commits.expired(m.start(), setup.now())))
         .onMessage(MembershipChanged.class, m -> handle(() -> reports.onMember(m.event())))
         .onMessage(Greet.class, m -> handle(() -> reports.onGreet(m)))
         .onMessage(HostAnnounced.class, m -> handle(() -> reports.onHost(m.announcement())))

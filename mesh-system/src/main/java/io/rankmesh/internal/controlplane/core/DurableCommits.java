@@ -71,6 +71,19 @@ public final class DurableCommits {
     return isOverdue;
   }
 
+  /**
+   * Passes on an expired deadline. An overdue write may have held back what the deadline waits for,
+   * such as a restart. The deadline then starts again after the write, unless a waiting effect
+   * cancels or replaces it.
+   */
+  public void expired(Effect.StartDeadline start, Instant now) {
+    if (isOverdue) {
+      saving.add(0, new Batch(List.of(start), () -> {}));
+    } else {
+      worlds.deadlineExpired(start.deadline(), now);
+    }
+  }
+
   public StoredWorlds stored() {
     return stored;
   }
