@@ -7,10 +7,13 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.system.HostReport;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.SystemMessage;
@@ -26,6 +29,7 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
@@ -128,6 +132,23 @@ class TakeoverTest {
     assertThat(plane.snapshot().worlds()).extracting(WorldSnapshot::world).containsExactly(TRAIN);
     assertThat(plane.snapshot().epoch()).isEqualTo(2);
     assertThat(plane.superseded).as("the node keeps running").hasValue(0);
+  }
+
+  @Test
+  @DisplayName("SA-20: a repeated report that causes an exception ends only two epochs")
+  void aReportThatAlwaysFailsIsDropped() {
+    TestPlane plane = new TestPlane(KIT);
+    plane.host("h");
+    plane.create(TRAIN, 1);
+    var poison = new HostReport.ProcExited(PROC, plane.start(), new ProcExit(null, List.of()));
+
+    for (int repetition = 0; repetition < 4; repetition++) {
+      TestProbe<Ack> ask = KIT.createTestProbe();
+      plane.system.tell(new HostReport.AckRequested(poison, ask.ref()));
+      plane.timePasses(TestPlane.RESTORE_TIME.multipliedBy(2));
+    }
+
+    assertThat(plane.snapshot().epoch()).isEqualTo(3);
   }
 
   /** Its owner is read after the world has been added. No such request passes the serializer. */

@@ -7,9 +7,12 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.protocol.system.HostReport;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.Unavailable;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -20,16 +23,21 @@ import java.util.Optional;
  * <p>Akka's restart would not do: the new epoch would receive the outcomes of the old one's writes.
  */
 final class Failover {
-  /** Bounds the memory for requests whose clients have given up. */
+  /** Bounds the memory for messages whose senders have given up. */
   private static final int MAX_POISONED = 100;
+
+  private static final int MAX_FAILURES = 2;
 
   private final ActorContext<Object> context;
   private final ControlPlaneSetup setup;
-  private final Map<SystemMessage, Unavailable> poisoned = new LinkedHashMap<>();
+
+  /** The exceptions that each {@linkplain #content content} has caused. */
+  private final Map<Object, List<RuntimeException>> poisoned = new LinkedHashMap<>();
+
   private Optional<ActorRef<Command>> epoch = Optional.empty();
 
-  /** A request has caused an exception. Its repetitions must not end further epochs. */
-  record Poisoned(SystemMessage.Call call, RuntimeException cause) {}
+  /** A message has caused an exception. Its repetitions must not end every epoch. */
+  record Poisoned(SystemMessage message, RuntimeException cause) {}
 
   private record Begin() {}
 
@@ -58,28 +66,56 @@ final class Failover {
         .build();
   }
 
-  /** Messages between two epochs are lost, as in any failover. */
+  /**
+   * Messages between two epochs are lost, as in any failover. A call that has failed is refused.
+   * Any other message gets a second epoch, because its sender can't handle a refusal.
+   */
   private Behavior<Object> onMessage(SystemMessage message) {
-    if (message instanceof SystemMessage.Call call
-        && !poisoned.isEmpty()
-        && poisoned.containsKey(call)) {
-      call.replyTo().unsafeUpcast().tell(poisoned.get(call));
-    } else {
+    List<RuntimeException> causes =
+        poisoned.isEmpty() ? List.of() : poisoned.getOrDefault(content(message), List.of());
+    if (message instanceof SystemMessage.Call call && !causes.isEmpty()) {
+      refuse(call, causes.get(0));
+    } else if (causes.size() < MAX_FAILURES) {
       epoch.ifPresent(child -> child.tell(new Command.Received(message)));
     }
     return Behaviors.same();
   }
 
   private Behavior<Object> onPoisoned(Poisoned poison) {
-    Unavailable reply =
-        new Unavailable(
-            "it has failed on this request with %s; report this defect with its log"
-                .formatted(poison.cause()));
-    poisoned.put(poison.call(), reply);
+    Object content = content(poison.message());
+    List<RuntimeException> causes = poisoned.computeIfAbsent(content, first -> new ArrayList<>());
+    causes.add(poison.cause());
     if (poisoned.size() > MAX_POISONED) {
       poisoned.remove(poisoned.keySet().iterator().next());
     }
-    return onMessage(poison.call());
+    if (poison.message() instanceof SystemMessage.Call call) {
+      refuse(call, poison.cause());
+    } else if (causes.size() == MAX_FAILURES) {
+      context
+          .getLog()
+          .error(
+              "system: the control plane has failed twice on {}, and drops it from now on; stop its"
+                  + " world, and report this defect with the log",
+              content);
+    }
+    return Behaviors.same();
+  }
+
+  private static void refuse(SystemMessage.Call call, RuntimeException cause) {
+    String reason = "it has failed on this request with %s; report this defect with its log";
+    call.replyTo().unsafeUpcast().tell(new Unavailable(reason.formatted(cause)));
+  }
+
+  /** Returns what the repetitions of a message share. Some have a new recipient for the reply. */
+  private static Object content(SystemMessage message) {
+    if (message instanceof HostReport.AckRequested acknowledged) {
+      return acknowledged.report();
+    } else if (message instanceof SystemMessage.ReportSupervision report) {
+      return report.state();
+    } else if (message instanceof SystemMessage.Join join) {
+      return List.of(join.proc(), join.incarnation());
+    }
+    return message;
   }
 
   private Behavior<Object> onFailed() {

@@ -198,20 +198,18 @@ public final class SystemActor {
   }
 
   private Behavior<Command> onReceived(Received received) {
-    if (!(received.message() instanceof SystemMessage.Request request)) {
-      return commit(reports.handle(received.message()));
-    }
-    if (isRestoring) {
-      return stash(waiting, received);
-    }
     try {
+      if (!(received.message() instanceof SystemMessage.Request request)) {
+        return commit(reports.handle(received.message()));
+      }
+      if (isRestoring) {
+        return stash(waiting, received);
+      }
       return commits.isOverdue() && requests.handleWhileOverdue(request)
           ? Behaviors.same()
           : commit(requests.handle(request));
     } catch (RuntimeException e) {
-      if (request instanceof SystemMessage.Call call) {
-        failover.tell(new Failover.Poisoned(call, e));
-      }
+      failover.tell(new Failover.Poisoned(received.message(), e));
       throw e;
     }
   }
