@@ -35,7 +35,7 @@ public record RankFailure(
   /** Numbers, addresses and hashes, which differ between otherwise identical failures. */
   private static final Pattern VARIABLE =
       Pattern.compile(
-          "\\b(0x)?(?=[a-z-]*\\d)[0-9a-f][0-9a-f-]{7,}\\b|@[0-9a-f]+\\b|\\d+([.:,]\\d+)*");
+          "\\b(0x)?(?=[a-z-]*\\d)[0-9a-f][0-9a-f-]{7,}\\b|@[0-9a-f]+\\b|\\d+([.:,]\\d+)*+");
 
   /** Creates the failure of a proc. Its exit report may provide the time and the exception. */
   public static RankFailure ofProc(

@@ -55,7 +55,7 @@ public record StackTrace(String error, Optional<String> frame) {
     error = cut(error, MAX_ERROR);
   }
 
-  private static String cut(String text, int length) {
+  static String cut(String text, int length) {
     return text.length() <= length ? text : text.substring(0, length) + " ...";
   }
 

@@ -73,6 +73,19 @@ class FailureHistoryTest {
   }
 
   @Test
+  @DisplayName("SA-20: the error about a program with a very long name is truncated")
+  void aLongErrorIsTruncated() {
+    aWorldOfTwo(new Recovery.Evict());
+    String error = "no such program: " + "1,".repeat(50_000);
+
+    scene.exits(TRAIN.proc(0), new ProcExit(new ProcExit.Outcome.NotStarted(error), List.of()));
+
+    assertThat(scene.snapshot(TRAIN).problems().lines().get(0))
+        .contains("no such program: 1,1,")
+        .hasSizeLessThan(3_000);
+  }
+
+  @Test
   @DisplayName("the first failure after a recovery replaces the earlier ones")
   void aRecoveredWorldStartsAgain() {
     aWorldOfTwo(RESPAWN);
