@@ -41,7 +41,8 @@ class SlowSpawnTest {
 
   @AutoClose("shutdownTestKit")
   private final ActorTestKit kit =
-      SynchronousKits.create("mesh.client.advanced.spawn-timeout = 1h");
+      SynchronousKits.create(
+          "mesh.client.advanced.spawn-timeout = 1h", "mesh.host.control-plane-grace = 1d");
 
   private final TestProbe<SystemMessage> controlPlane = kit.createTestProbe();
   private final ProbeProc<ProcMessage> fast = agent(0);

@@ -35,7 +35,7 @@ class WorldSummaryTest {
   void showsAWorldToPrograms() {
     assertThat(Rendered.world(Scenes.UNHEALTHY).jsonLine())
         .isEqualTo(
-            "{'name':'train','status':'UNHEALTHY','since':'2026-11-21T17:00:00Z',"
+            "{'name':'train','uid':'none','status':'UNHEALTHY','since':'2026-11-21T17:00:00Z',"
                 .concat("'shape':'host=1,slot=3','size':3,'labels':{'team':'a'},")
                 .concat("'ranks':{'LOST':1,'PENDING':1,'ALIVE':1},")
                 .concat("'hosts':[{'host':'hosttrain[0]','node':'" + Scenes.NODE + "',")
@@ -73,7 +73,8 @@ class WorldSummaryTest {
             a      AWAITING_CREATION  unknown            0  0/?    -
             train  UNHEALTHY          host=1,slot=3      1  1/3    team=a""");
     assertThat(report.jsonLine())
-        .startsWith("{\"worlds\":[{\"name\":\"a\",\"status\":\"AWAITING_CREATION\"")
+        .startsWith(
+            "{\"worlds\":[{\"name\":\"a\",\"uid\":\"none\",\"status\":\"AWAITING_CREATION\"")
         .contains("\"ranks\":{\"LOST\":1,\"PENDING\":1,\"ALIVE\":1}")
         .doesNotContain("procs");
   }
