@@ -217,11 +217,13 @@ public record WorldSnapshot(
    * @param activity the phase, as text
    * @param end how the ranks have ended, if they have: before they joined, or before they joined
    *     the control plane that has taken over
+   * @param lostStart number of their newest start that was lost, or 0
    */
-  public record PendingRanks(ProcId first, int count, String activity, Optional<ProcHealth> end) {
-    /** Creates ranks that have not ended. */
+  public record PendingRanks(
+      ProcId first, int count, String activity, Optional<ProcHealth> end, long lostStart) {
+    /** Creates ranks that have not ended, and were never lost. */
     public PendingRanks(ProcId first, int count, String activity) {
-      this(first, count, activity, Optional.empty());
+      this(first, count, activity, Optional.empty(), 0);
     }
 
     public PendingRanks {

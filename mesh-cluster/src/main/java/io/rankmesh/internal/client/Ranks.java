@@ -105,7 +105,9 @@ public record Ranks(List<Integer> chosen) {
     return chosen.stream()
         .filter(rank -> rank >= first && rank - first < run.count())
         .map(
-            rank -> new PendingRanks(run.first().world().proc(rank), 1, run.activity(), run.end()));
+            rank ->
+                new PendingRanks(
+                    run.first().world().proc(rank), 1, run.activity(), run.end(), run.lostStart()));
   }
 
   /**

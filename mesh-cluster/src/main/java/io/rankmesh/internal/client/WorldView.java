@@ -10,6 +10,7 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldEvent.Change;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.topology.ActorId;
@@ -215,6 +216,7 @@ final class WorldView {
                   missed.add(end);
                 }
               });
+      now.pending().forEach(run -> applyLosses(run, now.causes(), missed));
       Optional<Change> before = upSince;
       Change up =
           now.status() instanceof WorldStatus.Live
@@ -235,6 +237,30 @@ final class WorldView {
         missed.add(new WorldEvent.CausesChanged(id, now.causes()));
       }
       causes = now.causes();
+    }
+
+    /** Reports the known procs that were lost, and whose successors have not joined yet. */
+    private void applyLosses(PendingRanks run, WorldProblems why, List<Change> missed) {
+      for (int i = 0; run.lostStart() > 0 && i < run.count(); i++) {
+        ProcId proc = id.proc(run.first().rank().value() + i);
+        Proc known = procs.get(proc);
+        if (known != null
+            && !gone.contains(proc)
+            && known.incarnation().start() <= run.lostStart()) {
+          Change loss = new WorldEvent.ProcLost(proc, howLost(proc, why));
+          apply(loss);
+          missed.add(loss);
+        }
+      }
+    }
+
+    private static ProcHealth howLost(ProcId proc, WorldProblems why) {
+      return why.groups().stream()
+          .filter(group -> group.ranks().contains(proc.rank().value()))
+          .map(group -> group.first().health())
+          .filter(TerminationCause::isLoss)
+          .findFirst()
+          .orElse(SUPERSEDED);
     }
 
     private void apply(ProcInfo proc, Optional<String> host, List<Change> missed) {

@@ -136,6 +136,26 @@ class WorldViewTest {
   }
 
   @Test
+  @DisplayName("SA-18: the missed loss of a rank is reported while the rank is being restarted")
+  void aMissedLossOfAPendingRank() {
+    WorldProblems causes = Events.causes(0, KILLED);
+    List<PendingRanks> pending =
+        List.of(
+            new PendingRanks(TRAIN.proc(0), 1, "starting", Optional.empty(), 1),
+            new PendingRanks(TRAIN.proc(1), 1, "has not reported since the takeover"));
+    WorldSnapshot world =
+        new WorldSnapshot(
+            TRAIN, Shape.of(8), UNHEALTHY, Labels.none(), List.of(), List.of(), pending, causes);
+    SystemSnapshot now = new SystemSnapshot(List.of(world), List.of(), "run", 2);
+
+    assertThat(known.apply(now))
+        .containsExactly(
+            lost(0, causes.first().orElseThrow().health()),
+            new WorldEvent.Unhealthy(TRAIN, causes));
+    assertThat(known.apply(now)).isEmpty();
+  }
+
+  @Test
   @DisplayName("SA-26: a missed planned change is not reported as a failure, but one during it is")
   void aMissedUpdate() {
     SystemSnapshot updating = state(new WorldStatus.Updating(), proc(0, 1, ALIVE));
@@ -224,7 +244,7 @@ class WorldViewTest {
             .with(
                 List.of(),
                 List.of(),
-                List.of(new PendingRanks(TRAIN.proc(0), 2, "lost", Optional.of(KILLED))));
+                List.of(new PendingRanks(TRAIN.proc(0), 2, "lost", Optional.of(KILLED), 0)));
     SystemSnapshot now = new SystemSnapshot(List.of(train), List.of(), "run", 2);
     learn(lost(0, KILLED));
 

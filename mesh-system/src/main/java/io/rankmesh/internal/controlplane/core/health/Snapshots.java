@@ -93,31 +93,39 @@ public record Snapshots(MeshState state) {
     int next = 0;
     for (ProcSlot slot : slots) {
       int rank = slot.proc().rank().value();
-      addRun(runs, world, next, rank - next, new Pending());
+      addRun(runs, world, next, rank - next, new Pending(), ProcSlot.NEVER);
       if (slot.joined().isEmpty()) {
-        addRun(runs, world, rank, 1, slot.state());
+        addRun(runs, world, rank, 1, slot.state(), slot.lostStart());
       }
       next = rank + 1;
     }
-    addRun(runs, world, next, world.shape().size() - next, new Pending());
+    addRun(runs, world, next, world.shape().size() - next, new Pending(), ProcSlot.NEVER);
     return runs;
   }
 
   /** Adds a run of ranks or extends the last one; does nothing if {@code count} is 0. */
   private static void addRun(
-      List<PendingRanks> runs, WorldState world, int first, int count, RankState rank) {
+      List<PendingRanks> runs,
+      WorldState world,
+      int first,
+      int count,
+      RankState rank,
+      long lostStart) {
     if (count == 0) {
       return;
     }
     String doing = rank.doing();
     int last = runs.size() - 1;
-    if (last >= 0 && continues(runs.get(last), first, doing)) {
+    if (last >= 0
+        && continues(runs.get(last), first, doing)
+        && runs.get(last).lostStart() == lostStart) {
       PendingRanks run = runs.get(last);
-      runs.set(last, new PendingRanks(run.first(), run.count() + count, doing, run.end()));
+      runs.set(
+          last, new PendingRanks(run.first(), run.count() + count, doing, run.end(), lostStart));
     } else {
       Optional<ProcHealth> end =
           rank instanceof RankState.Ended ended ? Optional.of(ended.health()) : Optional.empty();
-      runs.add(new PendingRanks(world.id().proc(first), count, doing, end));
+      runs.add(new PendingRanks(world.id().proc(first), count, doing, end, lostStart));
     }
   }
 
