@@ -50,11 +50,14 @@ public record DistributedWorldStore(
 
   private static final int READS = Bucket.NAMES.size();
 
+  /** An empty store depends on the hosts: the procs of a world whose copy it misses are stopped. */
+  private static final int ATTEMPTS_WHEN_EMPTY = 10;
+
   /** If two nodes take over at the same time, both retry, and the later one wins. */
   @Override
   public CompletionStage<StoredState> takeOver() {
     return readTerm()
-        .thenCompose(before -> readHosts().thenCompose(onHosts -> begin(before, onHosts)))
+        .thenCompose(before -> readHosts(before).thenCompose(onHosts -> begin(before, onHosts)))
         .exceptionallyCompose(
             failure ->
                 cause(failure) instanceof Superseded
@@ -78,8 +81,9 @@ public record DistributedWorldStore(
     return replicas.whenComplete().thenCompose(complete -> replicas.read(LeadershipTerm.NAME));
   }
 
-  private CompletionStage<Found> readHosts() {
-    return RecordCollector.collect(replicas.system(), settings.replyTimeout());
+  private CompletionStage<Found> readHosts(Optional<LeadershipTerm> before) {
+    int attempts = before.isPresent() ? 1 : ATTEMPTS_WHEN_EMPTY;
+    return RecordCollector.collect(replicas.system(), settings.replyTimeout(), attempts);
   }
 
   /**

@@ -30,7 +30,7 @@ import java.util.stream.StreamSupport;
 
 /**
  * Reads the copies of records that the hosts keep, for one takeover. Waits until all hosts have
- * replied or the timeout has expired.
+ * replied or the last attempt has timed out.
  */
 final class RecordCollector {
   private final ActorContext<Object> context;
@@ -50,9 +50,7 @@ final class RecordCollector {
    */
   record Found(List<WorldRecord> records, Epoch newest, Set<String> systems) {}
 
-  private enum Timeout {
-    EXPIRED
-  }
+  private record Timeout(Duration after, int attemptsLeft) {}
 
   private RecordCollector(
       ActorContext<Object> context, Set<String> awaited, CompletableFuture<Found> result) {
@@ -66,7 +64,7 @@ final class RecordCollector {
    * Asks all hosts that are up, and waits for those that are reachable, or for all if none is.
    * Completes immediately if there are no hosts.
    */
-  static CompletionStage<Found> collect(ActorSystem<?> system, Duration timeout) {
+  static CompletionStage<Found> collect(ActorSystem<?> system, Duration timeout, int attempts) {
     CurrentClusterState state = Cluster.get(system).state();
     Set<String> hosts = hosts(state, Set.of());
     Set<String> reachable = hosts(state, state.getUnreachable());
@@ -78,7 +76,7 @@ final class RecordCollector {
         Behaviors.setup(
             context ->
                 new RecordCollector(context, reachable.isEmpty() ? hosts : reachable, result)
-                    .start(hosts, timeout));
+                    .ask(hosts, timeout, attempts));
     system.systemActorOf(
         collector, "mesh-records-" + UUID.randomUUID(), ProcSettings.AGENT_DISPATCHER);
     return result;
@@ -94,15 +92,15 @@ final class RecordCollector {
         .collect(Collectors.toSet());
   }
 
-  private Behavior<Object> start(Set<String> hosts, Duration timeout) {
+  private Behavior<Object> ask(Set<String> hosts, Duration timeout, int attempts) {
     for (String host : hosts) {
       NodeActors.hostAgent(context.getSystem(), host)
           .tell(new HostMessage.ReadRecords(context.getSelf().narrow()));
     }
-    context.scheduleOnce(timeout, context.getSelf(), Timeout.EXPIRED);
+    context.scheduleOnce(timeout, context.getSelf(), new Timeout(timeout, attempts - 1));
     return Behaviors.receive(Object.class)
         .onMessage(HostMessage.KeptRecords.class, this::onRecords)
-        .onMessage(Timeout.class, expired -> onTimeout())
+        .onMessage(Timeout.class, this::onTimeout)
         .build();
   }
 
@@ -123,7 +121,10 @@ final class RecordCollector {
     }
   }
 
-  private Behavior<Object> onTimeout() {
+  private Behavior<Object> onTimeout(Timeout timeout) {
+    if (timeout.attemptsLeft() > 0) {
+      return ask(waiting, timeout.after(), timeout.attemptsLeft());
+    }
     context.getLog().info("system: taking over without the records of {}", waiting);
     return complete();
   }

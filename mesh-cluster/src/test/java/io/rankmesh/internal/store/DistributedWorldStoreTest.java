@@ -5,14 +5,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.Done;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.controlplane.WorldStore.StoredState;
 import io.rankmesh.internal.controlplane.WorldStore.Superseded;
+import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.host.HostMessage.KeptRecords;
+import io.rankmesh.protocol.host.HostMessage.ReadRecords;
+import io.rankmesh.protocol.host.RecordCopy;
 import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.protocol.wire.PayloadCodec;
+import io.rankmesh.testing.Waiting;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -37,6 +50,33 @@ class DistributedWorldStoreTest {
   @AfterEach
   void heal() {
     nodes.heal(0);
+  }
+
+  @Test
+  @DisplayName("SA-19: a takeover with an empty store asks a silent host for its copies again")
+  void anEmptyStoreWaitsForASlowHost() {
+    WorldRecord train = Records.world("kept", 2);
+    List<String> roles = List.of(MeshRoles.HOST);
+    try (StoreNodes sole = new StoreNodes(1, node -> Map.of("akka.cluster.roles", roles))) {
+      ActorSystem<?> system = sole.replicas(0).system();
+      TestProbe<ReadRecords> host = TestProbe.create(system);
+      system.systemActorOf(
+          Behaviors.monitor(ReadRecords.class, host.ref(), Behaviors.ignore()),
+          NodeActors.HOST_AGENT,
+          Props.empty());
+      var copy =
+          new RecordCopy(train.world(), train.version(), new PayloadCodec(system).encode(train));
+
+      CompletionStage<StoredState> takeover = sole.store(0).takeOver();
+      host.receiveMessage(Waiting.LIMIT);
+      host.receiveMessage(Waiting.LIMIT)
+          .replyTo()
+          .tell(
+              new KeptRecords(
+                  system.address().toString(), new Epoch(1), Optional.empty(), List.of(copy)));
+
+      assertThat(get(takeover).worlds()).containsExactly(train);
+    }
   }
 
   @Test

@@ -39,6 +39,7 @@ public final class StoreNodes implements AutoCloseable {
       ConfigFactory.parseString(
               """
           akka.cluster.downing-provider-class = ""
+          akka.cluster.roles = []
           akka.remote.artery.advanced.test-mode = on
           mesh.store.advanced.reply-timeout = 500ms
           mesh.store.advanced.host-copies = 0
@@ -67,7 +68,9 @@ public final class StoreNodes implements AutoCloseable {
   /** Starts another node. Returns its number when it has joined. */
   int add() {
     Config own = ConfigFactory.parseMap(settings.apply(systems.size())).withFallback(SETTINGS);
-    Config config = NodeConfig.withRoles(MeshRoles.SYSTEM).address("127.0.0.1", 0).over(own);
+    NodeConfig roles = NodeConfig.withRoles(MeshRoles.SYSTEM);
+    own.getStringList("akka.cluster.roles").forEach(roles::role);
+    Config config = roles.address("127.0.0.1", 0).over(own);
     ActorSystem<Void> system =
         ActorSystem.create(Behaviors.empty(), NodeConfig.SYSTEM_NAME, config);
     systems.add(system);
