@@ -283,7 +283,7 @@ final class ChildSupervisor {
 
   /** Stops procs on request. Reports those that have already exited, or have not been started. */
   void terminate(TerminateProcs end) {
-    String reason = "the control plane has asked for it";
+    String reason = "its rank is being restarted, or was given up";
     for (ProcStart proc : end.procs().stream().toList()) {
       planner.cancel(proc).ifPresentOrElse(this::report, () -> stopper.handOver(proc, reason));
     }
