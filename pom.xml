@@ -62,14 +62,22 @@
     <mesh.test.patience>1</mesh.test.patience>
     <spotless.check.skip>${skipTests}</spotless.check.skip>
 
+    <!-- 2.8.5 is the newest Akka under Apache 2.0 on Maven Central: docs/reference/licence.md. -->
+    <akka.version>2.8.5</akka.version>
+    <akka-http.version>10.5.3</akka-http.version>
+    <akka-management.version>1.4.0</akka-management.version>
     <scala.binary.version>2.13</scala.binary.version>
+    <scala.version>2.13.18</scala.version>
+    <config.version>1.4.5</config.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
+    <asm.version>9.10.1</asm.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>3.30.17</jline.version>
     <uplot.version>1.6.30</uplot.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <jctools.version>4.0.5</jctools.version>
     <json-schema-validator.version>1.5.9</json-schema-validator.version>
     <archunit.version>1.5.0</archunit.version>
     <selenium.version>4.55.0</selenium.version>
@@ -94,14 +102,104 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <groupId>com.typesafe.akka</groupId>
+        <artifactId>akka-bom_${scala.binary.version}</artifactId>
+        <version>${akka.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.typesafe.akka</groupId>
+        <artifactId>akka-serialization-jackson_${scala.binary.version}</artifactId>
+        <version>${akka.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.lz4</groupId>
+            <artifactId>lz4-java</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <!-- LMDB would bring JNR and an old ASM, which can shadow that of a job. -->
+        <groupId>com.typesafe.akka</groupId>
+        <artifactId>akka-distributed-data_${scala.binary.version}</artifactId>
+        <version>${akka.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.lmdbjava</groupId>
+            <artifactId>lmdbjava</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.typesafe.akka</groupId>
+        <artifactId>akka-http_${scala.binary.version}</artifactId>
+        <version>${akka-http.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.typesafe.akka</groupId>
+        <artifactId>akka-http-core_${scala.binary.version}</artifactId>
+        <version>${akka-http.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.typesafe.akka</groupId>
+        <artifactId>akka-http-spray-json_${scala.binary.version}</artifactId>
+        <version>${akka-http.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.lightbend.akka.management</groupId>
+        <artifactId>akka-management_${scala.binary.version}</artifactId>
+        <version>${akka-management.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.lightbend.akka.management</groupId>
+        <artifactId>akka-management-cluster-bootstrap_${scala.binary.version}</artifactId>
+        <version>${akka-management.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.lightbend.akka.discovery</groupId>
+        <artifactId>akka-discovery-kubernetes-api_${scala.binary.version}</artifactId>
+        <version>${akka-management.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.typesafe</groupId>
+        <artifactId>config</artifactId>
+        <version>${config.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.scala-lang</groupId>
+        <artifactId>scala-library</artifactId>
+        <version>${scala.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.scala-lang</groupId>
+        <artifactId>scala-reflect</artifactId>
+        <version>${scala.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-core</artifactId>
+        <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-registry-prometheus</artifactId>
+        <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.slf4j</groupId>
+        <artifactId>slf4j-api</artifactId>
+        <version>${slf4j.version}</version>
+      </dependency>
+      <dependency>
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
         <version>${logback.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.jctools</groupId>
-        <artifactId>jctools-core</artifactId>
-        <version>${jctools.version}</version>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm</artifactId>
+        <version>${asm.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
@@ -163,7 +261,24 @@
     </dependencies>
   </dependencyManagement>
 
+  <!-- In the libraries, Akka is provided, and Scala and SLF4J come with it. So no build tool replaces or mixes the
+       application's versions. -->
   <dependencies>
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-actor-typed_${scala.binary.version}</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-serialization-jackson_${scala.binary.version}</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>at.yawk.lz4</groupId>
+      <artifactId>lz4-java</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
@@ -295,11 +410,10 @@
                   </excludes>
                 </bannedDependencies>
                 <bannedDependencies>
-                  <message>The mesh does not use LMDB, or its JNR and ASM; exclude org.lmdbjava:lmdbjava</message>
+                  <message>The mesh does not use LMDB, or its JNR; exclude org.lmdbjava:lmdbjava</message>
                   <excludes>
                     <exclude>org.lmdbjava:*</exclude>
                     <exclude>com.github.jnr:*</exclude>
-                    <exclude>org.ow2.asm:*</exclude>
                   </excludes>
                 </bannedDependencies>
                 <requirePluginVersions>
@@ -341,7 +455,7 @@
       <id>release</id>
       <properties>
         <!-- Modules without a public API document all their packages, because Central requires Javadoc. -->
-        <mesh.javadoc.excluded>io.rankmesh.internal.*:io.rankmesh.protocol.code:io.rankmesh.protocol.settings:io.rankmesh.protocol.time:io.rankmesh.protocol.wire</mesh.javadoc.excluded>
+        <mesh.javadoc.excluded>io.rankmesh.internal.*:io.rankmesh.agent:io.rankmesh.system</mesh.javadoc.excluded>
       </properties>
       <build>
         <plugins>

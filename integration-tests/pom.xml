@@ -38,6 +38,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-actor-testkit-typed_${scala.binary.version}</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- A terminal emulator, to see the screens of the command line. -->
       <groupId>org.jline</groupId>
       <artifactId>jline-builtins</artifactId>
@@ -48,12 +53,6 @@
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-cluster-sharding_${scala.binary.version}</artifactId>
       <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>org.lmdbjava</groupId>
-          <artifactId>lmdbjava</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
@@ -124,9 +123,6 @@
             <mesh.maven>${maven.home}</mesh.maven>
             <mesh.repository>${settings.localRepository}</mesh.repository>
             <config.file>${mesh.timeouts}</config.file>
-            <!-- Not in that file, because the commands have defaults that override it. -->
-            <mesh.client.inspect-timeout>1m</mesh.client.inspect-timeout>
-            <mesh.client.advanced.subscription-renewal>10s</mesh.client.advanced.subscription-renewal>
           </systemPropertyVariables>
           <environmentVariables>
             <XDG_CACHE_HOME>${project.build.directory}/cache</XDG_CACHE_HOME>
@@ -158,8 +154,6 @@
       <properties>
         <mesh.test.archive>true</mesh.test.archive>
         <kotlin.version>2.2.21</kotlin.version>
-        <!-- The version of the Scala library in mesh-bom. -->
-        <scala.version>2.13.18</scala.version>
       </properties>
       <build>
         <plugins>

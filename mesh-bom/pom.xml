@@ -10,7 +10,7 @@
   <packaging>pom</packaging>
 
   <name>Rankmesh :: Versions</name>
-  <description>Versions of the Rankmesh libraries, and of the Akka, Jackson, Micrometer and SLF4J libraries that they are tested with.</description>
+  <description>Versions of the Rankmesh libraries, Jackson and lz4. The application chooses all other versions.</description>
   <url>https://github.com/rankmesh/rankmesh</url>
   <licenses>
     <license>
@@ -30,15 +30,8 @@
   </scm>
 
   <properties>
-    <!-- 2.8.5 is the newest Akka under Apache 2.0 on Maven Central: docs/reference/licence.md. -->
-    <akka.version>2.8.5</akka.version>
-    <akka-http.version>10.5.3</akka-http.version>
-    <akka-management.version>1.4.0</akka-management.version>
-    <micrometer.version>1.18.1</micrometer.version>
-    <scala.version>2.13.18</scala.version>
     <jackson.version>2.22.4</jackson.version>
     <lz4.version>1.14.1</lz4.version>
-    <slf4j.version>2.0.20</slf4j.version>
   </properties>
 
   <dependencyManagement>
@@ -89,53 +82,6 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.typesafe.akka</groupId>
-        <artifactId>akka-bom_2.13</artifactId>
-        <version>${akka.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>com.typesafe.akka</groupId>
-        <artifactId>akka-http_2.13</artifactId>
-        <version>${akka-http.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.typesafe.akka</groupId>
-        <artifactId>akka-http-core_2.13</artifactId>
-        <version>${akka-http.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.typesafe.akka</groupId>
-        <artifactId>akka-http-spray-json_2.13</artifactId>
-        <version>${akka-http.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.lightbend.akka.management</groupId>
-        <artifactId>akka-management_2.13</artifactId>
-        <version>${akka-management.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.lightbend.akka.management</groupId>
-        <artifactId>akka-management-cluster-bootstrap_2.13</artifactId>
-        <version>${akka-management.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.lightbend.akka.discovery</groupId>
-        <artifactId>akka-discovery-kubernetes-api_2.13</artifactId>
-        <version>${akka-management.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.micrometer</groupId>
-        <artifactId>micrometer-core</artifactId>
-        <version>${micrometer.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.micrometer</groupId>
-        <artifactId>micrometer-registry-prometheus</artifactId>
-        <version>${micrometer.version}</version>
-      </dependency>
-      <dependency>
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
@@ -148,25 +94,10 @@
         <version>${lz4.version}</version>
       </dependency>
       <dependency>
-        <!-- A relocation to at.yawk.lz4, for applications that declare Akka's Jackson serializer themselves. -->
+        <!-- Akka's Jackson serializer depends on this. Version 1.8.1 is a relocation to at.yawk.lz4: SECURITY.md. -->
         <groupId>org.lz4</groupId>
         <artifactId>lz4-java</artifactId>
         <version>1.8.1</version>
-      </dependency>
-      <dependency>
-        <groupId>org.scala-lang</groupId>
-        <artifactId>scala-library</artifactId>
-        <version>${scala.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.scala-lang</groupId>
-        <artifactId>scala-reflect</artifactId>
-        <version>${scala.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.slf4j</groupId>
-        <artifactId>slf4j-api</artifactId>
-        <version>${slf4j.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

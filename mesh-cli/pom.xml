@@ -22,6 +22,35 @@
       <groupId>io.rankmesh</groupId>
       <artifactId>mesh-http</artifactId>
     </dependency>
+    <!-- The distribution is an application, so it contains what the libraries expect. -->
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-actor-typed_${scala.binary.version}</artifactId>
+      <scope>compile</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-serialization-jackson_${scala.binary.version}</artifactId>
+      <scope>compile</scope>
+    </dependency>
+    <dependency>
+      <groupId>at.yawk.lz4</groupId>
+      <artifactId>lz4-java</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-cluster-typed_${scala.binary.version}</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-http_${scala.binary.version}</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.lightbend.akka.management</groupId>
+      <artifactId>akka-management-cluster-bootstrap_${scala.binary.version}</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
@@ -113,6 +142,8 @@
                     <include>NOTICE</include>
                     <include>examples/README.md</include>
                     <include>examples/src/main/**</include>
+                    <include>examples/*/pom.xml</include>
+                    <include>examples/*/src/**</include>
                     <include>examples/torch/*.py</include>
                   </includes>
                 </resource>
@@ -157,11 +188,16 @@
             <id>examples</id>
             <phase>prepare-package</phase>
             <goals>
-              <goal>copy-dependencies</goal>
+              <goal>copy</goal>
             </goals>
             <configuration>
-              <includeArtifactIds>mesh-examples</includeArtifactIds>
-              <stripVersion>true</stripVersion>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.rankmesh</groupId>
+                  <artifactId>mesh-examples</artifactId>
+                  <destFileName>mesh-examples.jar</destFileName>
+                </artifactItem>
+              </artifactItems>
               <outputDirectory>${project.build.directory}/dist/examples</outputDirectory>
             </configuration>
           </execution>

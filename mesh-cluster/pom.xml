@@ -28,37 +28,18 @@
       <groupId>io.rankmesh</groupId>
       <artifactId>mesh-system</artifactId>
     </dependency>
-    <!-- The mesh has its own disk store. LMDB would bring JNR and an old ASM, which can shadow an application's. -->
     <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-cluster-typed_${scala.binary.version}</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>org.lmdbjava</groupId>
-          <artifactId>lmdbjava</artifactId>
-        </exclusion>
-      </exclusions>
+      <scope>provided</scope>
     </dependency>
     <dependency>
+      <!-- Only for clients and nodes that discover their contacts. -->
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-discovery_${scala.binary.version}</artifactId>
+      <scope>provided</scope>
     </dependency>
-    <dependency>
-      <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-distributed-data_${scala.binary.version}</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>org.lmdbjava</groupId>
-          <artifactId>lmdbjava</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-stream_${scala.binary.version}</artifactId>
-    </dependency>
-    <!-- Akka requires older versions of these. Maven prefers the versions of the nearest POM, so users of
-         this module get the tested ones only if they are listed here. -->
+    <!-- Akka requires older versions of these. Build tools without BOMs, such as sbt, take the newer ones from here. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
@@ -86,18 +67,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.module</groupId>
       <artifactId>jackson-module-parameter-names</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.module</groupId>
-      <artifactId>jackson-module-scala_${scala.binary.version}</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.scala-lang</groupId>
-      <artifactId>scala-library</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
@@ -150,7 +119,7 @@
                   <message>Users of mesh-cluster must not inherit Akka HTTP, Akka Management or Micrometer; they belong in mesh-http or mesh-bootstrap</message>
                   <excludes>
                     <exclude>com.typesafe.akka:akka-http*</exclude>
-                    <exclude>com.lightbend.akka.management:*</exclude>
+                    <exclude>com.lightbend.akka.management:akka-management*</exclude>
                     <exclude>io.micrometer:*</exclude>
                   </excludes>
                 </bannedDependencies>

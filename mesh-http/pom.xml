@@ -25,11 +25,13 @@
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-http_${scala.binary.version}</artifactId>
+      <artifactId>akka-cluster-typed_${scala.binary.version}</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-stream_${scala.binary.version}</artifactId>
+      <artifactId>akka-http_${scala.binary.version}</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
@@ -47,6 +49,11 @@
     <dependency>
       <groupId>io.rankmesh</groupId>
       <artifactId>mesh-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-actor-testkit-typed_${scala.binary.version}</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -1,34 +1,31 @@
 package io.rankmesh;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.Done;
 import akka.NotUsed;
 import akka.actor.typed.ActorRef;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
-import io.rankmesh.actor.FailureKind;
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.StatusMesh;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableException;
-import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.internal.ask.ActorCalls;
 import io.rankmesh.internal.ask.AskMessages;
 import io.rankmesh.internal.ask.AskTimeout;
 import io.rankmesh.internal.ask.Recipients;
-import io.rankmesh.internal.cast.Caster;
-import io.rankmesh.internal.cast.Caster.Group;
-import io.rankmesh.internal.cast.SentCast;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.supervision.MemberSpawner;
+import io.rankmesh.internal.messaging.Cast;
+import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.supervision.SupervisorHandle;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueMesh;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -51,41 +48,36 @@ import java.util.function.Supplier;
  *
  * <p>Each member receives a cast message once. Messages that one thread casts through a mesh and
  * its slices arrive in order. A message that cannot be delivered to a member is returned ({@link
- * #onReturned}); the other members still receive it. {@link #cast} does not wait, so a sender that
- * outpaces the members fills their queues. {@link #deliver}, {@link #sink} and {@link #flow}
- * provide back-pressure.
+ * #withReturnHandler}); the other members still receive it. {@link #cast} does not wait, so a
+ * sender that outpaces the members fills their queues. {@link #deliver}, {@link #sink} and {@link
+ * #flow} provide back-pressure.
  *
  * <p>During a planned restart, move or drain, a member finishes its mailbox. Later messages are
- * returned as {@link UndeliverableReason.ProcLost} with {@code isPlanned}, and asks fail with
- * {@link FailureKind#STOPPED_ON_REQUEST}, until the member has been {@linkplain #onReplaced
- * restarted}.
+ * returned, and asks fail, with a cause that {@linkplain FailureCause#isPlanned is planned}, until
+ * the member has been {@linkplain Ownership#withReplacementListener restarted}.
  *
  * <p>Indices and ranks are relative to this mesh or slice: ranks are 0 to {@link #size} - 1, in
  * row-major order of its {@link #shape}.
  *
  * @param <M> type of the messages that the members accept
  */
-public final class ActorMesh<M> {
+public sealed class ActorMesh<M> permits OwnedActorMesh {
   private final WorldClient world;
-  private final Shared shared;
+  final Shared shared;
   private final Slice slice;
-  private final Supplier<Group> members;
+  private final Supplier<Receivers> members;
 
   /**
-   * State that a mesh shares with all its slices.
+   * What a handle passes on to its slices.
    *
-   * @param returnHandlers the handlers of a {@link World} object for returned messages, by actor
-   *     name
+   * @param supervisor present if the handle comes from a spawn
    */
   record Shared(
-      String name,
-      Slice whole,
-      Caster caster,
-      Map<String, Consumer<Undeliverable>> returnHandlers,
-      Optional<Owned> owned) {}
-
-  /** State that exists only on the node that owns the actor mesh. */
-  record Owned(MemberSpawner spawner, SupervisorHandle supervisor) {}
+      String name, Consumer<Undeliverable> onReturned, Optional<SupervisorHandle> supervisor) {
+    Shared withReturnHandler(Consumer<Undeliverable> handler) {
+      return new Shared(name, requireNonNull(handler, "handler"), supervisor);
+    }
+  }
 
   ActorMesh(WorldClient world, Shared shared, Slice slice) {
     this.world = world;
@@ -132,12 +124,12 @@ public final class ActorMesh<M> {
   }
 
   /**
-   * Returns the members whose procs have a label, as {@link WorldSlice#withLabel} does.
+   * Returns the members whose procs have a label, as {@link WorldSlice#sliceByLabel} does.
    *
    * @throws IllegalArgumentException if no proc has the label, or if the matching members do not
    *     form a slice
    */
-  public ActorMesh<M> withLabel(String key, String value) {
+  public ActorMesh<M> sliceByLabel(String key, String value) {
     return new ActorMesh<>(world, shared, world.placement().withLabel(slice, key, value));
   }
 
@@ -170,17 +162,15 @@ public final class ActorMesh<M> {
    *     it exceeds {@code mesh.max-message-size}
    */
   public void cast(M message) {
-    shared.caster().cast(members.get(), message);
+    toAll(message).send(shared.onReturned());
   }
 
   /**
-   * Casts a message and returns its outcome. A returned message is also passed to {@link
-   * #onReturned}, so it is not lost if the future is ignored.
+   * Casts a message and returns its outcome. A returned message is also passed to the {@linkplain
+   * #withReturnHandler handler}, so it is not lost if the future is ignored.
    *
    * <p>The future completes on Akka's default dispatcher. It has no timeout, because the message
-   * may wait in the mailbox of a busy member. A node acknowledges the casts to an actor mesh in
-   * order, so the future also waits for earlier casts to other members on the same nodes.
-   * Cancelling it does not withdraw the message.
+   * may wait in the mailbox of a busy member. Cancelling it does not withdraw the message.
    *
    * @return completes when every member has begun to handle the message. Fails with {@link
    *     UndeliverableException} when all members have an outcome and the message was returned for
@@ -188,7 +178,7 @@ public final class ActorMesh<M> {
    * @throws IllegalArgumentException as {@link #cast}
    */
   public CompletableFuture<Done> deliver(M message) {
-    return shared.caster().deliver(members.get(), message).outcome();
+    return toAll(message).deliver(shared.onReturned());
   }
 
   /**
@@ -198,25 +188,31 @@ public final class ActorMesh<M> {
    * @throws IllegalArgumentException as {@link #cast}; no message is sent in this case
    */
   public void scatter(IntFunction<M> messageOf) {
-    shared.caster().scatter(members.get(), base -> messageOf.apply(slice.rankOf(base)));
+    toEach(messageOf).send(shared.onReturned());
   }
 
   /**
    * Scatters messages as {@link #scatter} does, and returns their outcome as {@link #deliver} does.
    */
   public CompletableFuture<Done> deliverEach(IntFunction<M> messageOf) {
-    return shared
-        .caster()
-        .deliverEach(members.get(), base -> messageOf.apply(slice.rankOf(base)))
-        .outcome();
+    return toEach(messageOf).deliver(shared.onReturned());
+  }
+
+  private Cast toAll(M message) {
+    return Cast.ofAll(world.router(), members.get(), message);
+  }
+
+  private Cast toEach(IntFunction<M> messageOf) {
+    return Cast.ofEach(
+        world.router(), members.get(), (base, node) -> messageOf.apply(slice.rankOf(base)));
   }
 
   /**
    * Returns a sink that casts each element, in order, at the pace of the slowest member.
    *
    * <p>The sink applies back-pressure while a member has not begun to handle 8192 elements or 4
-   * MiB, or less with lower limits in {@code mesh.link}. Elements of any size can be sent; a larger
-   * one is the last in flight.
+   * MiB, or less with lower limits in {@code mesh.link}. Each member adds 128 bytes to an element.
+   * Elements of any size can be sent; a larger one is the last in flight.
    *
    * @return materializes a future that completes when every member has begun to handle the last
    *     element. It fails like {@link #deliver} as soon as one element does, which cancels the
@@ -227,15 +223,15 @@ public final class ActorMesh<M> {
     return window()
         .<T, Done>flow(
             message -> {
-              SentCast sent = shared.caster().deliver(members.get(), message);
-              return new StreamWindow.Sent<>(sent.sizeBytes(), sent.outcome());
+              Cast cast = toAll(message);
+              return new StreamWindow.Sent<>(cast.sizeBytes(), cast.deliver(shared.onReturned()));
             })
         .toMat(Sink.ignore(), Keep.right());
   }
 
   /**
    * Returns a flow that asks every member for each element, and emits the replies in the order of
-   * the elements. Each ask has the {@linkplain Ask#within default timeout}.
+   * the elements. Each ask has the {@linkplain Ask#withTimeout default timeout}.
    *
    * <p>The stream fails with {@link MeshException} if a member does not reply. With a resuming
    * supervision strategy, the element is dropped instead.
@@ -254,8 +250,8 @@ public final class ActorMesh<M> {
   /**
    * Returns a {@linkplain #flow(int, Class, BiFunction) flow} with this timeout for each ask.
    *
-   * @param timeout as in {@link Ask#within}; includes the time for which a request waits behind
-   *     earlier ones
+   * @param timeout as in {@link Ask#withTimeout}; includes the time for which a request waits
+   *     behind earlier ones
    */
   public <I, R> Flow<I, ValueMesh<R>, NotUsed> flow(
       int parallelism, Duration timeout, Class<R> replies, BiFunction<I, ActorRef<R>, M> message) {
@@ -294,16 +290,15 @@ public final class ActorMesh<M> {
   }
 
   /**
-   * Sets the handler for undeliverable messages. It is called once for each message and member,
-   * with the reason. By default, undeliverable messages are logged as warnings, at a limited rate.
+   * Returns a handle to the same members with a handler for the messages that are sent through it,
+   * or through its slices, and can't be delivered. By default, they are logged as warnings, at a
+   * limited rate.
    *
-   * <p>The handler replaces the previous one. It applies to all handles to actors of this name that
-   * come from the same {@link World} object, including slices.
-   *
-   * @param consumer called on any thread; must not block
+   * @param handler called once for each message and member, on any thread, possibly during the
+   *     send. It must not block, nor send the message again: a lost rank would return it at once.
    */
-  public void onReturned(Consumer<Undeliverable> consumer) {
-    shared.returnHandlers().put(name(), consumer);
+  public ActorMesh<M> withReturnHandler(Consumer<Undeliverable> handler) {
+    return new ActorMesh<>(world, shared.withReturnHandler(handler), slice);
   }
 
   /**
@@ -363,89 +358,14 @@ public final class ActorMesh<M> {
    * @return the outcome for each member
    */
   public CompletableFuture<StopReport> stop() {
+    Optional<SupervisorHandle> supervisor = shared.supervisor();
     CompletableFuture<StopReport> stopped =
-        new ActorCalls(world, name(), shared.owned().flatMap(owned -> owned.spawner().spawnId()))
+        new ActorCalls(world, name(), supervisor.flatMap(its -> its.spawner().spawnId()))
             .stopReport(slice.baseRanks(), world.settings().stopTimeout());
-    return shared.owned().isPresent() && slice.equals(shared.whole())
-        ? supervisor().stopsBy(stopped)
-        : stopped;
-  }
-
-  /**
-   * Completes when the actor mesh has failed according to its {@link FailurePolicy} and all members
-   * have been stopped. Never completes if it stops normally.
-   *
-   * @return fails with {@link MeshException} if the ActorSystem terminates first
-   * @throws IllegalStateException if this handle is from {@link WorldSlice#actors}
-   */
-  public CompletableFuture<MeshFailure> whenFailed() {
-    return supervisor().failure().copy();
-  }
-
-  /**
-   * Calls the listener once per member failure, starting with past failures.
-   *
-   * @param listener called on an actor's thread; must not block
-   * @throws IllegalStateException if this handle is from {@link WorldSlice#actors}
-   */
-  public void onFailure(Consumer<MemberFailure> listener) {
-    supervisor().onFailure(listener);
-  }
-
-  /**
-   * Returns the failures of the members that have not been restarted. After {@link
-   * WorldSlice#whenRunning}, they include each member whose proc was replaced after a failure, and
-   * those that restart after a planned change are running. The listeners of {@link #onFailure} and
-   * {@link #onReplaced} are called before the future completes.
-   *
-   * @return empty if the actor mesh has terminated; see {@link #whenFailed}
-   * @throws IllegalStateException if this handle is from {@link WorldSlice#actors}
-   */
-  public CompletableFuture<List<MemberFailure>> failures() {
-    return supervisor().failures(owned().spawner().world().watch());
-  }
-
-  /**
-   * Calls the listener each time a member has been restarted, after a failure or a planned change
-   * ({@link FailurePolicy#REPLACE_RANK}). The new member has no state, and the messages of other
-   * senders may reach it before those of the listener.
-   *
-   * <pre>{@code
-   * workers.onReplaced(replaced -> workers.at(replaced.rank()).cast(new Init(state)));
-   * }</pre>
-   *
-   * <p>Add the listener right after the spawn, because earlier replacements are not reported.
-   *
-   * @param listener called on an actor's thread; must not block. An exception is only logged.
-   * @throws IllegalStateException if this handle is from {@link WorldSlice#actors}
-   */
-  public void onReplaced(Consumer<MemberReplacement> listener) {
-    supervisor().onReplaced(listener);
-  }
-
-  /**
-   * Returns a reference that terminates together with this actor mesh, for use with {@code
-   * context.watch(mesh.lifecycleRef())}. A watcher that does not handle the {@code Terminated}
-   * signal fails as well, which escalates a member's failure from owner to owner.
-   *
-   * @throws IllegalStateException if this handle is from {@link WorldSlice#actors}
-   */
-  public ActorRef<?> lifecycleRef() {
-    return supervisor().ref();
-  }
-
-  private SupervisorHandle supervisor() {
-    return owned().supervisor();
-  }
-
-  private Owned owned() {
-    return shared
-        .owned()
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    this
-                        + ": only the node that spawned an actor mesh is notified of its failures"));
+    supervisor
+        .filter(its -> its.spawner().slice().equals(slice))
+        .ifPresent(its -> its.stopsBy(stopped));
+    return stopped;
   }
 
   @Override

@@ -48,7 +48,7 @@ public final class Ask<R> {
    *
    * @param total positive, at most 10 days
    */
-  public Ask<R> within(Duration total) {
+  public Ask<R> withTimeout(Duration total) {
     return new Ask<>(mesh, messages, AskTimeout.fixed(total), idleTimeout);
   }
 
@@ -57,7 +57,7 @@ public final class Ask<R> {
    *
    * @param idle must be positive
    */
-  public Ask<R> idle(Duration idle) {
+  public Ask<R> withIdleTimeout(Duration idle) {
     return new Ask<>(mesh, messages, timeout, Optional.of(AskTimeout.fixed(idle)));
   }
 
@@ -134,5 +134,15 @@ public final class Ask<R> {
             idleTimeout.orElse(timeout),
             LocalProcs.currentActor(),
             sink));
+  }
+
+  /**
+   * Receives replies as they arrive. Called with one reply at a time, on an actor's thread; must
+   * not block.
+   */
+  @FunctionalInterface
+  public interface ReplyConsumer<R> {
+    /** Receives the reply or failure of the member with this rank. */
+    void accept(int rank, Reply<R> reply);
   }
 }

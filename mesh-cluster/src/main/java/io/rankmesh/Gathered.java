@@ -1,8 +1,8 @@
 package io.rankmesh;
 
-import io.rankmesh.actor.FailureKind;
-import io.rankmesh.admin.FailureGroup;
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.RankFailure.FailureGroup;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.ValueMesh;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * @param replies a value or a failure for each rank of the mesh or slice
  */
 public record Gathered<R>(ValueMesh<Reply<R>> replies) {
-  /** Returns the causes of all failures, in rank order. */
+  /** Returns the messages of all failures, in rank order. */
   public List<String> failures() {
     List<String> failures = new ArrayList<>();
     for (Reply<R> reply : replies.values()) {
@@ -37,14 +37,16 @@ public record Gathered<R>(ValueMesh<Reply<R>> replies) {
    */
   public ValueMesh<R> valuesOrThrow() {
     Map<String, List<Reply.Failure<R>>> equal = new LinkedHashMap<>();
+    List<FailureCause> causes = new ArrayList<>();
     for (Reply<R> reply : replies.values()) {
       if (reply instanceof Reply.Failure<R> failure) {
-        String key = RankFailure.withoutNumbers(failure.cause().lines().findFirst().orElse(""));
+        String key = RankFailure.withoutNumbers(failure.message().lines().findFirst().orElse(""));
         equal.computeIfAbsent(key, first -> new ArrayList<>()).add(failure);
+        causes.add(failure.cause());
       }
     }
     if (!equal.isEmpty()) {
-      throw new MeshException(message(equal.values()));
+      throw new MeshException(message(equal.values()), causes);
     }
     return replies.map(reply -> reply.fold(value -> value, failure -> unreachable()));
   }
@@ -53,16 +55,20 @@ public record Gathered<R>(ValueMesh<Reply<R>> replies) {
   private String message(Collection<List<Reply.Failure<R>>> groups) {
     return groups.stream()
         .sorted(
-            Comparator.comparing(
-                    (List<Reply.Failure<R>> equal) -> equal.get(0).kind() != FailureKind.PROC_LOST)
-                .thenComparing(equal -> equal.get(0).kind() != FailureKind.ACTOR_TERMINATED)
+            Comparator.comparing((List<Reply.Failure<R>> equal) -> !isLoss(equal.get(0).cause()))
+                .thenComparing(
+                    equal -> !(equal.get(0).cause() instanceof FailureCause.ActorTerminated))
                 .thenComparing(List::size))
         .map(
             equal ->
-                equal.get(0).cause()
+                equal.get(0).message()
                     + FailureGroup.others(
                         RankSet.of(equal.stream().skip(1).mapToInt(Reply.Failure::rank))))
         .collect(Collectors.joining("\n"));
+  }
+
+  private static boolean isLoss(FailureCause cause) {
+    return cause instanceof FailureCause.ProcLost && !cause.isPlanned();
   }
 
   private static <T> T unreachable() {

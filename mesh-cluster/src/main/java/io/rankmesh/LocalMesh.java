@@ -10,6 +10,7 @@ import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.ActorType;
+import io.rankmesh.internal.client.UnfinishedWork;
 import io.rankmesh.internal.downing.Leases;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -82,7 +83,7 @@ public final class LocalMesh implements AutoCloseable {
   /**
    * Starts a mesh with options that override the settings and the system properties.
    *
-   * @param options applied to each node, such as {@code node -> node.tls(keys)}
+   * @param options applied to each node, such as {@code node -> node.withTls(keys)}
    */
   public static LocalMesh start(
       int hosts, int port, Config settings, MeshSetup setup, UnaryOperator<NodeConfig> options) {
@@ -108,7 +109,7 @@ public final class LocalMesh implements AutoCloseable {
     thread.setContextClassLoader(classLoader); // finds the application's settings and actor types
     try {
       Config config =
-          options.apply(NodeConfig.withRoles(roles).address("127.0.0.1", port)).over(settings);
+          options.apply(NodeConfig.withRoles(roles).withAddress("127.0.0.1", port)).over(settings);
       ActorSystem<Void> node =
           ActorSystem.create(
               Behaviors.empty(),
@@ -145,6 +146,7 @@ public final class LocalMesh implements AutoCloseable {
       isClosed = true;
     }
     if (!mesh.whenTerminated().isDone()) {
+      UnfinishedWork.get(system()).warn();
       try {
         mesh.admin().shutdown().join();
       } catch (CompletionException e) {

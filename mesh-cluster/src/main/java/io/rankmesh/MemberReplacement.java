@@ -26,6 +26,6 @@ public record MemberReplacement(ActorId actor, Optional<MemberFailure> failure, 
   public String toString() {
     return actor
         + " was restarted "
-        + failure.map(why -> "(" + restarts + "): " + why.cause()).orElse("on request");
+        + failure.map(why -> "(" + restarts + "): " + why.message()).orElse("on request");
   }
 }

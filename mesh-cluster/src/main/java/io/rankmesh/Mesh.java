@@ -74,7 +74,7 @@ public final class Mesh implements Extension, AutoCloseable {
    *
    * <pre>{@code
    * try (Mesh mesh = Mesh.connect()) {
-   *   World world = mesh.createWorld(WorldSpec.named("hello").shape("host=2,slot=2")).join();
+   *   World world = mesh.createWorld(WorldSpec.named("hello").withShape("host=2,slot=2")).join();
    *   ...
    * }
    * }</pre>
@@ -156,7 +156,7 @@ public final class Mesh implements Extension, AutoCloseable {
   /**
    * Looks up the control plane nodes of a mesh, as contacts for {@link #attach}.
    *
-   * @param source where they are listed, as for {@link NodeConfig#discover}
+   * @param source where they are listed, as for {@link NodeConfig#withDiscovery}
    * @return at least one address; fails with {@link MeshException} if there are none or the source
    *     does not reply, and with IllegalArgumentException if the source is malformed
    */
@@ -171,15 +171,15 @@ public final class Mesh implements Extension, AutoCloseable {
   /**
    * Creates a world and completes when it is LIVE. A world that does not become LIVE is stopped. A
    * LIVE world runs until it is stopped, even if this application exits first (unless it has {@link
-   * WorldSpec#stopWithCreator}).
+   * WorldSpec#withStopOnCreatorExit}).
    *
    * <p>Programs that count as ready once started may exit or fail before the other ranks have
    * started. The result then completes when every program has started, and {@link World#exits}
    * reports how each one exited.
    *
    * @return the world; fails with {@link MeshException} if the world is refused, loses a rank that
-   *     is not restarted, or is not LIVE in time ({@link WorldSpec#within}). The message lists the
-   *     affected ranks and the causes.
+   *     is not restarted, or is not LIVE in time ({@link WorldSpec#withTimeout}). The message lists
+   *     the affected ranks and the causes.
    */
   public CompletableFuture<World> createWorld(WorldSpec spec) {
     return shipCode(client.settings().applyTo(spec))
@@ -201,10 +201,11 @@ public final class Mesh implements Extension, AutoCloseable {
    * @return the world; fails with {@link MeshException} if it can't be created, or if the existing
    *     one does not become LIVE or differs from the specification, which includes its shipped
    *     code. The existing world keeps running then.
-   * @throws IllegalArgumentException if the specification has {@link WorldSpec#stopWithCreator}
+   * @throws IllegalArgumentException if the specification has {@link
+   *     WorldSpec#withStopOnCreatorExit}
    */
   public CompletableFuture<World> getOrCreateWorld(WorldSpec spec) {
-    if (spec.stopsWithCreator()) {
+    if (spec.stopsOnCreatorExit()) {
       throw new IllegalArgumentException(
           "world "
               + spec.id()
@@ -308,8 +309,8 @@ public final class Mesh implements Extension, AutoCloseable {
 
   /**
    * Stops the worlds that have these names now: their actors, their procs, and the hosts that were
-   * started for them. Each rank has the {@linkplain WorldSpec#gracePeriod(Duration) grace period}
-   * of its world.
+   * started for them. Each rank has the {@linkplain WorldSpec#withGracePeriod(Duration) grace
+   * period} of its world.
    *
    * @return the outcome, once the worlds have stopped; omits unknown worlds
    */

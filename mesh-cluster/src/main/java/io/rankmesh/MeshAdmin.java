@@ -26,8 +26,8 @@ import io.rankmesh.internal.membership.ManualDowning;
 import io.rankmesh.internal.output.OutputFeed;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.HistoryQuery;
-import io.rankmesh.protocol.system.HistoryReply;
-import io.rankmesh.protocol.system.StopScope;
+import io.rankmesh.protocol.system.HistoryQuery.HistoryReply;
+import io.rankmesh.protocol.system.SystemMessage.StopScope;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.SliceName;
@@ -174,7 +174,7 @@ public final class MeshAdmin {
   }
 
   /**
-   * Passes all output of the worlds that have this {@linkplain WorldSpec#outputReader output
+   * Passes all output of the worlds that have this {@linkplain WorldSpec#withOutputReader output
    * reader} to a consumer: each byte once and in order, or a {@link RankOutput.Lost} if its host
    * was lost. This includes worlds that have terminated, and those that are created later. A reader
    * should have one subscription at a time.
@@ -234,7 +234,7 @@ public final class MeshAdmin {
   /**
    * Restarts ranks, including those that have exited. Each has its grace period to stop. This is
    * not a failure: it counts toward no restart limit and never evicts the world. A world that
-   * restarts jointly ({@link WorldSpec#restartAll}) restarts all of its ranks.
+   * restarts jointly ({@link WorldSpec#withRestartAll}) restarts all of its ranks.
    *
    * <p>Like a move or drain, the restart continues if this application exits or stops waiting, and
    * across a takeover of the control plane.
@@ -254,7 +254,7 @@ public final class MeshAdmin {
    * @param node address of the target host; empty to let the control plane choose
    * @return the new procs, once all have joined; fails with {@link MeshException} for the same
    *     reasons as {@link #restart}, or if no other host has capacity. A host runs at most {@link
-   *     WorldSpec#procsPerHost} ranks of a world.
+   *     WorldSpec#withProcsPerHost} ranks of a world.
    */
   public CompletableFuture<List<ProcInfo>> move(SliceName ranks, Optional<String> node) {
     return new Rollouts(client).restart(ranks, (world, some) -> new Change.Move(world, some, node));

@@ -1,6 +1,7 @@
 package io.rankmesh;
 
-import io.rankmesh.admin.FailureGroup;
+import io.rankmesh.Ownership.FailurePolicy;
+import io.rankmesh.admin.RankFailure.FailureGroup;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -14,7 +14,7 @@ import io.rankmesh.internal.launch.ClusterEntry;
 import io.rankmesh.internal.launch.Halt;
 import io.rankmesh.internal.launch.NodeTermination;
 import io.rankmesh.internal.process.ParentWatch;
-import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.internal.time.AwakeClock;
 import java.net.BindException;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs a node of a mesh as a standalone program, as {@code mesh host} and {@code mesh system} do.
@@ -64,9 +65,9 @@ public final class MeshProgram {
    *
    * <p>Prints the address of the node to stdout when the node is up, and the reason for an
    * unexpected termination to stderr. A node without seeds creates a new cluster, unless it
-   * {@linkplain NodeConfig#discover finds} the other nodes. With seeds, the node takes the name of
-   * their ActorSystem, so it can join the cluster of an application. Halts the JVM if actors do not
-   * stop in time.
+   * {@linkplain NodeConfig#withDiscovery finds} the other nodes. With seeds, the node takes the
+   * name of their ActorSystem, so it can join the cluster of an application. Halts the JVM if
+   * actors do not stop in time.
    *
    * @param name name of the node in its output, such as {@code host}
    * @param config a complete configuration from {@link NodeConfig}
@@ -167,6 +168,7 @@ public final class MeshProgram {
       String systemName,
       Config config,
       Instant waitForPort) {
+    LoggerFactory.getILoggerFactory(); // SLF4J warns if several threads of Akka initialize it
     while (true) {
       try {
         return ActorSystem.create(announcer, systemName, config);

@@ -11,14 +11,14 @@ import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.launch.NodePort;
 import io.rankmesh.internal.os.PortRange;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Configuration of a program whose only purpose is to be a node of a mesh: the mesh's own programs,
- * and procs with their own JVM.
+ * and procs with their own JVM. Immutable: each {@code with} method returns a copy.
  *
  * <p>System properties and the application's own configuration take precedence, followed by {@code
  * mesh-fast.conf}, if selected, {@code mesh-program.conf} and the libraries' defaults. An
@@ -78,14 +78,23 @@ public final class NodeConfig {
           akka.remote.watch-failure-detector.implementation-class = "akka.remote.PhiAccrualFailureDetector"
           """);
 
-  private final List<String> roles = new ArrayList<>();
-  private final Map<String, Object> values = new HashMap<>();
+  private final List<String> roles;
+  private final Map<String, Object> values;
+
+  private NodeConfig(List<String> roles, Map<String, Object> values) {
+    this.roles = List.copyOf(roles);
+    this.values = Map.copyOf(values);
+  }
+
+  private NodeConfig with(String path, Object value) {
+    Map<String, Object> all = new HashMap<>(values);
+    all.put(path, value);
+    return new NodeConfig(roles, all);
+  }
 
   /** Returns the configuration of a node with these cluster roles. */
   public static NodeConfig withRoles(String... roles) {
-    NodeConfig config = new NodeConfig();
-    config.roles.addAll(List.of(roles));
-    return config;
+    return new NodeConfig(List.of(roles), Map.of());
   }
 
   /**
@@ -93,10 +102,9 @@ public final class NodeConfig {
    * not join the cluster, so it starts faster.
    */
   public static NodeConfig detached() {
-    NodeConfig config = new NodeConfig();
-    config.values.put("akka.actor.provider", "remote");
-    config.values.put("akka.remote.warn-about-direct-use", false);
-    return config;
+    return withRoles()
+        .with("akka.actor.provider", "remote")
+        .with("akka.remote.warn-about-direct-use", false);
   }
 
   /**
@@ -112,31 +120,28 @@ public final class NodeConfig {
         bound -> ActorSystem.create(Behaviors.empty(), name, bound));
   }
 
-  public NodeConfig role(String role) {
-    roles.add(role);
-    return this;
+  /** Adds a cluster role. */
+  public NodeConfig withRole(String role) {
+    return new NodeConfig(Stream.concat(roles.stream(), Stream.of(role)).toList(), values);
   }
 
   /**
    * Sets the host name or address at which other nodes reach this one, and its port; 0 selects a
    * free port.
    */
-  public NodeConfig address(String hostname, int port) {
-    values.put("akka.remote.artery.canonical.hostname", hostname);
-    values.put("akka.remote.artery.canonical.port", port);
-    return this;
+  public NodeConfig withAddress(String hostname, int port) {
+    return with("akka.remote.artery.canonical.hostname", hostname)
+        .with("akka.remote.artery.canonical.port", port);
   }
 
   /**
    * Sets the addresses of nodes to join, such as {@code akka://mesh@127.0.0.1:25520}, instead of
-   * {@linkplain #discover discovering} them. Seeds with a different system name belong to an
+   * {@linkplain #withDiscovery discovering} them. Seeds with a different system name belong to an
    * application. The node then uses Akka's split brain resolver and cluster settings ({@code
    * mesh-embedded.conf}).
    */
-  public NodeConfig seeds(List<String> seeds) {
-    values.put(DiscoverySettings.SEEDS, seeds);
-    values.put(DISCOVERY, OFF);
-    return this;
+  public NodeConfig withSeeds(List<String> seeds) {
+    return with(DiscoverySettings.SEEDS, List.copyOf(seeds)).with(DISCOVERY, OFF);
   }
 
   /**
@@ -151,11 +156,9 @@ public final class NodeConfig {
    *     25520.
    * @throws IllegalArgumentException if the source is malformed
    */
-  public NodeConfig discover(String source) {
+  public NodeConfig withDiscovery(String source) {
     AddressSource.parse(source);
-    seeds(List.of());
-    values.put(DISCOVERY, source);
-    return this;
+    return withSeeds(List.of()).with(DISCOVERY, source);
   }
 
   /**
@@ -163,24 +166,21 @@ public final class NodeConfig {
    * for a few nodes on a good network. Use the same setting on all nodes of a cluster; procs use
    * that of their host.
    */
-  public NodeConfig fast() {
-    values.put(DETECTION, "fast");
-    return this;
+  public NodeConfig withFastFailureDetection() {
+    return with(DETECTION, "fast");
   }
 
   /** Selects the keys for mutual TLS. No setting overrides them. */
-  public NodeConfig tls(TlsKeys keys) {
-    values.put(TLS, keys.directory().toString());
-    return this;
+  public NodeConfig withTls(TlsKeys keys) {
+    return with(TLS, keys.directory().toString());
   }
 
   /**
    * Leaves the transport to Akka's settings, whose default is plain TCP. Anyone who can connect to
    * the node can then control the mesh.
    */
-  public NodeConfig insecure() {
-    values.put(TLS, OFF);
-    return this;
+  public NodeConfig withoutTls() {
+    return with(TLS, OFF);
   }
 
   /**
@@ -190,8 +190,7 @@ public final class NodeConfig {
    * @throws IllegalArgumentException if a value is invalid or the keys cannot be used
    */
   public Config over(Config application) {
-    values.put("akka.cluster.roles", roles);
-    Config own = ConfigFactory.empty();
+    Config own = ConfigFactory.parseMap(Map.of("akka.cluster.roles", roles));
     for (Map.Entry<String, Object> value : values.entrySet()) {
       own = own.withValue(value.getKey(), ConfigValueFactory.fromAnyRef(value.getValue()));
     }

@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Ties an actor mesh to its owner. The owner is notified when members fail, and the members are
@@ -19,49 +20,54 @@ import java.util.Optional;
  *     stop up to {@code mesh.proc.advanced.orphan-timeout} later. Default: {@code
  *     mesh.client.actor-lease}.
  * @param owner receives the failure of the actor mesh; the members are stopped when it terminates.
- *     If empty, the actor mesh runs until it is stopped explicitly. Set by {@link #ownedBy}.
+ *     If empty, the actor mesh runs until it is stopped explicitly. Set by {@link #withOwner}.
  * @param restarts restart limit per member, for {@link FailurePolicy#REPLACE_RANK}. Default: {@code
  *     mesh.client.max-restarts} within {@code mesh.client.restart-window}.
+ * @param failureListener see {@link #withFailureListener}
+ * @param replacementListener see {@link #withReplacementListener}
  */
 public record Ownership(
     FailurePolicy policy,
     Optional<Duration> lease,
     Optional<ActorRef<MeshFailure>> owner,
-    Optional<Restarts> restarts) {
+    Optional<Restarts> restarts,
+    Optional<Consumer<MemberFailure>> failureListener,
+    Optional<Consumer<MemberReplacement>> replacementListener) {
   public Ownership {
     requireNonNull(policy, "policy");
     requireNonNull(lease, "lease").ifPresent(Ownership::requirePositive);
     requireNonNull(owner, "owner");
     requireNonNull(restarts, "restarts");
+    requireNonNull(failureListener, "failureListener");
+    requireNonNull(replacementListener, "replacementListener");
   }
 
-  /** Creates an ownership with the default restart limit. */
-  public Ownership(
-      FailurePolicy policy, Optional<Duration> lease, Optional<ActorRef<MeshFailure>> owner) {
-    this(policy, lease, owner, Optional.empty());
+  private static Ownership of(FailurePolicy policy, Optional<Restarts> restarts) {
+    return new Ownership(
+        policy, Optional.empty(), Optional.empty(), restarts, Optional.empty(), Optional.empty());
   }
 
   /** Stops all other members when one fails. This is the default. */
   public static Ownership stopAllOnFailure() {
-    return new Ownership(FailurePolicy.FAIL_MESH, Optional.empty(), Optional.empty());
+    return of(FailurePolicy.FAIL_MESH, Optional.empty());
   }
 
   /** Keeps the other members running when one fails. */
   public static Ownership continueOnFailure() {
-    return new Ownership(FailurePolicy.FAIL_RANK, Optional.empty(), Optional.empty());
+    return of(FailurePolicy.FAIL_RANK, Optional.empty());
   }
 
   /**
    * Restarts a failed member on its rank, with the same parameters. The member restarts immediately
    * if its proc is alive. If the proc is lost, the member restarts when the proc has been replaced,
-   * which requires a world with {@link WorldSpec#respawn()}. The member also restarts after a
+   * which requires a world with {@link WorldSpec#withRespawn()}. The member also restarts after a
    * planned restart, move or drain, which is no failure.
    *
    * <p>The actor mesh fails if a member fails more than {@code mesh.client.max-restarts} times
    * within {@code mesh.client.restart-window}.
    */
   public static Ownership restartOnFailure() {
-    return new Ownership(FailurePolicy.REPLACE_RANK, Optional.empty(), Optional.empty());
+    return of(FailurePolicy.REPLACE_RANK, Optional.empty());
   }
 
   /**
@@ -71,11 +77,7 @@ public record Ownership(
    * @param window period in which restarts are counted; positive
    */
   public static Ownership restartOnFailure(int maxRestarts, Duration window) {
-    return new Ownership(
-        FailurePolicy.REPLACE_RANK,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.of(new Restarts(maxRestarts, window)));
+    return of(FailurePolicy.REPLACE_RANK, Optional.of(new Restarts(maxRestarts, window)));
   }
 
   /**
@@ -84,7 +86,8 @@ public record Ownership(
    * @param length must be positive
    */
   public Ownership withLease(Duration length) {
-    return new Ownership(policy, Optional.of(length), owner, restarts);
+    return new Ownership(
+        policy, Optional.of(length), owner, restarts, failureListener, replacementListener);
   }
 
   /**
@@ -95,7 +98,7 @@ public record Ownership(
    *
    * @param actor context of the owner; call this method on the owner's thread
    */
-  public Ownership ownedBy(ActorContext<?> actor) {
+  public Ownership withOwner(ActorContext<?> actor) {
     Behavior<MeshFailure> failing =
         Behaviors.receiveMessage(
             failure -> {
@@ -106,12 +109,56 @@ public record Ownership(
     ActorRef<MeshFailure> child =
         actor.spawnAnonymous(Behaviors.supervise(failing).onFailure(silently));
     actor.watch(child);
-    return new Ownership(policy, lease, Optional.of(child), restarts);
+    return new Ownership(
+        policy, lease, Optional.of(child), restarts, failureListener, replacementListener);
+  }
+
+  /**
+   * Returns a copy that calls the listener once for each failure of a member. Without a listener,
+   * failures are logged.
+   *
+   * @param listener called on an actor's thread, possibly before the spawn has completed; must not
+   *     block. An exception is only logged.
+   */
+  public Ownership withFailureListener(Consumer<MemberFailure> listener) {
+    return new Ownership(
+        policy, lease, owner, restarts, Optional.of(listener), replacementListener);
+  }
+
+  /**
+   * Returns a copy that calls the listener each time a member has been restarted, after a failure
+   * or a planned change. The new member has no state, and the messages of other senders may reach
+   * it before those of the listener.
+   *
+   * <pre>{@code
+   * ActorMesh<Command> workers = world.actors("worker", Command.class);
+   * Ownership.restartOnFailure()
+   *     .withReplacementListener(replaced -> workers.at(replaced.rank()).cast(new Init(state)));
+   * }</pre>
+   *
+   * @param listener called like that of {@link #withFailureListener}
+   */
+  public Ownership withReplacementListener(Consumer<MemberReplacement> listener) {
+    return new Ownership(policy, lease, owner, restarts, failureListener, Optional.of(listener));
   }
 
   private static void requirePositive(Duration lease) {
     if (lease.isNegative() || lease.isZero()) {
       throw new IllegalArgumentException("lease must be > 0, was " + lease);
     }
+  }
+
+  /** Determines what happens to an actor mesh when a member fails. */
+  public enum FailurePolicy {
+    /** Stops the other members. The actor mesh then fails, and its owner is notified. */
+    FAIL_MESH,
+    /** Keeps the other members running. The actor mesh fails when all members have failed. */
+    FAIL_RANK,
+    /**
+     * Restarts the failed member while the others keep running. If its proc is lost, the member
+     * restarts as soon as its rank has a new proc. If a member fails too often, the other members
+     * are stopped and the actor mesh fails, as with {@link #FAIL_MESH}.
+     */
+    REPLACE_RANK
   }
 }

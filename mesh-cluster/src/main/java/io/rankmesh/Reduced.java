@@ -2,7 +2,6 @@ package io.rankmesh;
 
 import java.util.List;
 import java.util.SortedMap;
-import java.util.stream.Collectors;
 
 /**
  * The combined replies of all members that replied to an {@link Ask}.
@@ -16,9 +15,9 @@ public record Reduced<R>(R value, SortedMap<Integer, Reply.Failure<R>> failed) {
     return failed.isEmpty();
   }
 
-  /** Returns the causes of all failures, in rank order. */
+  /** Returns the messages of all failures, in rank order. */
   public List<String> failures() {
-    return failed.values().stream().map(Reply.Failure::cause).toList();
+    return failed.values().stream().map(Reply.Failure::message).toList();
   }
 
   /**
@@ -28,7 +27,9 @@ public record Reduced<R>(R value, SortedMap<Integer, Reply.Failure<R>> failed) {
    */
   public R valueOrThrow() {
     if (!isComplete()) {
-      throw new MeshException(failures().stream().collect(Collectors.joining("\n")));
+      throw new MeshException(
+          String.join("\n", failures()),
+          failed.values().stream().map(Reply.Failure::cause).toList());
     }
     return value;
   }

@@ -1,11 +1,11 @@
 package io.rankmesh;
 
-import io.rankmesh.actor.FailureKind;
+import io.rankmesh.actor.FailureCause;
 import java.util.function.Function;
 
 /** The result of an {@link Ask} for one rank: a value or a failure. */
 public sealed interface Reply<R> {
-  /** Applies {@code onValue} to the value, or {@code onFailure} to the cause of the failure. */
+  /** Applies {@code onValue} to the value, or {@code onFailure} to the message of the failure. */
   <T> T fold(Function<R, T> onValue, Function<String, T> onFailure);
 
   /** The rank replied. */
@@ -25,17 +25,17 @@ public sealed interface Reply<R> {
    * The rank did not reply.
    *
    * @param rank its rank in the world
-   * @param cause the reason; starts with the name of the actor or proc
+   * @param message describes the cause for people; starts with the name of the actor or proc
    */
-  record Failure<R>(FailureKind kind, int rank, String cause) implements Reply<R> {
+  record Failure<R>(int rank, FailureCause cause, String message) implements Reply<R> {
     @Override
     public <T> T fold(Function<R, T> onValue, Function<String, T> onFailure) {
-      return onFailure.apply(cause);
+      return onFailure.apply(message);
     }
 
     @Override
     public String toString() {
-      return kind + ": " + cause;
+      return message;
     }
   }
 }

@@ -1,10 +1,10 @@
 package io.rankmesh;
 
-import io.rankmesh.actor.FailureKind;
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.topology.ActorId;
-import io.rankmesh.topology.Run;
 import io.rankmesh.topology.ValueMesh;
+import io.rankmesh.topology.ValueMesh.Run;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,10 +67,9 @@ public record StopReport(ValueMesh<Outcome> ranks, List<String> causes) {
             replies.size(),
             rank -> {
               if (replies.get(rank) instanceof Reply.Failure<Outcome> failure) {
-                causes.add(failure.cause());
-                return failure.kind() == FailureKind.PROC_LOST
-                        || failure.kind() == FailureKind.STOPPED_ON_REQUEST
-                        || failure.kind() == FailureKind.WORLD_TERMINATED
+                causes.add(failure.message());
+                return failure.cause() instanceof FailureCause.ProcLost
+                        || failure.cause() instanceof FailureCause.WorldTerminated
                     ? Outcome.KILLED
                     : Outcome.NO_REPLY;
               }

@@ -8,7 +8,6 @@ import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueMesh;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A world whose procs are running and accept actors. Thread-safe.
@@ -17,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class World extends WorldSlice {
   World(WorldClient client) {
-    super(client, new ConcurrentHashMap<>(), Slice.all(client.shape()));
+    super(client, Slice.all(client.shape()));
   }
 
   /**
@@ -32,8 +31,8 @@ public final class World extends WorldSlice {
   }
 
   /**
-   * Returns the exit status of this world's {@linkplain WorldSpec#program programs}, once all have
-   * exited. Rank i is at index i. A rank that will be restarted does not count as exited.
+   * Returns the exit status of this world's {@linkplain WorldSpec#withProgram programs}, once all
+   * have exited. Rank i is at index i. A rank that will be restarted does not count as exited.
    *
    * @return fails with {@link MeshException} if the world is stopped or evicted first; after an
    *     eviction, the message names the failed ranks

@@ -2,18 +2,15 @@ package io.rankmesh;
 
 import akka.Done;
 import akka.actor.typed.ActorSystem;
-import io.rankmesh.ActorMesh.Owned;
 import io.rankmesh.actor.ActorType;
-import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
-import io.rankmesh.internal.cast.Caster;
-import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.internal.client.Rollouts;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.supervision.MemberSpawner;
+import io.rankmesh.internal.supervision.SupervisorHandle;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.topology.RankSet;
@@ -21,14 +18,12 @@ import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldId.WorldRef;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 
 /**
  * A subset of a world's ranks on which actors can be spawned. Thread-safe.
@@ -38,17 +33,11 @@ import java.util.function.Consumer;
  */
 public sealed class WorldSlice permits World {
   private final WorldClient client;
-  private final Map<String, Consumer<Undeliverable>> returnHandlers;
+
   private final Slice slice;
 
-  /**
-   * Creates a slice.
-   *
-   * @param returnHandlers by actor name; shared by all slices of a {@link World} object
-   */
-  WorldSlice(WorldClient client, Map<String, Consumer<Undeliverable>> returnHandlers, Slice slice) {
+  WorldSlice(WorldClient client, Slice slice) {
     this.client = client;
-    this.returnHandlers = returnHandlers;
     this.slice = slice;
   }
 
@@ -72,8 +61,8 @@ public sealed class WorldSlice permits World {
   }
 
   /**
-   * Returns true if the world was created with {@link WorldSpec#respawn} or {@link
-   * WorldSpec#restartAll}.
+   * Returns true if the world was created with {@link WorldSpec#withRespawn} or {@link
+   * WorldSpec#withRestartAll}.
    */
   public boolean restartsLostRanks() {
     return client.restartsLostRanks();
@@ -104,18 +93,18 @@ public sealed class WorldSlice permits World {
    * @throws IllegalArgumentException if the dimension or an index does not exist
    */
   public WorldSlice slice(String dimension, Selection indices) {
-    return new WorldSlice(client, returnHandlers, slice.select(dimension, indices));
+    return new WorldSlice(client, slice.select(dimension, indices));
   }
 
   /**
    * Returns the ranks whose procs have a label, such as {@code zone} = {@code a}. The labels are
-   * those of {@link WorldSpec#procLabel} and of the host ({@code mesh.host.labels}).
+   * those of {@link WorldSpec#withProcLabel} and of the host ({@code mesh.host.labels}).
    *
    * @throws IllegalArgumentException if no proc has the label, or if the matching ranks do not form
    *     a slice, that is, a product of selected indices of each dimension
    */
-  public WorldSlice withLabel(String key, String value) {
-    return new WorldSlice(client, returnHandlers, client.placement().withLabel(slice, key, value));
+  public WorldSlice sliceByLabel(String key, String value) {
+    return new WorldSlice(client, client.placement().withLabel(slice, key, value));
   }
 
   /**
@@ -124,8 +113,7 @@ public sealed class WorldSlice permits World {
    * @throws IndexOutOfBoundsException if the rank does not exist
    */
   public WorldSlice at(int rank) {
-    return new WorldSlice(
-        client, returnHandlers, Slice.ofRank(client.shape(), slice.baseRank(rank)));
+    return new WorldSlice(client, Slice.ofRank(client.shape(), slice.baseRank(rank)));
   }
 
   /**
@@ -147,12 +135,13 @@ public sealed class WorldSlice permits World {
    *     IllegalArgumentException if {@code params} cannot be serialized. The message of the
    *     MeshException lists the failed ranks and the reasons.
    */
-  public <M, P> CompletableFuture<ActorMesh<M>> spawn(String name, ActorType<M, P> type, P params) {
+  public <M, P> CompletableFuture<OwnedActorMesh<M>> spawn(
+      String name, ActorType<M, P> type, P params) {
     return spawn(name, type, params, Ownership.stopAllOnFailure());
   }
 
-  /** Spawns an actor on every rank, with the given failure policy, lease and owner. */
-  public <M, P> CompletableFuture<ActorMesh<M>> spawn(
+  /** Spawns an actor on every rank, with the given failure policy, lease, owner and listeners. */
+  public <M, P> CompletableFuture<OwnedActorMesh<M>> spawn(
       String name, ActorType<M, P> type, P params, Ownership ownership) {
     Payload payload;
     try {
@@ -165,7 +154,9 @@ public sealed class WorldSlice permits World {
         new MemberSpawner(client, slice, name, type.qualifiedName(), payload, ownership, spawnId);
     return spawner
         .spawn()
-        .thenApply(supervisor -> mesh(name, Optional.of(new Owned(spawner, supervisor))));
+        .thenApply(
+            supervisor ->
+                new OwnedActorMesh<>(client, shared(name, Optional.of(supervisor)), slice));
   }
 
   /**
@@ -222,20 +213,15 @@ public sealed class WorldSlice permits World {
    * may start them later.
    *
    * @param messages type of the messages that the actors accept; other messages are returned
-   *     ({@link ActorMesh#onReturned})
+   *     ({@link ActorMesh#withReturnHandler})
    */
   public <M> ActorMesh<M> actors(String name, Class<M> messages) {
-    return mesh(name, Optional.empty());
+    return new ActorMesh<>(client, shared(name, Optional.empty()), slice);
   }
 
-  <M> ActorMesh<M> mesh(String name, Optional<Owned> owned) {
+  private ActorMesh.Shared shared(String name, Optional<SupervisorHandle> supervisor) {
     client.watch(); // keeps the placement current
-    Consumer<Undeliverable> log = Links.get(system()).undelivered()::add;
-    Caster caster =
-        Casts.get(system())
-            .caster(message -> returnHandlers.getOrDefault(name, log).accept(message));
-    return new ActorMesh<>(
-        client, new ActorMesh.Shared(name, slice, caster, returnHandlers, owned), slice);
+    return new ActorMesh.Shared(name, Links.get(system()).undelivered()::add, supervisor);
   }
 
   @Override

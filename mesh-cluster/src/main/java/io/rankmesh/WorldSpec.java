@@ -1,29 +1,32 @@
 package io.rankmesh;
 
 import io.rankmesh.admin.Environment;
-import io.rankmesh.protocol.Timeouts;
-import io.rankmesh.protocol.host.OutputSelection;
-import io.rankmesh.topology.Dimension;
+import io.rankmesh.internal.protocol.Timeouts;
+import io.rankmesh.protocol.host.HostMessage.OutputSelection;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.Shape.Dimension;
 import io.rankmesh.topology.WorldId;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Specification of a world: its name and shape, and how its procs are distributed and run.
  * Immutable.
  *
  * <pre>{@code
- * WorldSpec.named("train").shape("host=2,gpu=4").jvm("-Xmx1g")
+ * WorldSpec.named("train").withShape("host=2,gpu=4").withJvmProcs("-Xmx1g")
  * }</pre>
  *
- * <p>By default, procs run inside their hosts' JVMs ({@link #local}). One host runs all ranks that
- * share an index in the first dimension: the example uses 2 hosts with 4 procs each. A world with
- * one dimension runs on one host.
+ * <p>By default, procs run inside their hosts' JVMs ({@link #withLocalProcs}). One host runs all
+ * ranks that share an index in the first dimension: the example uses 2 hosts with 4 procs each. A
+ * world with one dimension runs on one host.
  */
 public final class WorldSpec {
   private final WorldId id;
@@ -31,6 +34,8 @@ public final class WorldSpec {
   private Optional<Integer> procsPerHost = Optional.empty();
   private Environment environment = new Environment.Local();
   private List<Path> code = List.of();
+  private List<Path> files = List.of();
+  private Map<String, String> variables = Map.of();
   private Labels labels = Labels.none();
   private Labels procLabels = Labels.none();
   private Optional<Duration> timeout = Optional.empty();
@@ -66,6 +71,8 @@ public final class WorldSpec {
     copy.procsPerHost = procsPerHost;
     copy.environment = environment;
     copy.code = code;
+    copy.files = files;
+    copy.variables = variables;
     copy.labels = labels;
     copy.procLabels = procLabels;
     copy.timeout = timeout;
@@ -80,22 +87,22 @@ public final class WorldSpec {
   }
 
   /** Sets the dimensions and their sizes, outermost first, such as {@code host=2,gpu=4}. */
-  public WorldSpec shape(String shape) {
-    return shape(Shape.parse(shape));
+  public WorldSpec withShape(String shape) {
+    return withShape(Shape.parse(shape));
   }
 
-  public WorldSpec shape(Shape shape) {
+  public WorldSpec withShape(Shape shape) {
     return with(copy -> copy.shape = shape);
   }
 
   /** Sets the number of ranks on each host; at least 1. */
-  public WorldSpec procsPerHost(int procs) {
+  public WorldSpec withProcsPerHost(int procs) {
     return with(copy -> copy.procsPerHost = Optional.of(procs));
   }
 
   /** Runs procs inside their hosts' JVMs. Such procs are cheap, but terminate with their host. */
-  public WorldSpec local() {
-    return environment(new Environment.Local());
+  public WorldSpec withLocalProcs() {
+    return withEnvironment(new Environment.Local());
   }
 
   /**
@@ -104,47 +111,85 @@ public final class WorldSpec {
    * <p>Procs do not join the Akka cluster. Actors that use Akka Cluster themselves, for example for
    * sharding, need the option {@code -Dmesh.proc.cluster-member=on}.
    */
-  public WorldSpec jvm(String... options) {
-    return environment(new Environment.Jvm(List.of(options)));
+  public WorldSpec withJvmProcs(String... options) {
+    return withEnvironment(new Environment.Jvm(List.of(options)));
+  }
+
+  /**
+   * Runs all ranks of a host in one JVM that belongs to the world. Such ranks start faster and need
+   * less memory than those of {@link #withJvmProcs}, and exchange data without the network. They
+   * share static fields, the heap and their fate: the JVM is killed, restarted and moved as a
+   * whole.
+   *
+   * @param options of the JVM, in addition to {@code mesh.host.jvm.options}
+   */
+  public WorldSpec withSharedJvms(String... options) {
+    return withSharedJvms(Integer.MAX_VALUE, options);
+  }
+
+  /**
+   * Shares JVMs like {@link #withSharedJvms(String...)}, but only among so many consecutive ranks.
+   *
+   * @param procsPerJvm at least 1
+   */
+  public WorldSpec withSharedJvms(int procsPerJvm, String... options) {
+    return withEnvironment(new Environment.Jvm(List.of(options)).withProcsPerJvm(procsPerJvm));
   }
 
   /**
    * Runs a program for each rank, such as a Python script. The program need not be aware of the
    * mesh. The world is LIVE when the programs are running, and COMPLETED when all have exited with
    * code 0. {@link World#exits} returns their exit status. If one program fails, the others keep
-   * running, unless {@link #restartAll} is set.
+   * running, unless {@link #withRestartAll} is set.
    *
-   * <p>{@link Environment.Exec} has more options, such as environment variables.
+   * <p>{@link Environment.Exec} has more options, such as a working directory.
    */
-  public WorldSpec program(String program, String... arguments) {
-    return environment(new Environment.Exec(program, List.of(arguments)));
+  public WorldSpec withProgram(String program, String... arguments) {
+    return withEnvironment(new Environment.Exec(program, List.of(arguments)));
   }
 
-  public WorldSpec environment(Environment environment) {
+  public WorldSpec withEnvironment(Environment environment) {
     return with(copy -> copy.environment = environment);
   }
 
   /**
-   * Ships code to the hosts, so that the application need not be installed there. Requires {@link
-   * #jvm} or {@link #program}. The control plane nodes keep the code for restarting lost ranks.
-   * Only files that a node does not have yet are transferred.
+   * Ships a class path to the hosts, so that the application need not be installed there. Requires
+   * {@link #withJvmProcs}. The control plane nodes keep the code for restarting lost ranks. Only
+   * files that a node does not have yet are transferred.
    *
-   * <p>With {@code jvm}, the code is a class path: jars, including those listed in their manifests,
-   * and class directories. It is appended to the host's class path, so the mesh's version of a
-   * library such as Jackson takes precedence.
+   * <p>The code is appended to the host's class path, so the mesh's version of a library such as
+   * Jackson takes precedence.
    *
-   * <p>With {@code program}, the code populates the working directory. Each program runs in a new
-   * directory with its own executable copies of the files, under their original names. The
-   * directory is deleted when the program exits.
-   *
-   * @param code files and directories
+   * @param code jars, including those listed in their manifests, and class directories
    */
-  public WorldSpec code(Path... code) {
+  public WorldSpec withCode(Path... code) {
     return with(copy -> copy.code = List.of(code));
   }
 
+  /**
+   * Adds a file or directory that is shipped like {@linkplain #withCode code}, once to each host.
+   * Requires {@link #withJvmProcs} or {@link #withProgram}.
+   *
+   * <p>Each proc gets its own executable copy under the original name, in a directory that is
+   * deleted when the proc exits. A program runs in that directory. Code in a JVM proc calls {@link
+   * io.rankmesh.actor.ActorRuntime#file}.
+   */
+  public WorldSpec withFile(Path file) {
+    return with(copy -> copy.files = Stream.concat(files.stream(), Stream.of(file)).toList());
+  }
+
+  /**
+   * Sets an environment variable of each proc. Requires {@link #withJvmProcs} or {@link
+   * #withProgram}. The mesh never shows the value.
+   */
+  public WorldSpec withVariable(String name, String value) {
+    Map<String, String> all = new HashMap<>(variables);
+    all.put(name, value);
+    return with(copy -> copy.variables = Map.copyOf(all));
+  }
+
   /** Adds a label to the world. Snapshots can be filtered by labels. */
-  public WorldSpec label(String key, String value) {
+  public WorldSpec withLabel(String key, String value) {
     return with(copy -> copy.labels = labels.with(key, value));
   }
 
@@ -154,17 +199,17 @@ public final class WorldSpec {
    * behind, and do not print the output themselves. The name becomes the world's label {@code
    * output-reader}. The default is {@code mesh.client.output-reader}.
    */
-  public WorldSpec outputReader(String name) {
+  public WorldSpec withOutputReader(String name) {
     return with(copy -> copy.labels = labels.and(new OutputSelection.OfReader(name).label()));
   }
 
   /** Adds a label to each proc, in addition to the labels of its host. */
-  public WorldSpec procLabel(String key, String value) {
+  public WorldSpec withProcLabel(String key, String value) {
     return with(copy -> copy.procLabels = procLabels.with(key, value));
   }
 
   /** Sets how the mesh reacts when this world loses ranks. The default is {@code NORMAL}. */
-  public WorldSpec importance(Importance importance) {
+  public WorldSpec withImportance(Importance importance) {
     return with(copy -> copy.importance = importance);
   }
 
@@ -176,7 +221,7 @@ public final class WorldSpec {
    *
    * <p>If the world is also {@link Importance#ESSENTIAL}, the whole mesh shuts down with it.
    */
-  public WorldSpec stopWithCreator() {
+  public WorldSpec withStopOnCreatorExit() {
     return with(copy -> copy.stopsWithCreator = true);
   }
 
@@ -187,7 +232,7 @@ public final class WorldSpec {
    *
    * @param timeout positive, at most 10 days
    */
-  public WorldSpec within(Duration timeout) {
+  public WorldSpec withTimeout(Duration timeout) {
     Timeouts.checkPositive(timeout);
     return with(copy -> copy.timeout = Optional.of(timeout));
   }
@@ -199,7 +244,7 @@ public final class WorldSpec {
    *
    * @param gracePeriod from 0 to 10 days
    */
-  public WorldSpec gracePeriod(Duration gracePeriod) {
+  public WorldSpec withGracePeriod(Duration gracePeriod) {
     Timeouts.check(gracePeriod);
     return with(copy -> copy.gracePeriod = Optional.of(gracePeriod));
   }
@@ -212,26 +257,26 @@ public final class WorldSpec {
    * mesh.client.restart-window} is not restarted again. The world is then evicted, as without this
    * option.
    */
-  public WorldSpec respawn() {
-    return respawn(false, Optional.empty());
+  public WorldSpec withRespawn() {
+    return withRespawn(false, Optional.empty());
   }
 
   /**
-   * Restarts lost ranks like {@link #respawn()}, with a custom limit.
+   * Restarts lost ranks like {@link #withRespawn()}, with a custom limit.
    *
    * @param maxRestarts maximum number of restarts of one rank within {@code window}; at least 1
    * @param window period in which restarts are counted; positive
    */
-  public WorldSpec respawn(int maxRestarts, Duration window) {
-    return respawn(false, Optional.of(new Restarts(maxRestarts, window)));
+  public WorldSpec withRespawn(int maxRestarts, Duration window) {
+    return withRespawn(false, Optional.of(new Restarts(maxRestarts, window)));
   }
 
   /**
    * Restarts all ranks when one is lost, for tightly coupled programs, such as data-parallel
-   * training. The restart limit of {@link #respawn()} applies to the world as a whole.
+   * training. The restart limit of {@link #withRespawn()} applies to the world as a whole.
    */
-  public WorldSpec restartAll() {
-    return respawn(true, Optional.empty());
+  public WorldSpec withRestartAll() {
+    return withRespawn(true, Optional.empty());
   }
 
   /**
@@ -240,11 +285,11 @@ public final class WorldSpec {
    * @param maxRestarts maximum number of restarts of the world within {@code window}; at least 1
    * @param window period in which restarts are counted; positive
    */
-  public WorldSpec restartAll(int maxRestarts, Duration window) {
-    return respawn(true, Optional.of(new Restarts(maxRestarts, window)));
+  public WorldSpec withRestartAll(int maxRestarts, Duration window) {
+    return withRespawn(true, Optional.of(new Restarts(maxRestarts, window)));
   }
 
-  private WorldSpec respawn(boolean all, Optional<Restarts> limit) {
+  private WorldSpec withRespawn(boolean all, Optional<Restarts> limit) {
     return with(
         copy -> {
           copy.isRespawned = true;
@@ -277,6 +322,16 @@ public final class WorldSpec {
     return code;
   }
 
+  /** Returns the files to ship to the hosts. */
+  public List<Path> files() {
+    return files;
+  }
+
+  /** Returns the variables that were set with {@link #withVariable}. */
+  public Map<String, String> variables() {
+    return variables;
+  }
+
   public Labels labels() {
     return labels;
   }
@@ -289,7 +344,7 @@ public final class WorldSpec {
     return importance;
   }
 
-  public boolean stopsWithCreator() {
+  public boolean stopsOnCreatorExit() {
     return stopsWithCreator;
   }
 

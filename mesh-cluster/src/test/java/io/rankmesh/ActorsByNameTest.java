@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.actor.Status;
-import io.rankmesh.admin.ActorInfo;
-import io.rankmesh.admin.ProcSnapshot;
+import io.rankmesh.admin.Inspection.ActorInfo;
+import io.rankmesh.admin.Inspection.ProcSnapshot;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
@@ -133,7 +133,7 @@ class ActorsByNameTest {
   }
 
   private static World create(String name) {
-    return get(local.mesh().createWorld(WorldSpec.named(name).shape("slot=3")));
+    return get(local.mesh().createWorld(WorldSpec.named(name).withShape("slot=3")));
   }
 
   private static ActorMesh<Echo.Command> spawn(WorldSlice ranks, String name) {

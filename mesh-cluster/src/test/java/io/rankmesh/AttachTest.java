@@ -72,7 +72,7 @@ class AttachTest {
   void anOutsideApplicationUsesTheMesh(String provider) {
     Mesh mesh = attach(outside.client(provider));
 
-    World world = get(mesh.createWorld(WorldSpec.named("outside").shape("slot=3")));
+    World world = get(mesh.createWorld(WorldSpec.named("outside").withShape("slot=3")));
     ActorMesh<Echo.Command> echo = get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1)));
     echo.scatter(rank -> new Echo.Remember("rank " + rank));
     Gathered<Echo.Heard> heard = get(echo.ask(Echo.Heard.class, Echo.Recall::new).gather());
@@ -106,11 +106,11 @@ class AttachTest {
   void requestsFailWhenTheActorSystemTerminates() {
     ActorSystem<Void> client = outside.client("remote");
     Mesh mesh = attach(client);
-    World world = get(mesh.createWorld(WorldSpec.named("left").shape("slot=1")));
-    ActorMesh<Echo.Command> echo = get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1)));
+    World world = get(mesh.createWorld(WorldSpec.named("left").withShape("slot=1")));
+    OwnedActorMesh<Echo.Command> echo = get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1)));
     var gathered =
-        echo.ask(Echo.Heard.class, Echo.StaySilent::new).within(Duration.ofHours(1)).gather();
-    var created = mesh.createWorld(WorldSpec.named("toolarge").shape("host=99,slot=1"));
+        echo.ask(Echo.Heard.class, Echo.StaySilent::new).withTimeout(Duration.ofHours(1)).gather();
+    var created = mesh.createWorld(WorldSpec.named("toolarge").withShape("host=99,slot=1"));
     Waiting.untilAsserted(
         () -> assertThat(get(mesh.snapshot(SnapshotFilter.all())).worlds()).hasSize(2));
 
@@ -129,11 +129,11 @@ class AttachTest {
   @DisplayName("AM-3: an attached application casts to slices in order and receives returned casts")
   void castsFromOutside() {
     Mesh mesh = attach(outside.client("remote"));
-    World world = get(mesh.createWorld(WorldSpec.named("slices").shape("slot=4")));
+    World world = get(mesh.createWorld(WorldSpec.named("slices").withShape("slot=4")));
     ActorMesh<Echo.Command> echo = get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1)));
     ActorMesh<Echo.Command> nobody = world.actors("nobody", Echo.Command.class);
     CompletableFuture<Undeliverable> returned = new CompletableFuture<>();
-    nobody.onReturned(returned::complete);
+    nobody = nobody.withReturnHandler(returned::complete);
 
     echo.cast(new Echo.Remember("all"));
     echo.slice("slot", Selection.range(1, 4, 2)).cast(new Echo.Remember("odd"));
@@ -151,7 +151,7 @@ class AttachTest {
   @DisplayName("SA-8: a snapshot larger than one message arrives complete")
   void receivesALargeSnapshot() {
     Mesh mesh = attach(outside.client("remote"));
-    World world = get(mesh.createWorld(WorldSpec.named("large").shape("slot=1500")));
+    World world = get(mesh.createWorld(WorldSpec.named("large").withShape("slot=1500")));
 
     assertThat(get(mesh.snapshot(SnapshotFilter.all())).worlds().get(0).procs()).hasSize(1500);
     assertThat(get(world.stop()).stopped()).hasSize(1500);
@@ -160,7 +160,7 @@ class AttachTest {
   @Test
   @DisplayName("an application finds a LIVE world of another user and spawns actors on it")
   void findsAWorldThatIsLive() {
-    get(local.mesh().createWorld(WorldSpec.named("theirs").shape("slot=2")));
+    get(local.mesh().createWorld(WorldSpec.named("theirs").withShape("slot=2")));
     Mesh mesh = attach(outside.client("remote"));
 
     World world = get(mesh.world(new WorldId("theirs")));
@@ -177,7 +177,7 @@ class AttachTest {
   @DisplayName("SA-22: a world that is not LIVE is refused, and the error lists its missing ranks")
   void refusesAWorldThatIsNotLive() {
     Mesh mesh = attach(outside.client("remote"));
-    get(mesh.requestWorld(WorldSpec.named("short").shape("host=2,slot=1")));
+    get(mesh.requestWorld(WorldSpec.named("short").withShape("host=2,slot=1")));
 
     assertThatThrownBy(() -> get(mesh.world(new WorldId("short"))))
         .isInstanceOf(MeshException.class)

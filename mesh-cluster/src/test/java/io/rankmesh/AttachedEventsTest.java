@@ -43,7 +43,7 @@ class AttachedEventsTest {
     assertThat(events.poll())
         .isInstanceOfSatisfying(
             WorldEvent.Current.class, now -> assertThat(now.snapshot().worlds()).isEmpty());
-    get(local.mesh().createWorld(WorldSpec.named("seen").shape("slot=2")));
+    get(local.mesh().createWorld(WorldSpec.named("seen").withShape("slot=2")));
     get(local.mesh().createWorld(WorldSpec.named("unseen")));
     get(local.mesh().stop(List.of(seen), Duration.ofMinutes(1)));
 

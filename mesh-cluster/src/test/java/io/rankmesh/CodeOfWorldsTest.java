@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The nodes of the control plane keep the code of worlds. */
 class CodeOfWorldsTest {
-  private static final WorldSpec JVM = WorldSpec.named("train").jvm();
+  private static final WorldSpec JVM = WorldSpec.named("train").withJvmProcs();
 
   @TempDir Path directory;
   private Nodes nodes;
@@ -64,7 +64,7 @@ class CodeOfWorldsTest {
 
   @Test
   void aNodeThatJoinsLaterGetsTheCodeOfExistingWorlds() {
-    Waiting.get(client.requestWorld(JVM.code(classes)));
+    Waiting.get(client.requestWorld(JVM.withCode(classes)));
     assertThat(stored()).hasSize(1);
     outside.close();
 
@@ -87,7 +87,7 @@ class CodeOfWorldsTest {
 
     CoordinatedShutdown.get(first).runAll(CoordinatedShutdown.clusterLeavingReason());
 
-    Waiting.get(attached.requestWorld(JVM.code(classes)));
+    Waiting.get(attached.requestWorld(JVM.withCode(classes)));
     assertThat(stored()).isNotEmpty();
   }
 
@@ -97,14 +97,27 @@ class CodeOfWorldsTest {
   }
 
   @Test
-  void codeIsRefusedIfTheProcsCannotUseIt() {
-    isRefused(JVM.local().code(classes), "world train: its procs run inside their hosts' JVMs");
-    WorldSpec program = JVM.program("python3").code(classes);
-    isRefused(program.code(classes, classes), "program python3: two files are named classes");
+  @DisplayName("HA-33: a world of local procs with files or variables is refused with the remedy")
+  void localProcsGetNoFilesOrVariables() {
+    WorldSpec local = JVM.withLocalProcs();
+
     isRefused(
-        program.environment(new Environment.Exec("python3", List.of()).directory("/tmp")),
+        local.withFile(classes), "cannot get the files [" + classes + "]; add withJvmProcs()");
+    isRefused(local.withVariable("A", "b"), "cannot get the variables [A]; add withJvmProcs()");
+  }
+
+  @Test
+  void codeIsRefusedIfTheProcsCannotUseIt() {
+    isRefused(
+        JVM.withLocalProcs().withCode(classes),
+        "world train: its procs run inside their hosts' JVMs");
+    isRefused(JVM.withProgram("python3").withCode(classes), "ship their files with withFile(..)");
+    WorldSpec program = JVM.withProgram("python3").withFile(classes);
+    isRefused(program.withFile(classes), "program python3: two files are named classes");
+    isRefused(
+        program.withEnvironment(new Environment.Exec("python3", List.of()).withDirectory("/tmp")),
         "program python3: shipped files are placed in a new directory, so it cannot run in /tmp");
-    isRefused(JVM.code(Path.of("missing.jar")), "/missing.jar does not exist");
+    isRefused(JVM.withCode(Path.of("missing.jar")), "/missing.jar does not exist");
     assertThat(directory.resolve("cache")).doesNotExist();
   }
 }

@@ -21,7 +21,7 @@ import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.membership.NodeActors;
-import io.rankmesh.protocol.system.ReplyInTransit;
+import io.rankmesh.internal.protocol.ReplyInTransit;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.testing.Waiting;
@@ -54,7 +54,7 @@ class ControlMessagesTest {
   @DisplayName("SA-18: each subscriber receives all events of a burst that exceeds Artery's queue")
   void aBurstLosesNoEvent() {
     Mesh mesh = get(Mesh.attach(outside.client("remote"), List.of(local.mesh().address())));
-    WorldSpec spec = WorldSpec.named("burst").shape("slot=500");
+    WorldSpec spec = WorldSpec.named("burst").withShape("slot=500");
     List<Queue<WorldEvent>> subscribers = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
       Queue<WorldEvent> events = new ConcurrentLinkedQueue<>();
@@ -76,12 +76,12 @@ class ControlMessagesTest {
   @DisplayName("SA-20: a remote client's world is either created, or refused with the limit")
   void aWorldFitsItsMessagesOrIsRefused() {
     Mesh mesh = get(Mesh.attach(outside.client("remote"), List.of(local.mesh().address())));
-    WorldSpec spec = WorldSpec.named("noted").shape("slot=1");
+    WorldSpec spec = WorldSpec.named("noted").withShape("slot=1");
 
-    assertThatThrownBy(() -> get(mesh.createWorld(spec.label("note", LARGE))))
+    assertThatThrownBy(() -> get(mesh.createWorld(spec.withLabel("note", LARGE))))
         .hasMessageContaining("bytes, but the limit is " + WorldRequest.MAX_BYTES);
     String largest = LARGE.substring(0, WorldRequest.MAX_BYTES - 100);
-    get(get(mesh.createWorld(spec.label("note", largest))).stop());
+    get(get(mesh.createWorld(spec.withLabel("note", largest))).stop());
   }
 
   @Test
@@ -93,7 +93,7 @@ class ControlMessagesTest {
       Mesh mesh = Mesh.get(nodes.client());
 
       for (int round = 0; round < 30; round++) {
-        World world = get(mesh.createWorld(WorldSpec.named("again").shape("slot=1000")));
+        World world = get(mesh.createWorld(WorldSpec.named("again").withShape("slot=1000")));
         assertThat(get(world.stop()).stopped()).hasSize(1000);
       }
     }
@@ -116,7 +116,7 @@ class ControlMessagesTest {
       controlPlane.tell(subscribe);
       controlPlane.tell(new SystemMessage.Snapshot(SnapshotFilter.all(), subscriber.narrow()));
       Waiting.until("the subscription", () -> events.contains(new ReplyInTransit()));
-      get(small.mesh().createWorld(WorldSpec.named("overflow").shape("slot=600")));
+      get(small.mesh().createWorld(WorldSpec.named("overflow").withShape("slot=600")));
 
       Links.get(client); // until now, the events have filled the queue
 
@@ -132,8 +132,8 @@ class ControlMessagesTest {
   @Test
   @DisplayName("SA-8: a repeated request does not repeat a large reply that is in transit")
   void largeRepliesDoNotPileUp() {
-    WorldSpec spec = WorldSpec.named("labelled").shape("slot=100");
-    World world = get(local.mesh().createWorld(spec.procLabel("note", "x".repeat(5_000))));
+    WorldSpec spec = WorldSpec.named("labelled").withShape("slot=100");
+    World world = get(local.mesh().createWorld(spec.withProcLabel("note", "x".repeat(5_000))));
     ActorSystem<Void> client = outside.client("remote");
     ActorRef<SystemMessage> controlPlane = NodeActors.receptionist(client, local.mesh().address());
     TestProbe<Object> caller = TestProbe.create(client);
@@ -157,8 +157,8 @@ class ControlMessagesTest {
         ConfigFactory.parseString("mesh.link { delivery-timeout = 2s, advanced.lease = 500ms }")
             .withFallback(ConfigFactory.defaultApplication());
     try (LocalMesh mesh = LocalMesh.start(1, hasty)) {
-      WorldSpec spec = WorldSpec.named("wordy").shape("slot=100");
-      get(mesh.mesh().createWorld(spec.procLabel("note", "x".repeat(5_000))));
+      WorldSpec spec = WorldSpec.named("wordy").withShape("slot=100");
+      get(mesh.mesh().createWorld(spec.withProcLabel("note", "x".repeat(5_000))));
       ActorSystem<Void> withoutLinks = outside.client("remote", Nodes.QUICK_RETRY);
       ControlPlaneClient client =
           new ControlPlaneClient(
@@ -201,7 +201,7 @@ class ControlMessagesTest {
             .thenRun(
                 () -> CoordinatedShutdown.get(node).runAll(CoordinatedShutdown.unknownReason()));
       }
-      get(Mesh.get(control).createWorld(WorldSpec.named("last").shape("slot=10000")));
+      get(Mesh.get(control).createWorld(WorldSpec.named("last").withShape("slot=10000")));
       Mesh mesh = get(Mesh.attach(outside.client("remote"), List.of(Nodes.address(control))));
 
       assertThat(get(mesh.admin().shutdown()).stopped()).hasSize(10_000);
@@ -218,7 +218,7 @@ class ControlMessagesTest {
       Mesh.get(node)
           .whenTerminated()
           .thenRun(() -> CoordinatedShutdown.get(node).runAll(CoordinatedShutdown.unknownReason()));
-      get(Mesh.get(node).createWorld(WorldSpec.named("last").shape("slot=10000")));
+      get(Mesh.get(node).createWorld(WorldSpec.named("last").withShape("slot=10000")));
       Mesh mesh = get(Mesh.attach(outside.client("remote"), List.of(Nodes.address(node))));
 
       assertThat(get(mesh.admin().shutdown()).stopped()).hasSize(10_000);

@@ -29,7 +29,11 @@ class DeathWatchTest {
   @BeforeAll
   static void start() {
     local = RedirectedMesh.start(OutputStream.nullOutputStream());
-    world = get(local.mesh().createWorld(WorldSpec.named("watched").shape("slot=3").jvm()));
+    world =
+        get(
+            local
+                .mesh()
+                .createWorld(WorldSpec.named("watched").withShape("slot=3").withJvmProcs()));
     lookouts =
         get(
             world.spawn(
@@ -85,7 +89,8 @@ class DeathWatchTest {
         get(
             local
                 .mesh()
-                .createWorld(WorldSpec.named("members").jvm("-Dmesh.proc.cluster-member=on")));
+                .createWorld(
+                    WorldSpec.named("members").withJvmProcs("-Dmesh.proc.cluster-member=on")));
 
     Waiting.untilAsserted(
         () ->

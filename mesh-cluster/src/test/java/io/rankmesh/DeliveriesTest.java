@@ -20,9 +20,9 @@ import io.rankmesh.Store.Numbers;
 import io.rankmesh.Store.Put;
 import io.rankmesh.Store.Quit;
 import io.rankmesh.Store.Stored;
+import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableException;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.internal.link.UndeliveredLog;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
@@ -77,7 +77,11 @@ class DeliveriesTest {
             ConfigFactory.parseString(SHORT_QUEUES)
                 .withFallback(ConfigFactory.defaultApplication()),
             Store.TYPE);
-    world = get(local.mesh().createWorld(WorldSpec.named("data").shape("slot=2").procsPerHost(2)));
+    world =
+        get(
+            local
+                .mesh()
+                .createWorld(WorldSpec.named("data").withShape("slot=2").withProcsPerHost(2)));
     attached = attach();
   }
 
@@ -125,7 +129,7 @@ class DeliveriesTest {
     assertThat(back).hasSize(1).containsExactlyElementsOf(returned);
     Undeliverable one = back.get(0);
     assertThat(one.destination()).isEqualTo(member(1).inbox());
-    assertThat(one.reason()).isEqualTo(new NoSuchName(member(1)));
+    assertThat(one.cause()).isEqualTo(new NoSuchName(member(1)));
     assertThat(one.messageType()).isEqualTo(Chunk.class);
     assertThat(one.sizeBytes().orElseThrow()).isBetween(300_000L, 301_000L);
     assertThat(((Chunk) one.message()).number()).isEqualTo(11);
@@ -148,7 +152,7 @@ class DeliveriesTest {
     stores.stop();
 
     assertThat(failure(behind, UndeliverableException.class).returned())
-        .extracting(Undeliverable::reason)
+        .extracting(Undeliverable::cause)
         .hasOnlyElementsOfType(NoSuchName.class);
   }
 
@@ -186,10 +190,11 @@ class DeliveriesTest {
   void aFailingHandlerStopsNothing() {
     ActorMesh<Message> stores = spawn(Node.OTHER);
     get(stores.at(1).stop());
-    stores.onReturned(
-        message -> {
-          throw new Error("defect");
-        });
+    stores =
+        stores.withReturnHandler(
+            message -> {
+              throw new Error("defect");
+            });
 
     failure(stores.deliver(chunk(1, 10)), UndeliverableException.class);
 
@@ -294,8 +299,7 @@ class DeliveriesTest {
     World view = get(sender.mesh().world(world.id()));
     ActorMesh<Message> stores =
         get(view.spawn(name, Store.TYPE, name, Ownership.continueOnFailure()));
-    stores.onReturned(returned::add);
-    return stores;
+    return stores.withReturnHandler(returned::add);
   }
 
   private static CompletionStage<List<ValueMesh<Integer>>> put(

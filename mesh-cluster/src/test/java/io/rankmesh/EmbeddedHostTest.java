@@ -44,16 +44,16 @@ class EmbeddedHostTest {
 
     for (WorldSpec spec :
         List.of(
-            WorldSpec.named("program").program("touch", file),
-            WorldSpec.named("respawned").program("touch", file).respawn(),
-            WorldSpec.named("restarted").program("touch", file).restartAll(),
-            WorldSpec.named("options").jvm("-Xlog:gc:" + file),
-            WorldSpec.named("shipped").jvm().code(directory))) {
+            WorldSpec.named("program").withProgram("touch", file),
+            WorldSpec.named("respawned").withProgram("touch", file).withRespawn(),
+            WorldSpec.named("restarted").withProgram("touch", file).withRestartAll(),
+            WorldSpec.named("options").withJvmProcs("-Xlog:gc:" + file),
+            WorldSpec.named("shipped").withJvmProcs().withCode(directory))) {
       assertThatThrownBy(() -> get(mesh.createWorld(spec)), "world %s", spec.id())
           .hasMessageContaining("set mesh.host.accept-code = on");
     }
 
     assertThat(directory).isEmptyDirectory();
-    assertThat(get(mesh.createWorld(WorldSpec.named("own").local())).procs()).hasSize(1);
+    assertThat(get(mesh.createWorld(WorldSpec.named("own").withLocalProcs())).procs()).hasSize(1);
   }
 }

@@ -3,15 +3,10 @@ package io.rankmesh;
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
-import akka.remote.RemoteActorRefProvider;
-import akka.remote.testkit.Blackhole$;
-import akka.remote.testkit.Direction;
-import akka.remote.testkit.SetThrottle;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.SnapshotFilter;
@@ -26,7 +21,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import scala.jdk.javaapi.FutureConverters;
 
 /** A mesh in the cluster of an application, with Akka's resolver and failure detector. */
 @Tag("faults")
@@ -67,12 +61,12 @@ class EmbeddedMeshTest {
     List<ActorSystem<Void>> lost = List.of(control, node(MeshRoles.HOST), node(MeshRoles.HOST));
     ActorSystem<Void> shop = node("shop", MeshRoles.SYSTEM);
     Mesh mesh = Mesh.get(shop);
-    get(mesh.createWorld(WorldSpec.named("prices").shape("slot=1").respawn()));
+    get(mesh.createWorld(WorldSpec.named("prices").withShape("slot=1").withRespawn()));
     ActorSystem<Void> spare = node(MeshRoles.SYSTEM, MeshRoles.HOST);
 
     for (ActorSystem<Void> node : lost) {
-      disconnect(shop, node);
-      disconnect(spare, node);
+      Network.disconnect(shop, node.address());
+      Network.disconnect(spare, node.address());
     }
 
     lost.forEach(node -> get("the exit of " + node.address(), node.getWhenTerminated()));
@@ -83,13 +77,6 @@ class EmbeddedMeshTest {
                 .flatExtracting(WorldSnapshot::procs)
                 .extracting(ProcInfo::node)
                 .containsExactly(Nodes.address(spare)));
-  }
-
-  /** Drops all messages between two nodes, as Akka's multi-node test kit does. */
-  private static void disconnect(ActorSystem<?> one, ActorSystem<?> other) {
-    var provider = (RemoteActorRefProvider) ((ExtendedActorSystem) one.classicSystem()).provider();
-    var drop = new SetThrottle(other.address(), Direction.Both$.MODULE$, Blackhole$.MODULE$);
-    get(FutureConverters.asJava(provider.transport().managementCommand(drop)));
   }
 
   /** Starts a node, and waits until all nodes see it up. */

@@ -11,7 +11,9 @@ class EssentialWorldTest {
   void theMeshStopsWithAnEssentialWorld() {
     try (LocalMesh local = LocalMesh.start()) {
       WorldSpec driver =
-          WorldSpec.named("driver").shape("slot=2").importance(WorldSpec.Importance.ESSENTIAL);
+          WorldSpec.named("driver")
+              .withShape("slot=2")
+              .withImportance(WorldSpec.Importance.ESSENTIAL);
       World world = get(local.mesh().createWorld(driver));
       get(local.mesh().createWorld(WorldSpec.named("workers")));
 

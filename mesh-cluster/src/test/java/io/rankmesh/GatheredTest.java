@@ -1,8 +1,10 @@
 package io.rankmesh;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rankmesh.actor.FailureKind;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ValueMesh;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -18,12 +20,19 @@ class GatheredTest {
             new Reply.Value<>("fine"),
             failure(2, "train[2].a[0]: did not reply within 5001 ms"),
             new Reply.Failure<>(
-                FailureKind.PROC_LOST,
                 3,
+                new FailureCause.ProcLost(ProcId.parse("train[3]"), "was killed by signal 9"),
                 "proc train[3] was killed by signal 9\n  so train[3].a[0]: did not reply"),
             failure(4, "something else"));
 
     assertThatThrownBy(new Gathered<>(ValueMesh.of(5, answers::get))::valuesOrThrow)
+        .isInstanceOfSatisfying(
+            MeshException.class,
+            error ->
+                assertThat(error.causes())
+                    .hasSize(4)
+                    .element(2)
+                    .isInstanceOf(FailureCause.ProcLost.class))
         .hasMessage(
             """
             proc train[3] was killed by signal 9
@@ -33,6 +42,6 @@ class GatheredTest {
   }
 
   private static Reply<String> failure(int rank, String cause) {
-    return new Reply.Failure<>(FailureKind.NO_REPLY, rank, cause);
+    return new Reply.Failure<>(rank, new FailureCause.NoReply("did not reply"), cause);
   }
 }

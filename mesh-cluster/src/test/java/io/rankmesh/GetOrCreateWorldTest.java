@@ -36,7 +36,7 @@ class GetOrCreateWorldTest {
   @Test
   @DisplayName("concurrent callers get the same world")
   void callersShareAWorld() {
-    WorldSpec spec = WorldSpec.named("shared").shape("slot=2").procsPerHost(4);
+    WorldSpec spec = WorldSpec.named("shared").withShape("slot=2").withProcsPerHost(4);
     CompletableFuture<World> first = mesh.getOrCreateWorld(spec);
     CompletableFuture<World> second = mesh.getOrCreateWorld(spec);
     assertThat(get(second).procs()).hasSize(2).isEqualTo(get(first).procs());
@@ -51,10 +51,11 @@ class GetOrCreateWorldTest {
   @Test
   @DisplayName("a world that differs is an error that lists the differences, and is kept")
   void aDifferentWorldIsAnError() {
-    WorldSpec spec = WorldSpec.named("other").shape("slot=2");
+    WorldSpec spec = WorldSpec.named("other").withShape("slot=2");
     World world = get(mesh.createWorld(spec));
 
-    assertThatThrownBy(() -> get(mesh.getOrCreateWorld(spec.shape("slot=3").jvm().respawn())))
+    assertThatThrownBy(
+            () -> get(mesh.getOrCreateWorld(spec.withShape("slot=3").withJvmProcs().withRespawn())))
         .hasMessageContainingAll(
             "world other: it exists, but differs",
             "shape: slot=2, not slot=3",
@@ -68,12 +69,12 @@ class GetOrCreateWorldTest {
   @Test
   @DisplayName("the wait for the world of another application ends, and does not stop it")
   void aWorldThatIsNotLiveIsAwaited() {
-    WorldSpec spec = WorldSpec.named("wide").shape("host=9,slot=1");
+    WorldSpec spec = WorldSpec.named("wide").withShape("host=9,slot=1");
     CompletableFuture<World> creator = mesh.getOrCreateWorld(spec);
     Waiting.until(
         "the world", () -> !get(mesh.snapshot(SnapshotFilter.world(spec.id()))).worlds().isEmpty());
 
-    assertThatThrownBy(() -> get(mesh.getOrCreateWorld(spec.within(Duration.ofMillis(1)))))
+    assertThatThrownBy(() -> get(mesh.getOrCreateWorld(spec.withTimeout(Duration.ofMillis(1)))))
         .hasMessageContainingAll("world wide: not live after", "waiting for a host");
     assertThat(creator).isNotDone();
     get(mesh.stop(spec.id()));
@@ -83,14 +84,15 @@ class GetOrCreateWorldTest {
   @DisplayName("a world that is being stopped is created again afterwards")
   void aStoppingWorldIsReplaced() {
     WorldSpec spec =
-        WorldSpec.named("slow").program("sh", "-c", "trap '' TERM; echo up; sleep 600");
-    spec = spec.environment(((Exec) spec.environment()).ready(new Ready.Printed("up")));
+        WorldSpec.named("slow").withProgram("sh", "-c", "trap '' TERM; echo up; sleep 600");
+    spec = spec.withEnvironment(((Exec) spec.environment()).withReady(new Ready.Printed("up")));
     World old = get(mesh.getOrCreateWorld(spec));
     mesh.stop(List.of(spec.id()), Duration.ofHours(1));
     WorldSpec next = WorldSpec.named("slow");
     Waiting.untilAsserted(
         () ->
-            assertThatThrownBy(() -> get(mesh.getOrCreateWorld(next.within(Duration.ofNanos(1)))))
+            assertThatThrownBy(
+                    () -> get(mesh.getOrCreateWorld(next.withTimeout(Duration.ofNanos(1)))))
                 .hasMessageContaining("is being stopped"));
 
     CompletableFuture<World> created = mesh.getOrCreateWorld(next);

@@ -35,7 +35,7 @@ class KilledProcessesTest {
   @DisplayName(
       "SA-22: a reduce combines the remaining replies in order when two" + " processes are killed")
   void aReduceContinuesWithoutKilledProcesses() {
-    World world = create(WorldSpec.named("prey").shape("slot=4"));
+    World world = create(WorldSpec.named("prey").withShape("slot=4"));
     ActorMesh<Command> mesh = spawn(world, Ownership.continueOnFailure());
     mesh.scatter(rank -> new Echo.Remember("" + rank));
     mesh.scatter(rank -> new Echo.Complain("out of luck on " + rank));
@@ -61,7 +61,7 @@ class KilledProcessesTest {
       "AM-7, SA-22: a killed process fails its mesh, and the error contains the signal and stderr")
   void aKilledProcessFailsItsMesh() {
     World world = create(WorldSpec.named("killed"));
-    ActorMesh<Command> mesh = spawn(world, Ownership.stopAllOnFailure());
+    OwnedActorMesh<Command> mesh = spawn(world, Ownership.stopAllOnFailure());
     mesh.cast(new Echo.Complain("out of luck"));
     get(mesh.ask(Heard.class, Echo.Recall::new).gather());
 
@@ -79,12 +79,12 @@ class KilledProcessesTest {
       "SA-14, AM-7: the member of a killed process is restarted in the next incarnation of its "
           + "proc")
   void theMemberOfAKilledProcessIsRestarted() {
-    World world = create(WorldSpec.named("phoenix").shape("slot=2").respawn());
-    ActorMesh<Command> mesh = spawn(world, Ownership.restartOnFailure());
+    World world = create(WorldSpec.named("phoenix").withShape("slot=2").withRespawn());
     Queue<MemberReplacement> replaced = new ConcurrentLinkedQueue<>();
-    mesh.onReplaced(replaced::add);
+    ActorMesh<Command> mesh =
+        spawn(world, Ownership.restartOnFailure().withReplacementListener(replaced::add));
     Queue<Undeliverable> returned = new ConcurrentLinkedQueue<>();
-    mesh.onReturned(returned::add);
+    mesh = mesh.withReturnHandler(returned::add);
     get(mesh.deliver(new Echo.Remember("1"))); // a cast is in flight until its ack arrives
     assertThat(heard(mesh)).containsExactly(List.of("1"), List.of("1"));
     long pid = world.procs().get(1).pid();
@@ -112,10 +112,10 @@ class KilledProcessesTest {
   @Test
   @DisplayName("RT-5: casts to a killed process are returned with the cause of its death")
   void castsToAKilledProcessAreReturnedWithTheCause() {
-    World world = create(WorldSpec.named("victim").shape("slot=2"));
-    ActorMesh<Command> mesh = spawn(world, Ownership.continueOnFailure());
+    World world = create(WorldSpec.named("victim").withShape("slot=2"));
     Queue<Undeliverable> returned = new ConcurrentLinkedQueue<>();
-    mesh.onReturned(returned::add);
+    ActorMesh<Command> mesh =
+        spawn(world, Ownership.continueOnFailure()).withReturnHandler(returned::add);
     ProcessHandle victim = ProcessHandle.of(world.procs().get(1).pid()).orElseThrow();
     get(mesh.at(1).deliver(new Echo.Hang()));
     var waiting = mesh.deliver(new Echo.Remember("in the mailbox"));
@@ -140,7 +140,7 @@ class KilledProcessesTest {
   @Test
   @DisplayName("RT-5: messages by name to a killed process are returned with the cause")
   void messagesByNameAreReturnedWithTheCause() {
-    World world = create(WorldSpec.named("named").shape("slot=2"));
+    World world = create(WorldSpec.named("named").withShape("slot=2"));
     ActorMesh<Command> mesh = spawn(world, Ownership.continueOnFailure());
     get(mesh.at(1).deliver(new Echo.Hang()));
     var inFlight = mesh.at(0).ask(String.class, replyTo -> new Echo.Pass(1, replyTo)).one();
@@ -155,10 +155,10 @@ class KilledProcessesTest {
   }
 
   private static World create(WorldSpec spec) {
-    return get(local.mesh().createWorld(spec.jvm()));
+    return get(local.mesh().createWorld(spec.withJvmProcs()));
   }
 
-  private static ActorMesh<Command> spawn(World world, Ownership ownership) {
+  private static OwnedActorMesh<Command> spawn(World world, Ownership ownership) {
     return get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1), ownership));
   }
 

@@ -23,7 +23,7 @@ class LargeWorldTest {
     try (Nodes nodes = new Nodes()) {
       var control = nodes.control();
       Nodes.join(control, nodes.host("hostmany[0]"), nodes.host("hostmany[1]"));
-      comeAndGo(Mesh.get(control), WorldSpec.named("many").shape("host=2,slot=" + PROCS / 2));
+      comeAndGo(Mesh.get(control), WorldSpec.named("many").withShape("host=2,slot=" + PROCS / 2));
     }
   }
 

@@ -43,7 +43,8 @@ class LostNodesTest {
     ActorSystem<Void> crashing = nodes.node(MeshRoles.HOST);
     Nodes.join(control, survivor, crashing);
     Mesh mesh = Mesh.get(control);
-    World torn = get(mesh.createWorld(WorldSpec.named("torn").shape("host=2").procsPerHost(1)));
+    World torn =
+        get(mesh.createWorld(WorldSpec.named("torn").withShape("host=2").withProcsPerHost(1)));
     get(mesh.events(SnapshotFilter.world(torn.id()), events::add));
 
     crashing.terminate();
@@ -57,9 +58,10 @@ class LostNodesTest {
         .containsExactly(silent.proc());
     next(WorldEvent.Unhealthy.class);
     next(WorldEvent.Evicted.class);
-    assertThatThrownBy(() -> get(mesh.createWorld(WorldSpec.named("torn").shape("host=1"))))
+    assertThatThrownBy(() -> get(mesh.createWorld(WorldSpec.named("torn").withShape("host=1"))))
         .hasMessageContaining("have not confirmed its stop: " + Nodes.address(crashing));
-    World again = get(mesh.createWorld(WorldSpec.named("next").shape("host=1").procsPerHost(1)));
+    World again =
+        get(mesh.createWorld(WorldSpec.named("next").withShape("host=1").withProcsPerHost(1)));
     assertThat(again.procs()).extracting(ProcInfo::node).containsExactly(Nodes.address(survivor));
   }
 
@@ -71,7 +73,7 @@ class LostNodesTest {
     ActorSystem<Void> host = nodes.node(MeshRoles.HOST);
     Nodes.join(control, host);
     Mesh mesh = Mesh.get(control);
-    World left = get(mesh.createWorld(WorldSpec.named("left").shape("slot=2")));
+    World left = get(mesh.createWorld(WorldSpec.named("left").withShape("slot=2")));
     get(mesh.events(SnapshotFilter.world(left.id()), events::add));
 
     Nodes.leave(host);
@@ -91,7 +93,7 @@ class LostNodesTest {
     ActorSystem<Void> host = nodes.node(MeshRoles.HOST);
     Nodes.join(control, host);
     Mesh mesh = Mesh.get(control);
-    World before = get(mesh.createWorld(WorldSpec.named("before").shape("slot=2")));
+    World before = get(mesh.createWorld(WorldSpec.named("before").withShape("slot=2")));
     ActorMesh<Echo.Command> echo = get(before.spawn("echo", Echo.TYPE, new Echo.Params(-1)));
     get(mesh.events(SnapshotFilter.world(before.id()), events::add));
     String address = Nodes.address(host);
@@ -107,7 +109,7 @@ class LostNodesTest {
     next(WorldEvent.Unhealthy.class);
     int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     Nodes.joinTo(Nodes.address(control), nodes.node(port, MeshRoles.HOST));
-    World after = get(mesh.createWorld(WorldSpec.named("after").shape("slot=1")));
+    World after = get(mesh.createWorld(WorldSpec.named("after").withShape("slot=1")));
     assertThat(after.procs()).extracting(ProcInfo::node).containsExactly(address);
     assertThat(get(mesh.snapshot(SnapshotFilter.all())).worlds())
         .filteredOn(world -> world.status() instanceof WorldStatus.Live)

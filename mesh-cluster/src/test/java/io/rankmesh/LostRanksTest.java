@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.Echo.Command;
 import io.rankmesh.Echo.Heard;
-import io.rankmesh.actor.FailureKind;
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.testing.Waiting;
@@ -38,7 +38,7 @@ class LostRanksTest {
   @Test
   @DisplayName("SA-22: a reduce combines the remaining replies in rank order when two procs exit")
   void reducesInRankOrderWhileTwoProcsEnd() {
-    World world = get(local.mesh().createWorld(WorldSpec.named("prey").shape("slot=4")));
+    World world = get(local.mesh().createWorld(WorldSpec.named("prey").withShape("slot=4")));
     ActorMesh<Command> mesh = spawn(world, Ownership.continueOnFailure());
     mesh.scatter(rank -> new Echo.Remember("" + rank));
     CompletionStage<Reduced<Heard>> running =
@@ -54,7 +54,7 @@ class LostRanksTest {
     Reduced<Heard> reduced = get(running);
     assertThat(reduced.value().texts()).containsExactly("0", "3");
     assertThat(reduced.failed()).containsOnlyKeys(1, 2);
-    assertThat(reduced.failed().get(2).kind()).isEqualTo(FailureKind.PROC_LOST);
+    assertThat(reduced.failed().get(2).cause()).isInstanceOf(FailureCause.ProcLost.class);
     assertThat(reduced.failures().get(0)).startsWith("proc prey[1] exited with code 0");
     get(world.stop());
   }
@@ -64,7 +64,7 @@ class LostRanksTest {
       "PA-18: a reduce combines the remaining replies in rank order when"
           + " two of many actors fail")
   void reducesInRankOrderWhileTwoActorsFail() {
-    World world = get(local.mesh().createWorld(WorldSpec.named("many").shape("slot=100")));
+    World world = get(local.mesh().createWorld(WorldSpec.named("many").withShape("slot=100")));
     ActorMesh<Command> mesh = spawn(world, Ownership.continueOnFailure());
     mesh.scatter(rank -> new Echo.Remember("" + rank));
     CompletionStage<Reduced<Heard>> running =
@@ -74,7 +74,7 @@ class LostRanksTest {
     mesh.at(77).cast(new Echo.Throw());
     Waiting.until("two failures", () -> failures.size() == 2);
     Queue<String> returned = new ConcurrentLinkedQueue<>();
-    mesh.onReturned(back -> returned.add(back.destination().owner().toString()));
+    mesh = mesh.withReturnHandler(back -> returned.add(back.destination().owner().toString()));
     mesh.cast(new Echo.Speak());
 
     Reduced<Heard> reduced = get(running);
@@ -98,11 +98,11 @@ class LostRanksTest {
   @DisplayName(
       "SA-14, RT-5: casts continue while a rank is restarted, and are returned only for that rank")
   void castsContinueWhileARankIsRestarted() {
-    WorldSpec spec = WorldSpec.named("gap").shape("slot=3").local().respawn();
+    WorldSpec spec = WorldSpec.named("gap").withShape("slot=3").withLocalProcs().withRespawn();
     World world = get(local.mesh().createWorld(spec));
-    ActorMesh<Command> mesh = spawn(world, Ownership.restartOnFailure());
     Queue<Undeliverable> returned = new ConcurrentLinkedQueue<>();
-    mesh.onReturned(returned::add);
+    ActorMesh<Command> mesh =
+        spawn(world, Ownership.restartOnFailure()).withReturnHandler(returned::add);
     ActorRef<Command> before = mesh.member(1);
     var open = mesh.ask(Heard.class, Echo.StaySilent::new).gather().toCompletableFuture();
     List<String> casts = new ArrayList<>();
@@ -135,8 +135,8 @@ class LostRanksTest {
   @Test
   @DisplayName("AM-7: a failed member is restarted on its proc until it exceeds its restart limit")
   void aFailedMemberIsRestartedOnItsProc() {
-    World world = get(local.mesh().createWorld(WorldSpec.named("resilient").shape("slot=3")));
-    ActorMesh<Command> mesh = spawn(world, Ownership.restartOnFailure(2, Duration.ofHours(1)));
+    World world = get(local.mesh().createWorld(WorldSpec.named("resilient").withShape("slot=3")));
+    OwnedActorMesh<Command> mesh = spawn(world, Ownership.restartOnFailure(2, Duration.ofHours(1)));
     mesh.cast(new Echo.Remember("once"));
     for (int i = 1; i <= 2; i++) {
       int restarts = i;
@@ -161,9 +161,10 @@ class LostRanksTest {
   @Test
   @DisplayName("the wait for ranks ends when they run, or as soon as one can't return")
   void waitsForRanksThatCanReturn() {
-    WorldSpec spec = WorldSpec.named("once").shape("slot=2").respawn(1, Duration.ofHours(1));
-    World world = get(local.mesh().createWorld(spec.importance(WorldSpec.Importance.OPTIONAL)));
-    ActorMesh<Echo.Command> mesh = spawn(world, Ownership.continueOnFailure());
+    WorldSpec spec =
+        WorldSpec.named("once").withShape("slot=2").withRespawn(1, Duration.ofHours(1));
+    World world = get(local.mesh().createWorld(spec.withImportance(WorldSpec.Importance.OPTIONAL)));
+    OwnedActorMesh<Echo.Command> mesh = spawn(world, Ownership.continueOnFailure());
     assertThat(get(mesh.failures())).isEmpty();
     ProcInfo first = world.procs().get(1);
 
@@ -188,7 +189,7 @@ class LostRanksTest {
   @Test
   @DisplayName("nobody waits for a lost rank of a world that does not restart ranks")
   void doesNotWaitForRanksThatAreNotRestarted() {
-    World world = get(local.mesh().createWorld(WorldSpec.named("frail").shape("slot=2")));
+    World world = get(local.mesh().createWorld(WorldSpec.named("frail").withShape("slot=2")));
     spawn(world, Ownership.continueOnFailure());
 
     LostProcs.end(local.system(), world.procs().get(1));
@@ -199,11 +200,10 @@ class LostRanksTest {
     get(world.stop());
   }
 
-  private ActorMesh<Command> spawn(World world, Ownership ownership) {
-    ActorMesh<Command> mesh = get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1), ownership));
-    mesh.onFailure(failures::add);
-    mesh.onReplaced(replaced::add);
-    return mesh;
+  private OwnedActorMesh<Command> spawn(World world, Ownership ownership) {
+    Ownership watched =
+        ownership.withFailureListener(failures::add).withReplacementListener(replaced::add);
+    return get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1), watched));
   }
 
   private static List<List<String>> heard(ActorMesh<Command> mesh) {

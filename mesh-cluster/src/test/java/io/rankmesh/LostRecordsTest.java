@@ -46,7 +46,7 @@ class LostRecordsTest {
       ActorSystem<Void> host = nodes.host("hostkept[0]");
       Nodes.join(first, host);
       ActorSystem<Void> client = nodes.client();
-      World world = get(Mesh.get(client).createWorld(WorldSpec.named("kept").shape("slot=2")));
+      World world = get(Mesh.get(client).createWorld(WorldSpec.named("kept").withShape("slot=2")));
       String execution = get(Mesh.get(client).snapshot(SnapshotFilter.all())).executionId();
       Waiting.until("the copy of the record", () -> hasCopy(host));
       ActorSystem<Void> second = nodes.control();
@@ -85,7 +85,7 @@ class LostRecordsTest {
       ActorSystem<Void> first = nodes.control();
       ActorSystem<Void> host = nodes.host("hostkept[0]");
       Nodes.join(first, host);
-      get(Mesh.get(nodes.client()).createWorld(WorldSpec.named("kept").shape("slot=2")));
+      get(Mesh.get(nodes.client()).createWorld(WorldSpec.named("kept").withShape("slot=2")));
       Waiting.until("the copy of the record", () -> hasCopy(host));
       ActorSystem<Void> second = wrong.control();
       NodeTermination end = NodeTermination.of(second, Duration.ZERO);

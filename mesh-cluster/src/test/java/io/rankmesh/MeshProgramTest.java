@@ -12,7 +12,7 @@ import akka.cluster.typed.SelfUp;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
@@ -48,7 +48,7 @@ class MeshProgramTest {
       ActorSystem.create(
           Behaviors.empty(),
           NodeConfig.SYSTEM_NAME,
-          NodeConfig.withRoles(MeshRoles.SYSTEM).address("127.0.0.1", 0).over(TWO_HOSTS));
+          NodeConfig.withRoles(MeshRoles.SYSTEM).withAddress("127.0.0.1", 0).over(TWO_HOSTS));
 
   @AfterEach
   void stop() {
@@ -82,7 +82,7 @@ class MeshProgramTest {
   void waitsForItsPort() throws IOException {
     ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
     Config config =
-        NodeConfig.withRoles(MeshRoles.HOST).address("127.0.0.1", socket.getLocalPort()).load();
+        NodeConfig.withRoles(MeshRoles.HOST).withAddress("127.0.0.1", socket.getLocalPort()).load();
     Instant latest = AwakeClock.instant().plus(Duration.ofHours(1));
 
     CompletableFuture<ActorSystem<SelfUp>> start =
@@ -109,8 +109,8 @@ class MeshProgramTest {
   private CompletableFuture<Integer> runHost(List<ActorSystem<?>> starts) {
     Config host =
         NodeConfig.withRoles(MeshRoles.HOST)
-            .address("127.0.0.1", 0)
-            .seeds(List.of(Cluster.get(cluster).selfMember().address().toString()))
+            .withAddress("127.0.0.1", 0)
+            .withSeeds(List.of(Cluster.get(cluster).selfMember().address().toString()))
             .over(TWO_HOSTS);
     return CompletableFuture.supplyAsync(
         () -> MeshProgram.run("host", host, starts::add), NEW_THREAD);

@@ -47,18 +47,18 @@ class MovedControlPlaneTest {
           + " duplicates or losses")
   void callsAndEventsContinueAfterATakeover() {
     Mesh mesh = Mesh.get(client);
-    World world = get(mesh.createWorld(WorldSpec.named("moved").shape("slot=2")));
-    ActorMesh<Echo.Command> echo = get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1)));
+    World world = get(mesh.createWorld(WorldSpec.named("moved").withShape("slot=2")));
+    OwnedActorMesh<Echo.Command> echo = get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1)));
     Queue<WorldEvent> events = new ConcurrentLinkedQueue<>();
     EventSubscription subscription = get(mesh.events(SnapshotFilter.all(), events::add));
     assertThat(next(events)).isInstanceOf(WorldEvent.Current.class);
-    get(mesh.requestWorld(WorldSpec.named("earlier").shape("slot=1")));
+    get(mesh.requestWorld(WorldSpec.named("earlier").withShape("slot=1")));
     get(mesh.stop(new WorldId("earlier")));
     FinishedWorld earlier = get(mesh.admin().finishedWorlds()).get(0);
     Waiting.until("its end", () -> next(events) instanceof WorldEvent.Stopped);
 
     CoordinatedShutdown.get(first).runAll(CoordinatedShutdown.clusterLeavingReason());
-    var other = mesh.createWorld(WorldSpec.named("other").shape("slot=2"));
+    var other = mesh.createWorld(WorldSpec.named("other").withShape("slot=2"));
     var snapshot = mesh.snapshot(SnapshotFilter.world(world.id()));
     get(first.getWhenTerminated());
 

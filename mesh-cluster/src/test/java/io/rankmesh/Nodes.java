@@ -68,7 +68,7 @@ final class Nodes implements AutoCloseable {
   }
 
   private ActorSystem<Void> node(int port, Config settings, String... roles) {
-    Config config = NodeConfig.withRoles(roles).address("127.0.0.1", port).over(settings);
+    Config config = NodeConfig.withRoles(roles).withAddress("127.0.0.1", port).over(settings);
     ActorSystem<Void> node =
         ActorSystem.create(
             Behaviors.empty(),

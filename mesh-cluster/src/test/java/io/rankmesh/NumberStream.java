@@ -6,12 +6,11 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.ActorType;
-import io.rankmesh.actor.FailureKind;
+import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
@@ -99,8 +98,7 @@ final class NumberStream {
   /** Casts a number to the only member of a mesh, and asks it with the next one. */
   synchronized void sendTo(ActorMesh<Message> sink) {
     if (hasRoom()) {
-      sink.onReturned(returned::add);
-      sink.cast(next());
+      sink.withReturnHandler(returned::add).cast(next());
       Numbered numbered = next();
       asked++;
       sink.ask(Integer.class, replyTo -> new Asked(numbered, replyTo))
@@ -135,10 +133,10 @@ final class NumberStream {
   /** Asserts that each number was handled once and in order, or came back for a planned change. */
   synchronized void assertComplete() {
     Waiting.until("all outcomes", () -> outcomes().count() >= sent && replies.size() == asked);
-    assertThat(returned.stream().map(Undeliverable::reason).distinct())
+    assertThat(returned.stream().map(Undeliverable::cause).distinct())
         .allMatch(why -> why instanceof ProcLost lost && lost.isPlanned());
     assertThat(replies.values().stream().filter(Reply.Failure.class::isInstance).distinct())
-        .allMatch(reply -> ((Reply.Failure<?>) reply).kind() == FailureKind.STOPPED_ON_REQUEST);
+        .allMatch(reply -> ((Reply.Failure<?>) reply).cause().isPlanned());
     assertThat(outcomes().sorted().toArray()).isEqualTo(IntStream.range(0, sent).toArray());
     assertOrdered();
   }

@@ -51,8 +51,8 @@ class OutputReaderTest {
   }
 
   private static World create(String name, String shape, String script) {
-    WorldSpec spec = WorldSpec.named(name).shape(shape).program("sh", "-c", script);
-    return get(LOCAL.mesh().createWorld(spec.outputReader(name)));
+    WorldSpec spec = WorldSpec.named(name).withShape(shape).withProgram("sh", "-c", script);
+    return get(LOCAL.mesh().createWorld(spec.withOutputReader(name)));
   }
 
   @Test
@@ -95,7 +95,7 @@ class OutputReaderTest {
       get(world.exits());
       get(world.stop());
     }
-    get(get(LOCAL.mesh().createWorld(WorldSpec.named("inside").outputReader("late"))).stop());
+    get(get(LOCAL.mesh().createWorld(WorldSpec.named("inside").withOutputReader("late"))).stop());
 
     get(receive("late", this::add).drain());
 

@@ -24,7 +24,7 @@ final class Outside implements AutoCloseable {
         "remote".equals(provider) ? NodeConfig.detached() : NodeConfig.withRoles(MeshRoles.CLIENT);
     ActorSystem<Void> client =
         ActorSystem.create(
-            Behaviors.empty(), "outside", config.address("127.0.0.1", 0).over(application));
+            Behaviors.empty(), "outside", config.withAddress("127.0.0.1", 0).over(application));
     clients.add(client);
     return client;
   }

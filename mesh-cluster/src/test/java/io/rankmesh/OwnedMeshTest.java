@@ -9,7 +9,8 @@ import io.rankmesh.StopReport.Outcome;
 import io.rankmesh.actor.Status;
 import io.rankmesh.internal.ask.ActorCalls;
 import io.rankmesh.internal.proc.core.ActorLedger;
-import io.rankmesh.protocol.proc.MeshAgentMessage.KeepAlive;
+import io.rankmesh.protocol.proc.ResourceMessage.KeepaliveGetState;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ValueMesh;
 import java.time.Duration;
@@ -43,9 +44,9 @@ class OwnedMeshTest {
       "AM-6, AM-7: orphans stop, owned members fail with their mesh, and the next "
           + "mesh starts without failures")
   void anOwnedMeshRunsAndFails() {
-    World world = get(Mesh.get(node).createWorld(WorldSpec.named("owned").shape("slot=3")));
+    World world = get(Mesh.get(node).createWorld(WorldSpec.named("owned").withShape("slot=3")));
     spawnForNobody(world, "orphan", SHORT);
-    ActorMesh<Echo.Command> echo = spawn(world, Ownership.stopAllOnFailure());
+    OwnedActorMesh<Echo.Command> echo = spawn(world, Ownership.stopAllOnFailure());
     assertThat(get(echo.ask(Echo.Heard.class, Echo.Recall::new).gather()).failures()).isEmpty();
     awaitStopped(world, "orphan");
     assertThat(statuses(world, "echo")).hasSize(3).allMatch(new Status.Running()::equals);
@@ -57,9 +58,8 @@ class OwnedMeshTest {
                 + "  so mesh owned.echo has failed");
     assertThat(get(echo.stop()).ranks()).isEqualTo(ValueMesh.filled(3, Outcome.NOT_RUNNING));
 
-    ActorMesh<Echo.Command> next = spawn(world, Ownership.continueOnFailure());
     Queue<MemberFailure> failures = new ConcurrentLinkedQueue<>();
-    next.onFailure(failures::add);
+    var next = spawn(world, Ownership.continueOnFailure().withFailureListener(failures::add));
     next.at(2).cast(new Echo.Throw());
     Waiting.until("failure", () -> !failures.isEmpty());
     assertThat(get(next.stop())).hasToString("ranks 0-1 stopped, rank 2 was not running");
@@ -70,15 +70,20 @@ class OwnedMeshTest {
   @Test
   @DisplayName("PA-12: an open ask learns that its member was stopped because of its lease")
   void anAskNamesAnExpiredLease() {
-    World world = get(Mesh.get(node).createWorld(WorldSpec.named("lapsed").shape("slot=1")));
+    World world = get(Mesh.get(node).createWorld(WorldSpec.named("lapsed").withShape("slot=1")));
     spawnForNobody(world, "orphan", Duration.ofHours(1));
     ActorMesh<Echo.Command> orphan = world.actors("orphan", Echo.Command.class);
     var open = orphan.ask(Echo.Heard.class, Echo.StaySilent::new).gather();
     get(orphan.ask(Echo.Heard.class, Echo.Recall::new).one());
 
     world
-        .actors(ActorLedger.AGENT, KeepAlive.class)
-        .cast(new KeepAlive("orphan", Optional.empty(), Duration.ofMillis(1)));
+        .actors(ActorLedger.AGENT, KeepaliveGetState.class)
+        .cast(
+            new KeepaliveGetState(
+                new ResourceName("orphan"),
+                Optional.empty(),
+                Duration.ofMillis(1),
+                node.ignoreRef()));
 
     assertThat(get(open).failures())
         .containsExactly(
@@ -88,10 +93,9 @@ class OwnedMeshTest {
   @Test
   @DisplayName("AM-6: a mesh does not stop an actor that reuses the name of its failed member")
   void aMeshDoesNotStopTheActorOfAnother() {
-    World world = get(Mesh.get(node).createWorld(WorldSpec.named("heirs").shape("slot=2")));
-    ActorMesh<Echo.Command> mine = spawn(world, Ownership.continueOnFailure());
+    World world = get(Mesh.get(node).createWorld(WorldSpec.named("heirs").withShape("slot=2")));
     Queue<MemberFailure> failures = new ConcurrentLinkedQueue<>();
-    mine.onFailure(failures::add);
+    var mine = spawn(world, Ownership.continueOnFailure().withFailureListener(failures::add));
     mine.at(1).cast(new Echo.Throw());
     Waiting.until("failure", () -> !failures.isEmpty());
     get(world.at(1).spawn("echo", Echo.TYPE, new Echo.Params(-1)));
@@ -107,7 +111,7 @@ class OwnedMeshTest {
       "AM-6, PA-12: when the process of its owner exits, a mesh stops, and other"
           + " actors keep running")
   void theMeshOfAnEndedOwnerStops() {
-    World world = get(Mesh.get(node).createWorld(WorldSpec.named("widow").shape("slot=2")));
+    World world = get(Mesh.get(node).createWorld(WorldSpec.named("widow").withShape("slot=2")));
     get(world.spawn("other", Echo.TYPE, new Echo.Params(-1)));
     try (Outside outside = new Outside()) {
       // The first lease includes the spawn timeout, in case the owner ends before it renews.
@@ -124,7 +128,7 @@ class OwnedMeshTest {
     assertThat(statuses(world, "other")).hasSize(2).allMatch(new Status.Running()::equals);
   }
 
-  private static ActorMesh<Echo.Command> spawn(World world, Ownership ownership) {
+  private static OwnedActorMesh<Echo.Command> spawn(World world, Ownership ownership) {
     return get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1), ownership));
   }
 

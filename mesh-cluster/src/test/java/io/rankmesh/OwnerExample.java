@@ -14,11 +14,11 @@ final class OwnerExample {
 
   /** Returns the status of the mesh and the report of its stop. */
   List<String> run(World world) {
-    ActorMesh<Message> counters =
-        get(
-            world.spawn(
-                "counter", Counter.TYPE, new Counter.Params(), Ownership.continueOnFailure()));
-    counters.onFailure(failure -> log.add(failure.rank() + " " + failure.cause()));
+    Ownership ownership =
+        Ownership.continueOnFailure()
+            .withFailureListener(failure -> log.add(failure.rank() + " " + failure.message()));
+    OwnedActorMesh<Message> counters =
+        get(world.spawn("counter", Counter.TYPE, new Counter.Params(), ownership));
 
     get(counters.at(3).stop());
     StatusMesh now = get(counters.status()); // ranks 0-2 Running, rank 3 Stopped

@@ -53,7 +53,8 @@ class ProcHeartbeatsTest {
                       lost.add(loss.proc().rank().value());
                     }
                   }));
-      World world = get(local.mesh().createWorld(WorldSpec.named("hogs").shape("slot=3").jvm()));
+      World world =
+          get(local.mesh().createWorld(WorldSpec.named("hogs").withShape("slot=3").withJvmProcs()));
       ActorMesh<Hog.Command> hogs =
           get(world.spawn("hog", Hog.TYPE, new Hog.Params(), Ownership.continueOnFailure()));
       ProcessHandle paused = ProcessHandle.of(world.procs().get(PAUSED).pid()).orElseThrow();

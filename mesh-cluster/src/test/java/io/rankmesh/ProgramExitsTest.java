@@ -34,7 +34,9 @@ class ProgramExitsTest {
   }
 
   private WorldSpec programs(String world, String script) {
-    return WorldSpec.named(world).shape("slot=3").program("sh", "-c", script, directory.toString());
+    return WorldSpec.named(world)
+        .withShape("slot=3")
+        .withProgram("sh", "-c", script, directory.toString());
   }
 
   /** Lets the programs continue, which wait for this file in their directory. */
@@ -89,7 +91,7 @@ class ProgramExitsTest {
   @Test
   @DisplayName("a world can't be created with a program that does not exist")
   void aProgramMustExist() {
-    assertThatThrownBy(() -> create(WorldSpec.named("missing").program("/no/such/program")))
+    assertThatThrownBy(() -> create(WorldSpec.named("missing").withProgram("/no/such/program")))
         .isInstanceOf(MeshException.class)
         .hasMessageContaining("proc missing[0] could not be started")
         .hasMessageContaining("No such file or directory");
@@ -100,9 +102,11 @@ class ProgramExitsTest {
       "SA-22, SA-24: a world can't be created whose programs fail again after all restarts")
   void aWorldThatAlwaysFailsCannotBeCreated() {
     Environment program =
-        new Exec("sh", List.of("-c", "exit 3")).ready(new Ready.Printed("never printed"));
+        new Exec("sh", List.of("-c", "exit 3")).withReady(new Ready.Printed("never printed"));
     WorldSpec spec =
-        WorldSpec.named("hopeless").environment(program).restartAll(1, Duration.ofMinutes(5));
+        WorldSpec.named("hopeless")
+            .withEnvironment(program)
+            .withRestartAll(1, Duration.ofMinutes(5));
 
     assertThatThrownBy(() -> create(spec))
         .isInstanceOf(MeshException.class)
@@ -114,7 +118,7 @@ class ProgramExitsTest {
   @DisplayName("SA-24: after the failure of a rank, all ranks restart and complete")
   void allRanksAreRestarted() throws IOException {
     String script = awaitFile("go") + "if [ $RANK = 1 ] && mkdir $0/once; then exit 7; fi; exit 0";
-    WorldSpec spec = programs("joint", script).restartAll(1, Duration.ofMinutes(5));
+    WorldSpec spec = programs("joint", script).withRestartAll(1, Duration.ofMinutes(5));
     World world = create(spec);
 
     create("go");
@@ -141,7 +145,7 @@ class ProgramExitsTest {
   void rankZeroReadsTheInput() throws IOException {
     Environment.Exec program =
         new Environment.Exec("sh", List.of("-c", "cat > $0/$RANK", directory.toString()));
-    World world = create(programs("readers", "").environment(program.hasInput(true)));
+    World world = create(programs("readers", "").withEnvironment(program.withInput(true)));
     ProcInput input = get(LOCAL.mesh().admin().input(world.id().proc(0)));
     byte[] bytes = new byte[200_000];
     new Random(1).nextBytes(bytes);
@@ -163,7 +167,8 @@ class ProgramExitsTest {
   @DisplayName("SA-21: the input for a stopped world does not reach its successor")
   void theInputKeepsItsWorld() {
     WorldSpec readers =
-        programs("reused", "").environment(new Environment.Exec("cat", List.of()).hasInput(true));
+        programs("reused", "")
+            .withEnvironment(new Environment.Exec("cat", List.of()).withInput(true));
     World old = create(readers);
     get(old.stop());
     create(readers);

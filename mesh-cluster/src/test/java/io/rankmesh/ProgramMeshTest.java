@@ -25,7 +25,8 @@ class ProgramMeshTest {
   @Test
   void aProgramWithoutSeedNodesRunsItsOwnMeshWithTheHostsThatItNeeds() {
     try (Mesh mesh = Mesh.connect()) {
-      World world = Waiting.get(mesh.createWorld(WorldSpec.named("own").shape("host=3,slot=2")));
+      World world =
+          Waiting.get(mesh.createWorld(WorldSpec.named("own").withShape("host=3,slot=2")));
 
       assertThat(greetings(world)).contains("Hello Ann from host=2,slot=1").hasSize(6);
       assertThat(Waiting.get(mesh.snapshot(SnapshotFilter.all())).nodes().orElseThrow()).hasSize(3);
@@ -36,7 +37,7 @@ class ProgramMeshTest {
   void aProgramWithSeedNodesUsesTheirMeshAndLeavesItRunning() {
     try (LocalMesh running = LocalMesh.start()) {
       try (Mesh mesh = ProgramMesh.connect(seed(running.mesh().address()))) {
-        World world = Waiting.get(mesh.createWorld(WorldSpec.named("theirs").shape("slot=2")));
+        World world = Waiting.get(mesh.createWorld(WorldSpec.named("theirs").withShape("slot=2")));
         assertThat(greetings(world)).hasSize(2);
       }
       assertThat(Waiting.get(running.mesh().world(new WorldId("theirs"))).shape().size())
@@ -52,9 +53,10 @@ class ProgramMeshTest {
     try (LocalMesh running = LocalMesh.start();
         Mesh mesh = ProgramMesh.connect(seed(running.mesh().address()))) {
       World world =
-          Waiting.get(mesh.createWorld(WorldSpec.named("own").shape("slot=1").stopWithCreator()));
+          Waiting.get(
+              mesh.createWorld(WorldSpec.named("own").withShape("slot=1").withStopOnCreatorExit()));
       ActorMesh<Store.Message> stores = Waiting.get(world.spawn("store", Store.TYPE, "open"));
-      stores.onReturned(returned::add);
+      stores = stores.withReturnHandler(returned::add);
       stores.cast(new Store.Chunk(1, new byte[30_000_000]));
     }
 

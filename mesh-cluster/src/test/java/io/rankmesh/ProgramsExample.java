@@ -11,7 +11,8 @@ final class ProgramsExample {
   private ProgramsExample() {}
 
   static List<Integer> run(Mesh mesh) {
-    WorldSpec spec = WorldSpec.named("workers").shape("slot=3").program("sh", "-c", "echo $RANK");
+    WorldSpec spec =
+        WorldSpec.named("workers").withShape("slot=3").withProgram("sh", "-c", "echo $RANK");
     World world = get(mesh.createWorld(spec)); // the programs have started
     ValueMesh<ProcExit> exits = get(world.exits()); // all have exited
     List<Integer> codes = exits.map(ProcExit::code).values(); // 0, 0, 0

@@ -52,9 +52,9 @@ class RankOutputsTest {
             .mesh()
             .createWorld(
                 WorldSpec.named(world)
-                    .shape("host=2,slot=2")
-                    .respawn(3, Duration.ofMinutes(5))
-                    .program("sh", "-c", script, directory.toString())));
+                    .withShape("host=2,slot=2")
+                    .withRespawn(3, Duration.ofMinutes(5))
+                    .withProgram("sh", "-c", script, directory.toString())));
   }
 
   @Test
@@ -133,7 +133,7 @@ class RankOutputsTest {
   @Test
   @DisplayName("a LOCAL proc has no output of its own, and an unknown world is an error")
   void reportsMissingOutput() {
-    World world = get(LOCAL.mesh().createWorld(WorldSpec.named("inside").shape("slot=2")));
+    World world = get(LOCAL.mesh().createWorld(WorldSpec.named("inside").withShape("slot=2")));
     get(read("inside", 0, false).whenTerminated());
     assertThat(List.copyOf(lines))
         .containsExactlyInAnyOrder("inside[0] has none", "inside[1] has none");
@@ -148,7 +148,8 @@ class RankOutputsTest {
   @DisplayName("the output of a finished world excludes an earlier one on other hosts")
   void omitsAnEarlierWorldOfTheSameName() {
     for (String hosts : List.of("host=2", "host=1")) {
-      WorldSpec spec = WorldSpec.named("again").shape(hosts + ",slot=1").program("echo", hosts);
+      WorldSpec spec =
+          WorldSpec.named("again").withShape(hosts + ",slot=1").withProgram("echo", hosts);
       World world = get(LOCAL.mesh().createWorld(spec));
       get(world.exits());
       get(world.stop());

@@ -11,7 +11,7 @@ final class ReadmeExample {
 
   static List<Greeting> greet() {
     try (LocalMesh local = LocalMesh.start(Greeter.TYPE)) {
-      WorldSpec spec = WorldSpec.named("hello").shape("row=2,column=2").procsPerHost(4);
+      WorldSpec spec = WorldSpec.named("hello").withShape("row=2,column=2").withProcsPerHost(4);
       World world = local.mesh().createWorld(spec).join();
       ActorMesh<Greet> greeters = world.spawn("greeter", Greeter.TYPE, new Params("Hello")).join();
       Gathered<Greeting> replies =

@@ -50,7 +50,8 @@ class ReadmeTest {
   @Test
   void slicesCastsAndAnswersMatchTheGuide() {
     try (LocalMesh local = LocalMesh.start(Counter.TYPE)) {
-      WorldSpec spec = WorldSpec.named("count").shape("rack=2,host=2,gpu=4").procsPerHost(16);
+      WorldSpec spec =
+          WorldSpec.named("count").withShape("rack=2,host=2,gpu=4").withProcsPerHost(16);
       SlicesExample example = new SlicesExample();
 
       List<Object> results = example.run(Waiting.get(local.mesh().createWorld(spec)));
@@ -73,7 +74,7 @@ class ReadmeTest {
   @Test
   void ownershipMatchesTheGuide() {
     try (LocalMesh local = LocalMesh.start(Counter.TYPE)) {
-      WorldSpec spec = WorldSpec.named("owned").shape("slot=4").procsPerHost(4);
+      WorldSpec spec = WorldSpec.named("owned").withShape("slot=4").withProcsPerHost(4);
       OwnerExample example = new OwnerExample();
 
       assertThat(example.run(Waiting.get(local.mesh().createWorld(spec))))
@@ -97,7 +98,7 @@ class ReadmeTest {
       ActorMesh<Counter.Message> counters = example.run(local.mesh());
       counters.cast(new Counter.Add(1));
       Waiting.get(counters.ask(Long.class, Counter.Total::new).barrier()); // all have received it
-      counters.onReturned(back -> example.log.add("returned"));
+      counters = counters.withReturnHandler(back -> example.log.add("returned"));
 
       World world = Waiting.get(local.mesh().world(new WorldId("sturdy")));
       LostProcs.end(local.system(), world.procs().get(2));

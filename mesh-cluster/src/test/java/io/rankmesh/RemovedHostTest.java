@@ -13,9 +13,6 @@ import akka.remote.RemoteActorRefProvider;
 import akka.remote.artery.ArteryTransport;
 import akka.remote.artery.Association;
 import akka.remote.artery.compress.CompressionProtocol$Events$ReceivedActorRefCompressionTable;
-import akka.remote.testkit.Direction;
-import akka.remote.testkit.SetThrottle;
-import akka.remote.testkit.ThrottleMode;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.testing.Waiting;
 import java.util.List;
@@ -61,7 +58,7 @@ class RemovedHostTest {
                 .filter(it -> !it.isStreamActive(Association.ControlQueueIndex()))
                 .isPresent());
 
-    setLink(ThrottleMode.unthrottledThrottleMode());
+    Network.reconnect(host, control.address());
 
     assertThatHostExits();
   }
@@ -73,7 +70,7 @@ class RemovedHostTest {
         "akka.remote.artery.advanced.remove-quarantined-association-after = 3s");
     Waiting.until("the end of the quarantine", () -> associationWithHost().isEmpty());
 
-    setLink(ThrottleMode.unthrottledThrottleMode());
+    Network.reconnect(host, control.address());
 
     assertThatHostExits();
   }
@@ -86,7 +83,7 @@ class RemovedHostTest {
     // The host is then idle, and has no system messages left that it would resend.
     get(Mesh.get(host).snapshot(SnapshotFilter.all()));
     awaitCompression();
-    setLink(ThrottleMode.blackholeThrottleMode());
+    Network.disconnect(host, control.address());
     for (ActorSystem<Void> node : List.of(control, host)) {
       Waiting.until("a lost node", () -> !Cluster.get(node).state().getUnreachable().isEmpty());
     }
@@ -103,11 +100,6 @@ class RemovedHostTest {
                 CompressionProtocol$Events$ReceivedActorRefCompressionTable.class,
                 tables.getRef()));
     tables.receiveMessage();
-  }
-
-  private void setLink(ThrottleMode mode) {
-    transport(host)
-        .managementCommand(new SetThrottle(control.address(), Direction.bothDirection(), mode));
   }
 
   private Optional<Association> associationWithHost() {

@@ -10,7 +10,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.ActorType;
-import io.rankmesh.actor.FailureKind;
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.testing.Waiting;
@@ -123,7 +123,7 @@ class RepliesTest {
     <R> Ask<R> ask(Class<R> replies, Answer answer, double... data) {
       return node.spawn()
           .ask(replies, replyTo -> form.of(answer, data, replyTo.unsafeUpcast()))
-          .within(Duration.ofHours(1));
+          .withTimeout(Duration.ofHours(1));
     }
   }
 
@@ -176,7 +176,7 @@ class RepliesTest {
   @BeforeAll
   static void start() {
     local = LocalMesh.start(1, ConfigFactory.defaultApplication(), TYPE);
-    WorldSpec spec = WorldSpec.named("replies").shape("slot=" + RANKS).procsPerHost(RANKS);
+    WorldSpec spec = WorldSpec.named("replies").withShape("slot=" + RANKS).withProcsPerHost(RANKS);
     worldHere = get(local.mesh().createWorld(spec));
     Mesh attached = get(Mesh.attach(OUTSIDE.client("remote"), List.of(local.mesh().address())));
     worldThere = get(attached.world(worldHere.id()));
@@ -218,8 +218,8 @@ class RepliesTest {
       assertThat(replies).hasSize(RANKS);
       for (Reply<R> reply : replies) {
         Reply.Failure<R> failure = (Reply.Failure<R>) reply;
-        assertThat(failure.kind()).isEqualTo(FailureKind.INVALID_REPLY);
-        assertThat(failure.cause()).startsWith("replies[").contains(reason);
+        assertThat(failure.cause()).isInstanceOf(FailureCause.InvalidReply.class);
+        assertThat(failure.message()).startsWith("replies[").contains(reason);
       }
     }
   }
@@ -273,7 +273,7 @@ class RepliesTest {
     CompletableFuture<Gathered<Object>> silent =
         oracles
             .ask(Object.class, replyTo -> new Question(Answer.NONE, new double[0], replyTo))
-            .within(Duration.ofMillis(300))
+            .withTimeout(Duration.ofMillis(300))
             .gather();
 
     Waiting.until(
@@ -294,7 +294,11 @@ class RepliesTest {
             .ask(Object.class, replyTo -> new Question(Answer.NONE, new double[0], replyTo));
 
     Gathered<Object> replies =
-        get(silent.idle(Duration.ofMillis(50)).within(Duration.ofHours(1)).gather());
+        get(
+            silent
+                .withIdleTimeout(Duration.ofMillis(50))
+                .withTimeout(Duration.ofHours(1))
+                .gather());
 
     assertThat(replies.failures()).hasSize(RANKS).allMatch(cause -> cause.endsWith("for 50 ms"));
   }

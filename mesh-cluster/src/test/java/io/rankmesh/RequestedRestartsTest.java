@@ -18,9 +18,8 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.internal.cast.Caster;
-import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.messaging.Cast;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.SliceName;
@@ -72,7 +71,7 @@ class RequestedRestartsTest {
   @Test
   @DisplayName("SA-26: a restart completes when the rank is running again, even without recovery")
   void restartsARank() {
-    World world = get(local.mesh().createWorld(WorldSpec.named("again").shape("slot=3")));
+    World world = get(local.mesh().createWorld(WorldSpec.named("again").withShape("slot=3")));
     ProcInfo before = world.procs().get(1);
 
     Queue<WorldEvent> events = new ConcurrentLinkedQueue<>();
@@ -95,14 +94,14 @@ class RequestedRestartsTest {
   @Test
   @DisplayName("SA-26, RT-5: casts are delivered or returned while a rank moves")
   void castsContinueWhileARankMoves() {
-    WorldSpec spec = WorldSpec.named("moving").shape("host=2,slot=2").local();
+    WorldSpec spec = WorldSpec.named("moving").withShape("host=2,slot=2").withLocalProcs();
     World world = get(local.mesh().createWorld(spec));
-    ActorMesh<Command> mesh =
-        get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1), Ownership.restartOnFailure()));
     Queue<MemberReplacement> replaced = new ConcurrentLinkedQueue<>();
-    mesh.onReplaced(replaced::add);
+    Ownership ownership = Ownership.restartOnFailure().withReplacementListener(replaced::add);
     Queue<Undeliverable> returned = new ConcurrentLinkedQueue<>();
-    mesh.onReturned(returned::add);
+    ActorMesh<Command> mesh =
+        get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1), ownership))
+            .withReturnHandler(returned::add);
     String before = nodes(world).get(3);
     List<String> casts = new ArrayList<>();
 
@@ -134,14 +133,14 @@ class RequestedRestartsTest {
   @Test
   @DisplayName("while a local rank moves, each message is handled once or returned as planned")
   void messagesFollowALocalRank() {
-    assertMessagesFollow(WorldSpec.named("followed").shape("slot=1").local(), 3);
+    assertMessagesFollow(WorldSpec.named("followed").withShape("slot=1").withLocalProcs(), 3);
   }
 
   @Test
   @Tag("faults")
   @DisplayName("while a JVM proc moves, each message is handled once or returned as planned")
   void messagesFollowAProcess() {
-    assertMessagesFollow(WorldSpec.named("pursued").shape("slot=1").jvm(), 1);
+    assertMessagesFollow(WorldSpec.named("pursued").withShape("slot=1").withJvmProcs(), 1);
   }
 
   /** Each host has a sender. The one on the owner's node also casts and asks. */
@@ -151,10 +150,15 @@ class RequestedRestartsTest {
             local
                 .mesh()
                 .createWorld(
-                    WorldSpec.named("to-" + spec.id()).shape("host=3").procsPerHost(1).local()));
+                    WorldSpec.named("to-" + spec.id())
+                        .withShape("host=3")
+                        .withProcsPerHost(1)
+                        .withLocalProcs()));
     get(senders.spawn("source", NumberStream.SOURCE, ""));
     World world = get(local.mesh().createWorld(spec));
-    var sink = get(world.spawn("sink", NumberStream.SINK, "", Ownership.restartOnFailure()));
+    Queue<MemberReplacement> replaced = new ConcurrentLinkedQueue<>();
+    Ownership ownership = Ownership.restartOnFailure().withReplacementListener(replaced::add);
+    var sink = get(world.spawn("sink", NumberStream.SINK, "", ownership));
     ActorId name = world.id().proc(0).actor("sink", 0);
     String self = local.system().address().toString();
 
@@ -162,8 +166,6 @@ class RequestedRestartsTest {
     var state = get(local.mesh().snapshot(SnapshotFilter.world(world.id()))).worlds().get(0);
     int first = hosts.indexOf(state.hosts().get(0).node());
 
-    Queue<MemberReplacement> replaced = new ConcurrentLinkedQueue<>();
-    sink.onReplaced(replaced::add);
     NumberStream own = NumberStream.ALL.get(senders.id().proc(hosts.indexOf(self)));
     Runnable burst =
         () -> {
@@ -196,10 +198,15 @@ class RequestedRestartsTest {
   @Test
   @DisplayName("an ask that a member has begun but not answered before a move fails")
   void failsAnAbandonedAsk() {
-    World world = get(local.mesh().createWorld(WorldSpec.named("silent").shape("slot=1").local()));
+    World world =
+        get(
+            local
+                .mesh()
+                .createWorld(WorldSpec.named("silent").withShape("slot=1").withLocalProcs()));
     ActorMesh<Command> mesh =
         get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1), Ownership.restartOnFailure()));
-    var ignored = mesh.ask(Heard.class, Echo.StaySilent::new).within(Duration.ofHours(1)).one();
+    var ignored =
+        mesh.ask(Heard.class, Echo.StaySilent::new).withTimeout(Duration.ofHours(1)).one();
     get(mesh.deliver(new Echo.Remember("after the ask")));
 
     get(world.move());
@@ -235,7 +242,11 @@ class RequestedRestartsTest {
   @Test
   @DisplayName("PA-27: a restart waits for the reply to an ask whose default timeout has grown")
   void waitsForTheReplyToALargeAsk() {
-    World world = get(local.mesh().createWorld(WorldSpec.named("large").shape("slot=1").local()));
+    World world =
+        get(
+            local
+                .mesh()
+                .createWorld(WorldSpec.named("large").withShape("slot=1").withLocalProcs()));
     ActorMesh<Question> mesh =
         get(world.spawn("late", Question.TYPE, "", Ownership.restartOnFailure()));
     var reply = mesh.ask(String.class, replyTo -> new Question(new byte[1 << 20], replyTo)).one();
@@ -255,7 +266,11 @@ class RequestedRestartsTest {
   @Test
   @DisplayName("a cast is returned for a rank whose proc the sender does not know")
   void returnsACastToARankWithoutAProc() {
-    World world = get(local.mesh().createWorld(WorldSpec.named("partial").shape("slot=2").local()));
+    World world =
+        get(
+            local
+                .mesh()
+                .createWorld(WorldSpec.named("partial").withShape("slot=2").withLocalProcs()));
     get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1)));
     WorldSnapshot all =
         get(local.mesh().snapshot(SnapshotFilter.world(world.id()))).worlds().get(0);
@@ -264,11 +279,13 @@ class RequestedRestartsTest {
             world.client().controlPlaneClient(),
             all.with(all.hosts(), all.procs().subList(0, 1), List.of()));
     Queue<Undeliverable> returned = new ConcurrentLinkedQueue<>();
-    Caster caster = Casts.get(local.system()).caster(returned::add);
 
-    var sent = caster.deliver(view.placement().group("echo", world.slice()), new Echo.Remember(""));
+    var sent =
+        Cast.ofAll(
+                view.router(), view.placement().group("echo", world.slice()), new Echo.Remember(""))
+            .deliver(returned::add);
 
-    assertThatThrownBy(() -> get(sent.outcome())).hasMessageContaining("partial[1]");
+    assertThatThrownBy(() -> get(sent)).hasMessageContaining("partial[1]");
     assertThat(returned).hasSize(1);
     get(world.stop());
   }
@@ -280,7 +297,7 @@ class RequestedRestartsTest {
   @Test
   @DisplayName("SA-26: a request for an unknown rank or host fails with the existing ones")
   void refusesTheUnknown() {
-    World world = get(local.mesh().createWorld(WorldSpec.named("known").shape("slot=1")));
+    World world = get(local.mesh().createWorld(WorldSpec.named("known").withShape("slot=1")));
 
     assertThatThrownBy(() -> get(local.mesh().admin().restart(SliceName.parse("known[1]"))))
         .hasMessageContaining("world known: ");
@@ -293,7 +310,8 @@ class RequestedRestartsTest {
   @Order(Integer.MAX_VALUE)
   @DisplayName("SA-26: a drain completes when the ranks run elsewhere and the host has shut down")
   void drainsAHost() {
-    WorldSpec spec = WorldSpec.named("drained").shape("host=2,slot=2").local().respawn();
+    WorldSpec spec =
+        WorldSpec.named("drained").withShape("host=2,slot=2").withLocalProcs().withRespawn();
     World world = get(local.mesh().createWorld(spec));
     String left = nodes(world).get(3);
 

@@ -14,19 +14,19 @@ final class RespawnExample {
 
   /** Returns the mesh that restarts its members. */
   ActorMesh<Message> run(Mesh mesh) {
-    WorldSpec spec = WorldSpec.named("sturdy").shape("slot=4").respawn(3, Duration.ofMinutes(5));
+    WorldSpec spec =
+        WorldSpec.named("sturdy").withShape("slot=4").withRespawn(3, Duration.ofMinutes(5));
     World world = get(mesh.createWorld(spec));
-    ActorMesh<Message> counters =
-        get(
-            world.spawn(
-                "counter", Counter.TYPE, new Counter.Params(), Ownership.restartOnFailure()));
-
-    counters.onFailure(failure -> log.add("lost " + failure.rank()));
-    counters.onReplaced(
-        replacement -> {
-          counters.at(replacement.rank()).cast(new Add(100)); // restore its state
-          log.add("back " + replacement.rank());
-        });
+    ActorMesh<Message> counters = world.actors("counter", Message.class);
+    Ownership ownership =
+        Ownership.restartOnFailure()
+            .withFailureListener(failure -> log.add("lost " + failure.rank()))
+            .withReplacementListener(
+                replacement -> {
+                  counters.at(replacement.rank()).cast(new Add(100)); // restore its state
+                  log.add("back " + replacement.rank());
+                });
+    get(world.spawn("counter", Counter.TYPE, new Counter.Params(), ownership));
     return counters;
   }
 }

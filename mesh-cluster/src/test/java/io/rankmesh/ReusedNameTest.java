@@ -56,7 +56,7 @@ class ReusedNameTest {
   }
 
   private static World create(String name) {
-    return get(LOCAL.mesh().createWorld(WorldSpec.named(name).shape("slot=2")));
+    return get(LOCAL.mesh().createWorld(WorldSpec.named(name).withShape("slot=2")));
   }
 
   private static World stopped(String name) {

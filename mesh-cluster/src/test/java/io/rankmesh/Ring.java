@@ -44,7 +44,7 @@ final class Ring {
               .onMessage(
                   Returned.class,
                   returned -> {
-                    context.getLog().warn("{}: {}", next, returned.token().reason());
+                    context.getLog().warn("{}: {}", next, returned.token().cause());
                     return Behaviors.same();
                   })
               .build();

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.Echo.Command;
 import io.rankmesh.Echo.Heard;
-import io.rankmesh.admin.LinkStats;
 import io.rankmesh.admin.MeshLinks;
-import io.rankmesh.admin.NodeLinks;
+import io.rankmesh.admin.MeshLinks.LinkStats;
+import io.rankmesh.admin.MeshLinks.NodeLinks;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.ValueMesh;
 import java.util.List;
@@ -40,7 +40,7 @@ class SeveralNodesTest {
     Nodes.join(second, first);
     mesh = Mesh.get(NODES.client());
     CompletionStage<World> creation =
-        mesh.createWorld(WorldSpec.named("train").shape("host=2,gpu=8"));
+        mesh.createWorld(WorldSpec.named("train").withShape("host=2,gpu=8"));
     Nodes.joinTo(Nodes.address(second), NODES.control());
     world = get(creation);
   }
@@ -95,10 +95,11 @@ class SeveralNodesTest {
   @Tag("faults")
   @DisplayName("AM-3: 10,000 casts across nodes reach each member once and in order")
   void tenThousandCastsInOrder() {
-    ActorMesh<Command> echo = get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1)));
-    ActorMesh<Command> even = echo.slice("gpu", Selection.range(0, 8, 2));
     Queue<String> returned = new ConcurrentLinkedQueue<>();
-    echo.onReturned(back -> returned.add(back.toString()));
+    ActorMesh<Command> echo =
+        get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1)))
+            .withReturnHandler(back -> returned.add(back.toString()));
+    ActorMesh<Command> even = echo.slice("gpu", Selection.range(0, 8, 2));
 
     for (int i = 0; i < 10_000; i++) {
       (i % 2 == 0 ? echo : even).cast(new Echo.Remember("" + i));

@@ -29,7 +29,8 @@ class SlicedCastsTest {
 
   @BeforeEach
   void create() {
-    WorldSpec spec = WorldSpec.named("four").shape("rack=2,host=2,numa=2,gpu=3").procsPerHost(24);
+    WorldSpec spec =
+        WorldSpec.named("four").withShape("rack=2,host=2,numa=2,gpu=3").withProcsPerHost(24);
     world = get(LOCAL.mesh().createWorld(spec));
     mesh = get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1)));
   }
@@ -112,10 +113,10 @@ class SlicedCastsTest {
   @Test
   @DisplayName("AM-3: 10,000 casts to several slices reach each member once and in order")
   void tenThousandCastsInOrder() {
+    Queue<String> returned = new ConcurrentLinkedQueue<>();
+    mesh = mesh.withReturnHandler(back -> returned.add(back.toString()));
     List<ActorMesh<Command>> targets =
         List.of(mesh, mesh.slice("gpu", 1), mesh.slice("host", 0).slice("rack", 1), mesh.at(14));
-    Queue<String> returned = new ConcurrentLinkedQueue<>();
-    mesh.onReturned(back -> returned.add(back.toString()));
 
     for (int i = 0; i < 10_000; i++) {
       targets.get(i % targets.size()).cast(new Echo.Remember("" + i));

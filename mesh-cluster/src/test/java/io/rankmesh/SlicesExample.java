@@ -19,11 +19,12 @@ final class SlicesExample {
   /** Returns the results of the asks, in order. */
   List<Object> run(World world) {
     // The world has the shape rack=2,host=2,gpu=4, and so the ranks 0 to 15.
-    ActorMesh<Message> all = get(world.spawn("counter", Counter.TYPE, new Counter.Params()));
+    ActorMesh<Message> all =
+        get(world.spawn("counter", Counter.TYPE, new Counter.Params()))
+            .withReturnHandler(back -> log.add(back.destination() + ": " + back.cause()));
     ActorMesh<Message> even = all.slice("gpu", Selection.range(0, 4, 2)); // ranks 0, 2, 4, ... 14
     ActorMesh<Message> two = even.slice("rack", 1).slice("gpu", 1); // ranks 10 and 14
 
-    all.onReturned(returned -> log.add(returned.destination() + ": " + returned.reason()));
     all.cast(new Add(1)); // the same message to every member
     two.cast(new Add(10));
     even.scatter(rank -> new Add(100 * rank)); // one message per rank of the slice
@@ -33,8 +34,8 @@ final class SlicesExample {
 
     Ask<Long> totals =
         all.ask(Long.class, Total::new)
-            .within(Duration.ofMinutes(5)) // timeout for each member
-            .idle(Duration.ofMinutes(1)); // timeout between two replies
+            .withTimeout(Duration.ofMinutes(5)) // timeout for each member
+            .withIdleTimeout(Duration.ofMinutes(1)); // timeout between two replies
     Gathered<Long> each = get(totals.gather()); // a value or a failure for every rank
     Reduced<Long> sum = get(totals.reduce(0L, Long::sum)); // combined in rank order
     Reduced<Long> largest = get(totals.reduce(Long.MIN_VALUE, Math::max));

@@ -5,9 +5,10 @@ import static io.rankmesh.internal.client.Events.rank;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.StopReport.Outcome;
-import io.rankmesh.actor.FailureKind;
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ValueMesh;
 import java.time.Duration;
 import java.util.Collections;
@@ -28,10 +29,16 @@ class StopReportTest {
                     value(Outcome.STOPPED),
                     value(Outcome.STOPPED),
                     value(Outcome.ABORTED),
-                    new Reply.Failure<>(FailureKind.PROC_LOST, 3, loss),
+                    new Reply.Failure<>(
+                        3,
+                        new FailureCause.ProcLost(
+                            ProcId.parse("train[3]"), "was killed by signal 9"),
+                        loss),
                     value(Outcome.NOT_RUNNING),
                     new Reply.Failure<>(
-                        FailureKind.NO_REPLY, 5, "train[5]: did not reply within 10000 ms"),
+                        5,
+                        new FailureCause.NoReply("did not reply"),
+                        "train[5]: did not reply within 10000 ms"),
                     value(Outcome.STILL_RUNNING))),
             StopReportTest::actor,
             Duration.ofSeconds(5));

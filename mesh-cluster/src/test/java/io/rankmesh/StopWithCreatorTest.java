@@ -24,7 +24,9 @@ class StopWithCreatorTest {
       ActorSystem<Void> driver = outside.client("remote");
       Mesh mesh = get(Mesh.attach(driver, List.of(local.mesh().address())));
       WorldSpec essential =
-          WorldSpec.named("driven").importance(WorldSpec.Importance.ESSENTIAL).stopWithCreator();
+          WorldSpec.named("driven")
+              .withImportance(WorldSpec.Importance.ESSENTIAL)
+              .withStopOnCreatorExit();
       get(mesh.requestWorld(essential));
 
       CoordinatedShutdown.get(driver).runAll(CoordinatedShutdown.unknownReason());
@@ -61,7 +63,7 @@ class StopWithCreatorTest {
     ActorSystem<Void> driver =
         outside.client("remote", "mesh.client.advanced.subscription-renewal = 200ms");
     Mesh mesh = get(Mesh.attach(driver, List.of(Nodes.address(contact))));
-    get(mesh.createWorld(WorldSpec.named(world).stopWithCreator()));
+    get(mesh.createWorld(WorldSpec.named(world).withStopOnCreatorExit()));
     return driver;
   }
 }

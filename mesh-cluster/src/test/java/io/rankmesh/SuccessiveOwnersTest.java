@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Echo.Command;
 import io.rankmesh.Echo.Heard;
+import io.rankmesh.actor.FailureCause.LeaseExpired;
 import io.rankmesh.actor.Status;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
 import io.rankmesh.internal.ask.ActorCalls;
 import io.rankmesh.internal.supervision.MemberSpawner;
 import io.rankmesh.protocol.routing.Payload;
@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 
 /** Applications that use the name "echo" in the same world, one after another. */
 class SuccessiveOwnersTest {
-  private static final WorldSpec SPEC = WorldSpec.named("kept").shape("slot=2").procsPerHost(2);
+  private static final WorldSpec SPEC =
+      WorldSpec.named("kept").withShape("slot=2").withProcsPerHost(2);
   private static final Echo.Params PARAMS = new Echo.Params(-1);
 
   @AutoClose private static LocalMesh local;
@@ -96,11 +97,9 @@ class SuccessiveOwnersTest {
             assertThat(get(orphans.status()).statuses().values())
                 .allMatch(Status.Stopped.class::isInstance));
     CompletableFuture<Undeliverable> returned = new CompletableFuture<>();
-    orphans.onReturned(returned::complete);
+    orphans.withReturnHandler(returned::complete).at(0).cast(new Echo.Remember("late"));
 
-    orphans.at(0).cast(new Echo.Remember("late"));
-
-    assertThat(get(returned).reason()).isInstanceOf(LeaseExpired.class);
+    assertThat(get(returned).cause()).isInstanceOf(LeaseExpired.class);
     assertThat(get(orphans.ask(Heard.class, Echo.Recall::new).gather()).failures())
         .isNotEmpty()
         .allMatch(cause -> cause.contains("its lease of 50 ms expired"));

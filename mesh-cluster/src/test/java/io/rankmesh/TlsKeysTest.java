@@ -97,7 +97,7 @@ class TlsKeysTest {
             akka.remote.artery.ssl.config-ssl-engine.require-mutual-authentication = off
             """);
 
-    assertThat(NodeConfig.detached().tls(KEYS).over(other).entrySet())
+    assertThat(NodeConfig.detached().withTls(KEYS).over(other).entrySet())
         .containsAll(KEYS.settings().entrySet())
         .doesNotContainAnyElementsOf(other.entrySet());
   }

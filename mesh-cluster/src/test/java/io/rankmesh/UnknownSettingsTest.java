@@ -6,7 +6,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.protocol.settings.UnknownSettings;
+import io.rankmesh.internal.settings.UnknownSettings;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -56,7 +56,7 @@ class UnknownSettingsTest {
 
   @Test
   void theConfigurationOfANodeHasNoUnknownSettings() {
-    assertThat(unknown.in(NodeConfig.withRoles(MeshRoles.HOST).insecure().load())).isEmpty();
+    assertThat(unknown.in(NodeConfig.withRoles(MeshRoles.HOST).withoutTls().load())).isEmpty();
   }
 
   @Test

@@ -46,10 +46,10 @@ class WorldTest {
   @DisplayName(
       "SA-8: snapshots and slices select procs by the labels of their world's specification")
   void procsAreSelectedByLabel() {
-    World big = get(local.mesh().createWorld(WorldSpec.named("big").procLabel("gpu", "a100")));
-    ActorMesh<Command> echo = big.withLabel("gpu", "a100").actors("echo", Command.class);
-    assertThat(echo.withLabel("gpu", "a100").size()).isEqualTo(1);
-    assertThatThrownBy(() -> big.withLabel("gpu", "h100"))
+    World big = get(local.mesh().createWorld(WorldSpec.named("big").withProcLabel("gpu", "a100")));
+    ActorMesh<Command> echo = big.sliceByLabel("gpu", "a100").actors("echo", Command.class);
+    assertThat(echo.sliceByLabel("gpu", "a100").size()).isEqualTo(1);
+    assertThatThrownBy(() -> big.sliceByLabel("gpu", "h100"))
         .hasMessageStartingWith("world big: no slice has exactly the procs with label gpu=h100");
     create("small", "slot=1");
 
@@ -97,7 +97,7 @@ class WorldTest {
       "HA-4: the error for a proc that exits during its start contains the"
           + " exit code and stderr")
   void reportsAProcThatEndsDuringItsStart() {
-    WorldSpec spec = WorldSpec.named("dies").jvm("-XX:+NoSuchOption");
+    WorldSpec spec = WorldSpec.named("dies").withJvmProcs("-XX:+NoSuchOption");
     assertThatThrownBy(() -> get(local.mesh().createWorld(spec)))
         .isInstanceOf(MeshException.class)
         .hasMessageStartingWith("world dies: proc dies[0] exited with code 1")
@@ -159,7 +159,7 @@ class WorldTest {
                     Heard.class,
                     (rank, replyTo) ->
                         rank == 1 ? new Echo.StaySilent(replyTo) : new Echo.Recall(replyTo))
-                .within(Duration.ofMillis(200))
+                .withTimeout(Duration.ofMillis(200))
                 .gather());
     assertThat(gathered.failures()).contains("silent[1].echo[0]: did not reply within 200 ms");
     assertThatThrownBy(gathered::valuesOrThrow).isInstanceOf(MeshException.class);
@@ -205,7 +205,7 @@ class WorldTest {
             });
     assertThatThrownBy(() -> get(streamed)).hasMessageContaining("mine");
     assertThatThrownBy(
-            () -> mesh.ask(Heard.class, Echo.Recall::new).within(Duration.ofDays(10_000)))
+            () -> mesh.ask(Heard.class, Echo.Recall::new).withTimeout(Duration.ofDays(10_000)))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
@@ -215,8 +215,8 @@ class WorldTest {
     Duration tooLong = Duration.ofDays(365);
     List<ThrowingCallable> requests =
         List.of(
-            () -> WorldSpec.named("long").within(tooLong),
-            () -> WorldSpec.named("long").within(Duration.ZERO),
+            () -> WorldSpec.named("long").withTimeout(tooLong),
+            () -> WorldSpec.named("long").withTimeout(Duration.ZERO),
             () -> local.mesh().stop(List.of(new WorldId("long")), tooLong));
     assertThat(requests)
         .allSatisfy(
@@ -288,13 +288,16 @@ class WorldTest {
   void aRunningGatherEndsWithItsWorld() {
     World world = create("cut", "slot=2");
     CompletionStage<Gathered<Heard>> gathered =
-        spawn(world).ask(Heard.class, Echo.StaySilent::new).within(Duration.ofHours(1)).gather();
+        spawn(world)
+            .ask(Heard.class, Echo.StaySilent::new)
+            .withTimeout(Duration.ofHours(1))
+            .gather();
     get(world.stop());
     assertThat(get(gathered).failures()).hasSize(2);
   }
 
   private static World create(String name, String shape) {
-    return get(local.mesh().createWorld(WorldSpec.named(name).shape(shape)));
+    return get(local.mesh().createWorld(WorldSpec.named(name).withShape(shape)));
   }
 
   private static ActorMesh<Command> spawn(World world) {

@@ -9,11 +9,13 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.Status;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.SpawnProc;
 import io.rankmesh.protocol.proc.ResourceMessage.GetState;
-import io.rankmesh.protocol.proc.ResourceName;
-import io.rankmesh.protocol.proc.ResourceState;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceState;
+import io.rankmesh.protocol.system.SystemMessage.ReportSupervision;
 import io.rankmesh.testkit.Tally;
 import io.rankmesh.testkit.Tally.Add;
 import io.rankmesh.testkit.Tally.Params;
@@ -63,5 +65,24 @@ class ProtocolsTest {
     TestProbe<Long> total = kit.createTestProbe();
     votes.tell(new Add(2, total.ref()));
     total.expectMessage(42L);
+  }
+
+  @Test
+  void reportsACrashToTheControlPlane() {
+    TestProcAgent agent = TestProcAgent.spawn(kit, Tally.TYPE);
+    agent.join(new Epoch(1)); // a proc reports nothing until it has joined
+    ActorRef<Add> votes = agent.spawnActor("votes", Tally.TYPE, new Params(0));
+
+    votes.tell(new Add(2, null)); // throws NullPointerException
+    TestProbe<ResourceState> state = kit.createTestProbe();
+    state.awaitAssert(
+        () -> {
+          agent.ref().tell(new GetState(new ResourceName("votes"), state.ref()));
+          return assertInstanceOf(Status.Failed.class, state.receiveMessage().status());
+        });
+    agent.timePasses(Duration.ofMillis(100)); // mesh.proc.advanced.report-delay
+
+    ReportSupervision report = agent.controlPlane().expectMessageClass(ReportSupervision.class);
+    assertEquals("votes", report.state().failedActors().get(0).actor().name());
   }
 }

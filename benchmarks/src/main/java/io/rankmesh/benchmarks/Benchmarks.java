@@ -13,15 +13,15 @@ public final class Benchmarks implements Callable<Integer> {
   private enum Name {
     STARTUP,
     RECOVERY,
-    CALLS,
+    PEERS,
     CASTS,
-    COLLECTIVES,
+    GROWTH,
     SCALE
   }
 
   @Parameters(
       paramLabel = "NAME",
-      description = "startup, recovery, calls, casts, collectives or scale.")
+      description = "startup, recovery, peers, casts, growth or scale.")
   private Name name;
 
   @Option(
@@ -57,13 +57,17 @@ public final class Benchmarks implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    if (name == Name.PEERS) {
+      Comparison.run(System.out);
+      return 0;
+    }
     Results results = new Results(System.out, maxRuns.orElse(Integer.MAX_VALUE));
     switch (name) {
       case STARTUP -> LifecycleBenchmarks.startup(results, jvms, procs);
       case RECOVERY -> LifecycleBenchmarks.recovery(results, jvms);
-      case CALLS -> MessagingBenchmarks.calls(results, jvms);
+
       case CASTS -> MessagingBenchmarks.casts(results, jvms, procs);
-      case COLLECTIVES -> MessagingBenchmarks.collectives(results, jvms);
+      case GROWTH -> MessagingBenchmarks.growth(results);
       case SCALE -> ScaleBenchmark.run(results, procs);
     }
     return 0;

@@ -27,14 +27,15 @@ final class LifecycleBenchmarks {
   static void startup(Results results, int jvms, int procs) throws Exception {
     try (MeshJvms nodes = new MeshJvms(1, 1)) {
       Mesh mesh = nodes.mesh();
-      results.measure("1 JVM proc", 1, STARTS, () -> creation(mesh, onOneHost(1).jvm()));
-      results.measure(jvms + " JVM procs", 1, STARTS, () -> creation(mesh, onOneHost(jvms).jvm()));
+      results.measure("1 JVM proc", 1, STARTS, () -> creation(mesh, onOneHost(1).withJvmProcs()));
+      results.measure(
+          jvms + " JVM procs", 1, STARTS, () -> creation(mesh, onOneHost(jvms).withJvmProcs()));
       results.measure(procs + " local procs", 1, STARTS, () -> creation(mesh, onOneHost(procs)));
     }
   }
 
   private static WorldSpec onOneHost(int procs) {
-    return WorldSpec.named("startup").shape("slot=" + procs).procsPerHost(procs);
+    return WorldSpec.named("startup").withShape("slot=" + procs).withProcsPerHost(procs);
   }
 
   private static Duration creation(Mesh mesh, WorldSpec spec) {
@@ -50,9 +51,10 @@ final class LifecycleBenchmarks {
       Mesh mesh = nodes.mesh();
       EventTimes events = new EventTimes();
       mesh.events(SnapshotFilter.all(), events::record).join();
-      WorldSpec spec = WorldSpec.named("train").shape("host=2,slot=" + (jvms + 1) / 2).jvm();
+      WorldSpec spec =
+          WorldSpec.named("train").withShape("host=2,slot=" + (jvms + 1) / 2).withJvmProcs();
       int restarts = 4 * FAULTS; // twice the planned ones, because a busy machine may cause more
-      mesh.createWorld(spec.respawn(restarts, Duration.ofHours(1))).join();
+      mesh.createWorld(spec.withRespawn(restarts, Duration.ofHours(1))).join();
       kill(results, events, "proc", () -> world(mesh).procs().get(0).pid());
       kill(results, events, "host", () -> hostPid(nodes));
       for (String signal : List.of("KILL", "TERM")) {

@@ -73,7 +73,10 @@ final class MeshJvms implements AutoCloseable {
         ActorSystem.create(
             Behaviors.empty(),
             NodeConfig.SYSTEM_NAME,
-            NodeConfig.withRoles(MeshRoles.CLIENT).address("127.0.0.1", 0).seeds(seeds).load());
+            NodeConfig.withRoles(MeshRoles.CLIENT)
+                .withAddress("127.0.0.1", 0)
+                .withSeeds(seeds)
+                .load());
     mesh = Mesh.get(client);
     addHosts(hostCount);
   }

@@ -5,50 +5,24 @@ import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.compute.Compute;
 import io.rankmesh.compute.Op;
-import io.rankmesh.compute.RankContext;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Random;
 
 /** Measures calls, casts and collectives. */
 final class MessagingBenchmarks {
-  private static final int MB = 1_000_000;
   private static final int BURST_CASTS = 200;
 
   private MessagingBenchmarks() {}
 
-  static void calls(Results results, int jvms) throws Exception {
-    try (MeshJvms nodes = new MeshJvms(1, 1)) {
-      ActorMesh<Member.Message> members = spawn(jvmWorld(nodes, jvms));
-      byte[] small = randomBytes(8);
-      byte[] large = randomBytes(25 * MB);
-      results.measure("8 B, first 500 calls", 0, 500, () -> echo(members, small));
-      results.measure("8 B, after 15,000 calls", 15_000, 500, () -> echo(members, small));
-      results.measure("25 MB", 0, 7, () -> echo(members, large));
-    }
-  }
-
-  private static byte[] randomBytes(int size) {
-    byte[] bytes = new byte[size];
-    new Random(size).nextBytes(bytes);
-    return bytes;
-  }
-
-  private static Duration echo(ActorMesh<Member.Message> members, byte[] bytes) {
-    return Results.time(
-        () ->
-            members
-                .ask(byte[].class, replyTo -> new Member.Echo(bytes, replyTo))
-                .gather()
-                .join()
-                .valuesOrThrow());
-  }
-
   static void casts(Results results, int hosts, int procs) throws Exception {
     try (MeshJvms nodes = new MeshJvms(1, hosts)) {
       WorldSpec spec =
-          WorldSpec.named("casts").shape("slot=" + procs).procsPerHost((procs + hosts - 1) / hosts);
+          WorldSpec.named("casts")
+              .withShape("slot=" + procs)
+              .withProcsPerHost((procs + hosts - 1) / hosts);
       ActorMesh<Member.Message> members = spawn(nodes.mesh().createWorld(spec).join());
       results.measure(
           BURST_CASTS + " casts, then an ask", 10, 10, () -> castAndCount(members, BURST_CASTS));
@@ -72,35 +46,35 @@ final class MessagingBenchmarks {
         });
   }
 
-  static void collectives(Results results, int jvms) throws Exception {
-    try (MeshJvms nodes = new MeshJvms(1, 1)) {
-      Compute compute = Compute.on(jvmWorld(nodes, jvms));
-      results.print("`allReduce` of 8 B", allReduce(compute, 8, results.runs(15_000)));
-      results.print("`allReduce` of 100 kB", allReduce(compute, 100_000, results.runs(1500)));
-      results.print("`allReduce` of 25 MB", allReduce(compute, 25 * MB, results.runs(20)));
+  /** Measures a world in two shared JVMs. */
+  static void growth(Results results) throws Exception {
+    try (MeshJvms nodes = new MeshJvms(1, 2)) {
+      for (int ranks : List.of(4, 64, 512)) {
+        WorldSpec spec =
+            WorldSpec.named("growth").withShape("host=2,slot=" + ranks / 2).withSharedJvms();
+        long start = System.nanoTime();
+        World world = nodes.mesh().createWorld(spec).join();
+        Compute compute = Compute.on(world);
+        compute.run(rank -> rank.allReduce(1, Op.SUM)).join();
+        String of = ranks + " ranks: ";
+        results.print(of + "first result", List.of(Duration.ofNanos(System.nanoTime() - start)));
+        long kibibytes = compute.run(rank -> residentKibibytes()).join().get(0);
+        results.print(of + "memory of a JVM", kibibytes / 1024 + " MiB");
+        int times = results.runs(Math.max(30, 4000 / ranks));
+        results.print(
+            of + "`allReduce` of 8 B", List.of(Workload.allReduce(compute, 8, 2 * times)));
+        results.print(
+            of + "`allReduce` of 100 kB",
+            List.of(Workload.allReduce(compute, 100_000, times / 2 + 1)));
+        results.print(of + "call to all", List.of(Workload.calls(spawn(world), 8, 2 * times)));
+        world.stop().join();
+      }
     }
   }
 
-  /** Returns the durations on rank 0, after a warm-up with as many calls. */
-  private static List<Duration> allReduce(Compute compute, int bytes, int calls) {
-    long[] nanos = compute.run(rank -> allReduce(rank, bytes, 2 * calls)).join().get(0);
-    return Arrays.stream(nanos).skip(calls).mapToObj(Duration::ofNanos).toList();
-  }
-
-  private static long[] allReduce(RankContext rank, int bytes, int calls) {
-    float[] array = new float[bytes / Float.BYTES];
-    long[] nanos = new long[calls];
-    for (int call = 0; call < calls; call++) {
-      Arrays.fill(array, 1);
-      nanos[call] = Results.time(() -> rank.allReduce(array, Op.SUM)).toNanos();
-      Results.require(array[array.length - 1] == rank.size(), "the sum is wrong");
-    }
-    return nanos;
-  }
-
-  private static World jvmWorld(MeshJvms nodes, int procs) {
-    WorldSpec spec = WorldSpec.named("ranks").shape("slot=" + procs).procsPerHost(procs).jvm();
-    return nodes.mesh().createWorld(spec).join();
+  private static long residentKibibytes() throws IOException {
+    String status = Files.readString(Path.of("/proc/self/status"));
+    return Long.parseLong(status.replaceFirst("(?s).*VmRSS:\\s*(\\d+).*", "$1"));
   }
 
   private static ActorMesh<Member.Message> spawn(World world) {

@@ -3,8 +3,11 @@ package io.rankmesh.it;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.Done;
+import akka.actor.ExtendedActorSystem;
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -20,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Akka's internal API may change in any release, so only a few small adapters use it. Review them
  * when you upgrade Akka, and also {@code TlsTermination}, which relies on the names of Artery's
- * actors.
+ * actors, and {@code ProbingFailureDetector}, which reads a private field.
  */
 class AkkaInternalsTest {
   private static final Set<String> ADAPTERS =
@@ -28,17 +31,15 @@ class AkkaInternalsTest {
           // Mailbox size, children and current message of an actor that may be blocked.
           "io.rankmesh.internal.proc.lifecycle.ActorCells",
           // The list of serialization bindings.
-          "io.rankmesh.protocol.wire.AkkaSerializers",
+          "io.rankmesh.internal.wire.AkkaSerializers",
           // PriorityMessage, which puts a message on Artery's control stream.
-          "io.rankmesh.internal.host.HostAgent$Heartbeat",
+          "io.rankmesh.internal.host.Command$Heartbeat",
           "io.rankmesh.internal.downing.WaitingNode",
           // FunctionRef and a temporary path of a chosen name, for reply references.
-          "io.rankmesh.internal.cast.ReplyRefs",
-          "io.rankmesh.internal.cast.ReplyRefs$Directory",
+          "io.rankmesh.internal.messaging.ReplyRefs",
+          "io.rankmesh.internal.messaging.ReplyRefs$Directory",
           // The reachability table, the up number of a member, tombstones and quarantine.
-          "io.rankmesh.internal.downing.ClusterInternals",
-          // The address of the node that a PhiAccrualFailureDetector monitors.
-          "io.rankmesh.internal.downing.ProbingFailureDetector");
+          "io.rankmesh.internal.downing.ClusterInternals");
 
   private static final JavaClasses MAIN =
       ArchConfiguration.withThreadLocalScope(AkkaInternalsTest::importWithAkka);
@@ -47,7 +48,7 @@ class AkkaInternalsTest {
   private static JavaClasses importWithAkka(ArchConfiguration configuration) {
     configuration.setResolveMissingDependenciesFromClassPath(true);
     configuration.setClassResolver(SelectedClassResolverFromClasspath.class);
-    configuration.setClassResolverArguments("akka");
+    configuration.setClassResolverArguments(Done.class.getPackageName());
     return new ClassFileImporter()
         .withImportOption(new ImportOption.DoNotIncludeTests())
         .withImportOption(location -> !location.contains("-tests.jar"))
@@ -78,12 +79,19 @@ class AkkaInternalsTest {
     return ADAPTERS.contains(type.getName());
   }
 
+  /** Only one of the two editions marks this method as internal. */
+  private static boolean isUidOfSystem(AccessTarget target) {
+    return target.getOwner().isEquivalentTo(ExtendedActorSystem.class)
+        && target.getName().equals("uid");
+  }
+
   private static Stream<String> internalUses(JavaClass type) {
     return Stream.concat(
         type.getDirectDependenciesFromSelf().stream()
             .filter(use -> AkkaVisibility.isInternal(use.getTargetClass().getBaseComponentType()))
             .map(use -> use.getDescription()),
         type.getAccessesFromSelf().stream()
+            .filter(use -> !isUidOfSystem(use.getTarget()))
             .filter(
                 use ->
                     use.getTarget().resolveMember().filter(AkkaVisibility::isInternal).isPresent())

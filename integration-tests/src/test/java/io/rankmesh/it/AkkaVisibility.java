@@ -1,5 +1,6 @@
 package io.rankmesh.it;
 
+import akka.Done;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.Source;
@@ -50,7 +51,7 @@ final class AkkaVisibility {
   }
 
   private static boolean isAkka(JavaClass type) {
-    return type.getName().startsWith("akka.");
+    return type.getName().startsWith(Done.class.getPackageName() + ".");
   }
 
   private static boolean isScala(JavaClass type) {

@@ -14,6 +14,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.javadsl.TimerScheduler;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -21,13 +22,18 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.admin.StackTrace;
 import io.rankmesh.cli.Main;
 import io.rankmesh.internal.launch.ProcMain;
+import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.ProtocolMessage;
-import io.rankmesh.protocol.time.WallClock;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -61,12 +67,21 @@ class ArchitectureTest {
   private static final Map<String, String[]> MODULES =
       Map.of(
           "protocol",
-          packages("actor..", "topology..", "admin..", "protocol.."),
+          packages(
+              "actor..",
+              "topology..",
+              "admin..",
+              "protocol..",
+              "internal.protocol",
+              "internal.settings",
+              "internal.time",
+              "internal.wire"),
           "agent",
           packages(
-              "stacks",
+              "agent",
+              "internal.stacks",
               "internal.link..",
-              "internal.cast..",
+              "internal.messaging..",
               "internal.proc..",
               "internal.host..",
               "internal.code..",
@@ -74,7 +89,7 @@ class ArchitectureTest {
               "internal.shell",
               "internal.process.."),
           "system",
-          packages("internal.rootcause", "internal.controlplane.."),
+          packages("system", "internal.rootcause", "internal.controlplane.."),
           "cluster",
           new String[] {
             "io.rankmesh",
@@ -91,7 +106,7 @@ class ArchitectureTest {
             ROOT + "internal.downing.."
           },
           "compute",
-          packages("compute"),
+          packages("compute", "internal.compute.."),
           "http",
           packages("http..", "metrics..", "internal.view..", "internal.feed.."),
           "cli",
@@ -117,7 +132,7 @@ class ArchitectureTest {
         "io.rankmesh.internal.controlplane.core..",
         "io.rankmesh.internal.history",
         "io.rankmesh.internal.rootcause",
-        "io.rankmesh.stacks",
+        "io.rankmesh.internal.stacks",
         "io.rankmesh.internal.host.core",
         "io.rankmesh.internal.link.core",
         "io.rankmesh.internal.proc.core"
@@ -131,6 +146,9 @@ class ArchitectureTest {
             resideInAnyPackage(
                 "java..",
                 "io.rankmesh.protocol..",
+                "io.rankmesh.internal.protocol",
+                "io.rankmesh.internal.settings",
+                "io.rankmesh.internal.time",
                 "io.rankmesh.topology..",
                 "io.rankmesh.actor..",
                 "io.rankmesh.admin..",
@@ -193,7 +211,6 @@ class ArchitectureTest {
         .that()
         .resideInAnyPackage(
             "io.rankmesh.cli..",
-            "io.rankmesh.compute",
             "io.rankmesh.examples..",
             "io.rankmesh.http..",
             "io.rankmesh.metrics..",
@@ -201,12 +218,13 @@ class ArchitectureTest {
             "io.rankmesh.internal.view..")
         .should()
         .dependOnClassesThat(
-            resideInAnyPackage("io.rankmesh.internal..", "io.rankmesh.protocol..")
+            resideInAnyPackage(packages("internal..", "protocol..", "agent", "system"))
                 .and(
                     not(
                         resideInAnyPackage(
-                            "io.rankmesh.protocol.settings",
-                            "io.rankmesh.protocol.time",
+                            "io.rankmesh.internal.settings",
+                            "io.rankmesh.internal.time",
+                            "io.rankmesh.internal.stacks",
                             "io.rankmesh.internal.feed",
                             "io.rankmesh.internal.view",
                             "io.rankmesh.internal.os",
@@ -264,51 +282,72 @@ class ArchitectureTest {
         .check(MAIN);
   }
 
-  /** API types only refer to other API types. */
-  @Test
-  void showsOnlyTheApiInPublicSignatures() {
-    List<String> api =
-        List.of(
-            "io.rankmesh",
-            ROOT + "actor",
-            ROOT + "topology",
-            ROOT + "admin",
-            ROOT + "compute",
-            ROOT + "stacks");
-    List<String> others =
-        MAIN.that(resideInAnyPackage(api.toArray(new String[0]))).stream()
-            .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
-            .flatMap(type -> type.getMembers().stream())
-            .filter(member -> member.getModifiers().contains(JavaModifier.PUBLIC))
-            .flatMap(
-                member ->
-                    member.getAllInvolvedRawTypes().stream()
-                        .filter(used -> used.getPackageName().startsWith("io.rankmesh"))
-                        .filter(used -> !api.contains(used.getPackageName()))
-                        .map(used -> member.getFullName() + " mentions " + used.getName()))
-            .toList();
-    assertThat(others).isEmpty();
+  /** Returns the types of the libraries that an application can name. */
+  private static Stream<JavaClass> publicTypes() {
+    return MAIN
+        .that(
+            not(resideInAnyPackage(packages("internal..", "cli..", "examples..", "benchmarks.."))))
+        .stream()
+        .filter(ArchitectureTest::isVisible);
   }
 
-  /** The packages are those that the profile {@code release} leaves out of the Javadoc. */
+  /** Leaves out SystemActor, ProcAgent and HostAgent, which only the mesh starts. */
+  private static Stream<JavaClass> userTypes() {
+    return publicTypes().filter(not(resideInAnyPackage(packages("agent", "system"))));
+  }
+
+  private static boolean isVisible(JavaClass type) {
+    return type.getModifiers().contains(JavaModifier.PUBLIC)
+        && type.getEnclosingClass().map(ArchitectureTest::isVisible).orElse(true);
+  }
+
+  /** Describes where the supertypes and the visible members of a type mention these packages. */
+  private static Stream<String> mentions(JavaClass type, String... packages) {
+    Stream<JavaClass> inMembers =
+        type.getMembers().stream()
+            .filter(
+                member ->
+                    !Collections.disjoint(
+                        member.getModifiers(),
+                        List.of(JavaModifier.PUBLIC, JavaModifier.PROTECTED)))
+            .flatMap(member -> member.getAllInvolvedRawTypes().stream());
+    return Stream.concat(type.getAllClassesSelfIsAssignableTo().stream(), inMembers)
+        .filter(resideInAnyPackage(packages(packages)))
+        .map(used -> type.getName() + " mentions " + used.getName());
+  }
+
   @Test
-  void showsOnlyDocumentedTypesInProtocolsAndTheTestKit() {
-    var undocumented =
-        resideInAnyPackage(
-            packages(
-                "internal..",
-                "protocol.code",
-                "protocol.settings",
-                "protocol.time",
-                "protocol.wire"));
-    var documented = resideInAnyPackage(packages("protocol..", "testkit")).and(not(undocumented));
+  void hasAtMost120PublicTypes() {
+    assertThat(publicTypes().filter(JavaClass::isTopLevelClass).map(JavaClass::getName))
+        .contains(ROOT + "Mesh", ROOT + "testkit.TestMesh", ROOT + "bootstrap.MeshReady")
+        .hasSizeLessThanOrEqualTo(120);
+  }
+
+  @Test
+  void showsNoInternalTypeInPublicSignatures() {
+    assertThat(userTypes().flatMap(type -> mentions(type, "internal..", "agent", "system")))
+        .isEmpty();
+  }
+
+  @Test
+  void showsTheProtocolInTheTestKitOnly() {
     assertThat(
-            MAIN.that(documented).stream()
-                .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
-                .flatMap(type -> type.getMembers().stream())
-                .filter(member -> member.getModifiers().contains(JavaModifier.PUBLIC)))
-        .isNotEmpty()
-        .noneMatch(member -> member.getAllInvolvedRawTypes().stream().anyMatch(undocumented));
+            userTypes()
+                .filter(not(resideInAnyPackage(packages("protocol..", "testkit"))))
+                .flatMap(type -> mentions(type, "protocol..")))
+        .isEmpty();
+  }
+
+  @Test
+  void splitsNoPackageBetweenModules() {
+    Map<String, Set<String>> modules = new TreeMap<>();
+    for (JavaClass type : MAIN) {
+      String location = type.getSource().orElseThrow().getUri().toString();
+      modules
+          .computeIfAbsent(type.getPackageName(), name -> new TreeSet<>())
+          .add(location.substring(0, location.lastIndexOf("/io/rankmesh/")));
+    }
+    assertThat(modules).allSatisfy((name, jars) -> assertThat(jars).as(name).hasSize(1));
   }
 
   @Test
@@ -319,8 +358,8 @@ class ArchitectureTest {
   /** Java 17 has no exhaustive switch over a sealed type. */
   @ParameterizedTest
   @CsvSource({
-    "internal.controlplane.SystemActor, internal.controlplane.Command",
-    "internal.proc.agent.ProcAgent, internal.proc.Command"
+    "system.SystemActor, internal.controlplane.Command",
+    "agent.ProcAgent, internal.proc.Command"
   })
   void handlesEveryCommand(String actor, String commands) {
     assertThat(MAIN.get(ROOT + actor).getReferencedClassObjects())
@@ -329,6 +368,14 @@ class ArchitectureTest {
             Stream.of(MAIN.get(ROOT + commands).reflect().getPermittedSubclasses())
                 .map(Class::getName)
                 .toList());
+  }
+
+  @Test
+  void takesNoClassOfTheProductForTheUsers() {
+    assertThat(MAIN.that(not(resideInAnyPackage(packages("examples..", "testkit")))))
+        .map(JavaClass::getName)
+        .filteredOn(name -> !name.endsWith("package-info"))
+        .noneMatch(StackTrace::isUserCode);
   }
 
   @Test
@@ -352,12 +399,17 @@ class ArchitectureTest {
     assertThat(untyped).isEmpty();
   }
 
-  /** Otherwise, they would be serialized as user values, with the application's modules. */
+  /**
+   * Otherwise, they would be serialized as user values, with the application's modules. Those of
+   * Compute are, for their size limit and packed arrays.
+   */
   @Test
   void marksInternalMessagesAsPartOfTheProtocol() {
     classes()
         .that()
         .resideInAPackage("io.rankmesh.internal..")
+        .and()
+        .resideOutsideOfPackage(ROOT + "internal.compute..")
         .and()
         .areAssignableTo(MeshSerializable.class)
         .should()
@@ -387,10 +439,40 @@ class ArchitectureTest {
   void startsTimeoutsWithTimers() {
     noClasses()
         .that()
-        .haveNameNotMatching(".*[.](Timers|LinkEndpoint|TaskWorker)")
+        .haveNameNotMatching(".*[.](LinkEndpoint|Link[$]LinkSender|TaskWorker)")
         .should()
         .accessTargetWhere(
             target(name("startSingleTimer")).and(targetOwner(type(TimerScheduler.class))))
+        .check(MAIN);
+  }
+
+  /** Akka logs the value of a future that completes after its actor has stopped. */
+  @Test
+  void pipesNoFuturesToShortLivedActors() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(
+            "io.rankmesh.internal.compute..",
+            "io.rankmesh.internal.client",
+            "io.rankmesh.internal.output",
+            "io.rankmesh.internal.supervision")
+        .should()
+        .accessTargetWhere(target(name("pipeToSelf")))
+        .check(MAIN);
+  }
+
+  @Test
+  void suppressesDeadLettersOfTheProtocolOnly() {
+    assertThat(DeadLetterSuppression.class.isAssignableFrom(MeshSerializable.class)).isFalse();
+    classes()
+        .that()
+        .resideInAnyPackage("io.rankmesh.protocol..", "io.rankmesh.internal..", "io.rankmesh.admin")
+        .and()
+        .resideOutsideOfPackage(ROOT + "internal.compute..")
+        .and()
+        .areAssignableTo(MeshSerializable.class)
+        .should()
+        .beAssignableTo(DeadLetterSuppression.class)
         .check(MAIN);
   }
 
@@ -421,8 +503,10 @@ class ArchitectureTest {
   }
 
   @Test
-  void usesNoJavaSerialization() {
+  void usesJavaSerializationForComputeOnly() {
     noClasses()
+        .that()
+        .resideOutsideOfPackages(packages("internal.compute.graph", "internal.compute.code"))
         .should()
         .dependOnClassesThat()
         .haveFullyQualifiedName("java.io.ObjectOutputStream")

@@ -46,7 +46,7 @@ public final class Client implements AutoCloseable {
   public static Client attached(String address) {
     ActorSystem<Void> system =
         NodeConfig.startClient(
-            NodeConfig.SYSTEM_NAME, NodeConfig.detached().address("127.0.0.1", 0).load());
+            NodeConfig.SYSTEM_NAME, NodeConfig.detached().withAddress("127.0.0.1", 0).load());
     Mesh mesh = Waiting.get("the mesh at " + address, Mesh.attach(system, List.of(address)));
     return new Client(system, () -> mesh);
   }
@@ -58,8 +58,8 @@ public final class Client implements AutoCloseable {
             Behaviors.empty(),
             NodeConfig.SYSTEM_NAME,
             NodeConfig.withRoles(MeshRoles.CLIENT)
-                .address("127.0.0.1", 0)
-                .seeds(List.of(address))
+                .withAddress("127.0.0.1", 0)
+                .withSeeds(List.of(address))
                 .over(
                     ConfigFactory.parseString(LEAVE_AT_ONCE + "\n" + String.join("\n", settings))
                         .withFallback(ConfigFactory.defaultApplication()))));

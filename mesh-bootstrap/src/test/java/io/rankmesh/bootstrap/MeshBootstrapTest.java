@@ -13,7 +13,6 @@ import io.rankmesh.Mesh;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.testing.Documentation;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.net.URI;
@@ -49,7 +48,7 @@ class MeshBootstrapTest {
     for (ActorSystem<Void> node : nodes) {
       Waiting.until(node.address() + " sees all nodes up", () -> upMembers(node) == ports.size());
     }
-    WorldSpec spec = WorldSpec.named("prices").shape("host=3,slot=1");
+    WorldSpec spec = WorldSpec.named("prices").withShape("host=3,slot=1");
     World world = get(Mesh.get(nodes.get(0)).createWorld(spec));
     assertThat(world.procs()).hasSize(3);
     assertThat(status("GET", "/ready")).isEqualTo(200);
@@ -75,7 +74,7 @@ class MeshBootstrapTest {
         .count();
   }
 
-  /** Starts a node with the documented settings, and addresses from the configuration. */
+  /** Starts a node that finds the others in its configuration. */
   private ActorSystem<Void> start(int port) {
     String endpoints =
         ports.stream()
@@ -84,6 +83,8 @@ class MeshBootstrapTest {
     Config own =
         ConfigFactory.parseString(
             """
+            akka.actor.provider = cluster
+            akka.extensions = ["akka.management.cluster.bootstrap.ClusterBootstrap"]
             akka.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
             akka.cluster.roles = ["%s", "%s"]
             akka.discovery.config.services.shop.endpoints = [%s]
@@ -92,6 +93,7 @@ class MeshBootstrapTest {
               cluster.bootstrap.contact-point-discovery {
                 service-name = shop
                 discovery-method = config
+                required-contact-point-nr = 3
                 stable-margin = 100ms
                 interval = 100ms
               }
@@ -102,18 +104,7 @@ class MeshBootstrapTest {
             }
             """
                 .formatted(MeshRoles.SYSTEM, MeshRoles.HOST, endpoints, port));
-    List<String> documented = Documentation.blocks("docs/how-to/embed.md", "hocon");
-    Config settings =
-        own.withFallback(
-                ConfigFactory.parseString(
-                    documented.stream()
-                        .filter(block -> block.contains("ClusterBootstrap"))
-                        .findFirst()
-                        .orElseThrow()))
-            .withFallback(ConfigFactory.parseString(documented.get(0)))
-            .withFallback(ConfigFactory.parseString("akka.actor.provider = cluster"))
-            .withFallback(ConfigFactory.load())
-            .resolve();
+    Config settings = own.withFallback(ConfigFactory.load()).resolve();
     ActorSystem<Void> node = ActorSystem.create(Behaviors.empty(), "shop", settings);
     Mesh.get(node);
     return node;

@@ -1,6 +1,7 @@
 package io.rankmesh.cli;
 
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.cli.application.ApplicationLoader;
 import io.rankmesh.cli.inspect.LinksCommand;
 import io.rankmesh.cli.inspect.LogsCommand;
 import io.rankmesh.cli.inspect.PsCommand;
@@ -18,6 +19,7 @@ import io.rankmesh.cli.run.RunCommand;
 import io.rankmesh.cli.top.TopCommand;
 import io.rankmesh.cli.world.RankCommand;
 import io.rankmesh.cli.world.WorldCommand;
+import io.rankmesh.internal.os.Platform;
 import io.rankmesh.internal.shell.NativeText;
 import io.rankmesh.internal.view.Words;
 import java.util.LinkedHashMap;
@@ -88,6 +90,11 @@ public final class Main {
 
   /** Runs the command and exits with its code. */
   public static void main(String[] args) {
+    if (Platform.IS_WINDOWS) {
+      System.err.println("mesh: this command needs Linux or macOS; on Windows, run it in WSL");
+      System.exit(ExitCode.SOFTWARE);
+    }
+    ApplicationLoader.install();
     Thread.currentThread().setUncaughtExceptionHandler(Main::onError);
     StandardStream.rememberSystemStreams();
     System.exit(run(NativeText.arguments(args)));

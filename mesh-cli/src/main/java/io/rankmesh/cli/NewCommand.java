@@ -11,6 +11,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -18,21 +19,23 @@ import picocli.CommandLine.Spec;
 /** {@code mesh new}. */
 @Command(
     name = "new",
-    description = "Creates a Maven project with an actor, a program that uses it, and a test.",
+    description = "Creates a Maven project with a job that computes on four ranks, and a test.",
     footer =
         "%nThe project depends on the Rankmesh libraries. In a checkout, ./mesh installs"
             + " them in the local Maven repository. A distribution does not: run `mvn install"
             + " -DskipTests` in a checkout first, or use a repository that has them.")
 final class NewCommand implements Callable<Integer> {
-  private static final List<String> FILES =
-      List.of(
-          "pom.xml",
-          "src/main/java/com/example/App.java",
-          "src/main/java/com/example/Sampler.java",
-          "src/main/resources/logback.xml",
-          "src/test/java/com/example/AppTest.java");
+  private static final List<String> COMMON = List.of("pom.xml", "src/main/resources/logback.xml");
+  private static final String APP = "src/main/java/com/example/App.java";
+  private static final String SAMPLER = "src/main/java/com/example/Sampler.java";
+  private static final String TEST = "src/test/java/com/example/AppTest.java";
 
   @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--actor",
+      description = "Create an actor and a program that uses it, instead of a job.")
+  private boolean isActor;
 
   @Parameters(
       paramLabel = "DIRECTORY",
@@ -49,10 +52,11 @@ final class NewCommand implements Callable<Integer> {
     if (Files.exists(directory)) {
       throw new IllegalArgumentException(directory + " already exists");
     }
-    for (String file : FILES) {
-      Path target = directory.resolve(file);
-      Files.createDirectories(target.getParent());
-      Files.writeString(target, template(file).replace("my-app", name));
+    copy("", COMMON, name);
+    if (isActor) {
+      copy("actor/", List.of(APP, SAMPLER, TEST), name);
+    } else {
+      copy("job/", List.of(APP, TEST), name);
     }
     spec.commandLine()
         .getOut()
@@ -60,6 +64,14 @@ final class NewCommand implements Callable<Integer> {
             "Created %s. Test it with `mvn test`, run it with `%s`.%n",
             directory, MeshCommands.DEFAULTS.line("run", directory));
     return ExitCode.OK;
+  }
+
+  private void copy(String templates, List<String> files, String name) throws IOException {
+    for (String file : files) {
+      Path target = directory.resolve(file);
+      Files.createDirectories(target.getParent());
+      Files.writeString(target, template(templates + target.getFileName()).replace("my-app", name));
+    }
   }
 
   private static String template(String file) throws IOException {

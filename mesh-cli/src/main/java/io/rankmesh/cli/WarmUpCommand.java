@@ -4,7 +4,7 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.LocalMesh;
 import io.rankmesh.TlsKeys;
 import io.rankmesh.cli.application.Application;
-import io.rankmesh.cli.application.ClassPath;
+import io.rankmesh.cli.application.ApplicationLoader;
 import io.rankmesh.cli.application.Examples;
 import io.rankmesh.cli.options.TlsOptions;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ final class WarmUpCommand implements Callable<Integer> {
     System.setProperty(TlsOptions.SETTING, TlsKeys.temporary().directory().toString());
     ConfigFactory.invalidateCaches();
     Application wordCount = Examples.wordCount();
-    ClassPath.add(wordCount.classPath());
+    ApplicationLoader.add(wordCount.classPath());
     Path file = Files.createTempFile("mesh-warm-up", ".txt");
     try (LocalMesh local = LocalMesh.start()) {
       Files.writeString(file, "a few words, a few times");
@@ -57,7 +57,8 @@ final class WarmUpCommand implements Callable<Integer> {
       ConfigFactory.invalidateCaches();
       Class<?> main =
           Thread.currentThread().getContextClassLoader().loadClass(wordCount.mainClass());
-      return new CommandLine(main).execute("--shape=host=1,slot=2", "--local", file.toString());
+      return new CommandLine(main)
+          .execute("--shape=host=1,slot=2", "--procs=local", file.toString());
     } finally {
       Files.delete(file);
     }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,23 @@ class NewCommandTest {
   }
 
   @Test
+  @DisplayName("SY-15: a new project is a job, or an actor on request")
+  void createsAJobOrAnActor() throws IOException {
+    String sources = "src/main/java/com/example";
+    Path job = directory.resolve("job");
+    Path actor = directory.resolve("actor");
+
+    Main.run("new", job.toString());
+    Main.run("new", "--actor", actor.toString());
+
+    assertThat(job.resolve(sources).toFile().list()).containsExactly("App.java");
+    assertThat(Files.readAllLines(job.resolve(sources + "/App.java")))
+        .filteredOn(line -> line.startsWith("import"))
+        .allMatch(line -> line.matches("import io\\.rankmesh(\\.compute)?\\.\\w+;"));
+    assertThat(actor.resolve(sources).toFile().list()).containsOnly("App.java", "Sampler.java");
+  }
+
+  @Test
   void leavesAnExistingDirectoryAsItIs() {
     assertThat(Main.run("new", directory.toString())).isNotZero();
     assertThat(directory).isEmptyDirectory();
@@ -38,9 +56,9 @@ class NewCommandTest {
 
   @Test
   void theCodeInItsDocumentationIsThatOfTheProject() throws IOException {
-    Path project = directory.resolve("my-app");
-    Main.run("new", project.toString());
-    try (Stream<Path> files = Files.walk(project)) {
+    Main.run("new", directory.resolve("my-app").toString());
+    Main.run("new", "--actor", directory.resolve("my-actor").toString());
+    try (Stream<Path> files = Files.walk(directory)) {
       Documentation.assertJavaIsPartOf(
           "docs/tutorial/first-program.md",
           files.filter(Files::isRegularFile).toArray(Path[]::new));

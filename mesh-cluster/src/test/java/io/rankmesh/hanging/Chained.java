@@ -95,7 +95,7 @@ public final class Chained {
         .actors(where.meshName(), Command.class)
         .at(rank)
         .ask(Integer.class, Fetch::new)
-        .within(Waiting.LIMIT)
+        .withTimeout(Waiting.LIMIT)
         .one();
   }
 

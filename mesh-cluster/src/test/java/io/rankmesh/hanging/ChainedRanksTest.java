@@ -6,14 +6,14 @@ import io.rankmesh.ActorMesh;
 import io.rankmesh.LocalMesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.admin.Activity;
-import io.rankmesh.admin.RankActivity;
 import io.rankmesh.admin.WorldStacks;
+import io.rankmesh.admin.WorldStacks.Activity;
+import io.rankmesh.admin.WorldStacks.RankActivity;
 import io.rankmesh.hanging.Chained.Command;
 import io.rankmesh.hanging.Chained.Params;
 import io.rankmesh.hanging.Chained.Step;
 import io.rankmesh.hanging.Chained.Way;
-import io.rankmesh.stacks.ActorWaits;
+import io.rankmesh.internal.stacks.ActorWaits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.SliceName;
@@ -54,11 +54,11 @@ class ChainedRanksTest {
   }
 
   private static void hang(String name, Way way, Integer... chain) {
-    WorldSpec spec = WorldSpec.named(name).shape("slot=8");
+    WorldSpec spec = WorldSpec.named(name).withShape("slot=8");
     World world = Waiting.get(local.mesh().createWorld(spec));
     ActorMesh<Command> actors =
         Waiting.get(world.spawn("worker", Chained.TYPE, new Params(way, List.of(chain))));
-    var unused = actors.ask(Integer.class, Step::new).within(Waiting.LIMIT).gather();
+    var unused = actors.ask(Integer.class, Step::new).withTimeout(Waiting.LIMIT).gather();
   }
 
   private static WorldStacks stacks(WorldId world) {

@@ -8,17 +8,17 @@ import io.rankmesh.ActorMesh;
 import io.rankmesh.LocalMesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.admin.Activity;
-import io.rankmesh.admin.Activity.State;
-import io.rankmesh.admin.AskProgress;
-import io.rankmesh.admin.RankActivity;
 import io.rankmesh.admin.WorldStacks;
+import io.rankmesh.admin.WorldStacks.Activity;
+import io.rankmesh.admin.WorldStacks.Activity.State;
+import io.rankmesh.admin.WorldStacks.AskProgress;
+import io.rankmesh.admin.WorldStacks.RankActivity;
 import io.rankmesh.hanging.Hanging.Command;
 import io.rankmesh.hanging.Hanging.Params;
 import io.rankmesh.hanging.Hanging.Step;
 import io.rankmesh.hanging.Hanging.Update;
 import io.rankmesh.hanging.Hanging.Way;
-import io.rankmesh.stacks.StackAnalysis;
+import io.rankmesh.internal.stacks.StackAnalysis;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.SliceName;
@@ -70,7 +70,7 @@ class HangingRanksTest {
     World world = Waiting.get(local.mesh().createWorld(spec));
     ActorMesh<Command> actors =
         Waiting.get(world.spawn("worker", Hanging.TYPE, new Params(way, CULPRIT, file)));
-    var unused = actors.ask(Integer.class, Step::new).within(Waiting.LIMIT).gather();
+    var unused = actors.ask(Integer.class, Step::new).withTimeout(Waiting.LIMIT).gather();
     return actors;
   }
 
@@ -78,7 +78,7 @@ class HangingRanksTest {
     boolean sharesLock = // then one host sees all
         Set.of(Way.LOCK, Way.FORGOTTEN_LOCK, Way.FORGOTTEN_PERMIT).contains(way);
     return WorldSpec.named(way.name().toLowerCase(Locale.ROOT))
-        .shape(sharesLock ? "slot=8" : "host=2,slot=4");
+        .withShape(sharesLock ? "slot=8" : "host=2,slot=4");
   }
 
   /** Waits until the first activity of a world is that of the culprit, and fits. */
@@ -179,7 +179,7 @@ class HangingRanksTest {
   @Test
   @DisplayName("a thread that an actor has started is reported for the world of this actor")
   void namesTheWorldOfAThread() {
-    WorldSpec other = WorldSpec.named("other").shape("host=2,slot=4");
+    WorldSpec other = WorldSpec.named("other").withShape("host=2,slot=4");
     Chained.Params params = new Chained.Params(Chained.Way.BLOCKING, List.of(0));
     Waiting.get(Waiting.get(local.mesh().createWorld(other)).spawn("worker", Chained.TYPE, params));
 
@@ -191,7 +191,7 @@ class HangingRanksTest {
   @Test
   @DisplayName("a rank without actors reports how its last actor terminated")
   void tellsHowTheLastActorHasEnded() {
-    WorldSpec spec = WorldSpec.named("ended").shape("slot=2");
+    WorldSpec spec = WorldSpec.named("ended").withShape("slot=2");
     ActorMesh<Command> actors = ask(spec, Way.NOT_AT_ALL, "");
 
     Waiting.get(actors.at(1).stop());
@@ -251,7 +251,7 @@ class HangingRanksTest {
   @Test
   @DisplayName("the requests of the mesh to its agents do not displace recent asks")
   void keepsAnAskAfterManyRequestsToAgents() {
-    WorldSpec spec = WorldSpec.named("recent").shape("slot=1");
+    WorldSpec spec = WorldSpec.named("recent").withShape("slot=1");
     World world = Waiting.get(local.mesh().createWorld(spec));
     Params params = new Params(Way.NOT_AT_ALL, CULPRIT, "");
     ActorMesh<Command> actors = Waiting.get(world.spawn("worker", Hanging.TYPE, params));
@@ -269,11 +269,11 @@ class HangingRanksTest {
   @Test
   @DisplayName("a rank in an endless loop is named, also in a JVM of its own")
   void namesTheRankInALoop() {
-    WorldSpec two = WorldSpec.named("loop").shape("slot=2").jvm();
+    WorldSpec two = WorldSpec.named("loop").withShape("slot=2").withJvmProcs();
     World world = Waiting.get(local.mesh().createWorld(two));
     ActorMesh<Command> actors =
         Waiting.get(world.spawn("worker", Hanging.TYPE, new Params(Way.LOOP, 1, "")));
-    var unused = actors.ask(Integer.class, Step::new).within(Waiting.LIMIT).gather();
+    var unused = actors.ask(Integer.class, Step::new).withTimeout(Waiting.LIMIT).gather();
 
     RankActivity first = first(Way.LOOP, RankSet.range(1, 2), actor -> actor.state() == State.BUSY);
 
@@ -300,13 +300,13 @@ class HangingRanksTest {
   @Test
   @DisplayName("an actor that falls behind with short handlers has frames in each report")
   void showsTheFramesOfAFloodedActor() {
-    flood(WorldSpec.named("flood").shape("slot=2"));
+    flood(WorldSpec.named("flood").withShape("slot=2"));
   }
 
   @Test
   @DisplayName("a flooded actor has frames, also in a JVM of its own")
   void showsTheFramesOfAFloodedJvm() {
-    flood(WorldSpec.named("floodedjvm").shape("slot=1").jvm());
+    flood(WorldSpec.named("floodedjvm").withShape("slot=1").withJvmProcs());
   }
 
   private static void flood(WorldSpec spec) {
@@ -331,7 +331,7 @@ class HangingRanksTest {
   void describesPrograms() {
     String script =
         "echo step $RANK; if [ $RANK = 1 ]; then exec sleep 1000; else exec cat /dev/zero >/dev/null; fi";
-    WorldSpec spec = WorldSpec.named("scripts").shape("slot=3").program("sh", "-c", script);
+    WorldSpec spec = WorldSpec.named("scripts").withShape("slot=3").withProgram("sh", "-c", script);
     Waiting.get(local.mesh().createWorld(spec));
 
     RankActivity first =
@@ -355,7 +355,8 @@ class HangingRanksTest {
   @DisplayName("a program that was suspended needs attention")
   void findsSuspendedPrograms() {
     String script = "if [ $RANK = 1 ]; then kill -STOP $$; fi; exec sleep 1000";
-    WorldSpec spec = WorldSpec.named("suspended").shape("slot=3").program("sh", "-c", script);
+    WorldSpec spec =
+        WorldSpec.named("suspended").withShape("slot=3").withProgram("sh", "-c", script);
     Waiting.get(local.mesh().createWorld(spec));
 
     Waiting.until(

@@ -3,6 +3,14 @@ package io.rankmesh.compute;
 import akka.Done;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.compute.Communicator.Message;
+import io.rankmesh.internal.compute.collective.Call;
+import io.rankmesh.internal.compute.collective.Endpoint;
+import io.rankmesh.internal.compute.collective.Group;
+import io.rankmesh.internal.compute.collective.GroupCommunicator;
+import io.rankmesh.internal.compute.collective.Operations;
+import io.rankmesh.internal.compute.collective.Packet;
+import io.rankmesh.internal.compute.graph.GraphCodec;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +45,7 @@ public final class AsyncCommunicator implements AutoCloseable {
     this.endpoint = endpoint;
     this.operations = operations;
     this.group = group;
-    this.blocking = new Communicator(endpoint, group, Optional.empty());
+    this.blocking = new GroupCommunicator(endpoint, group, Optional.empty());
   }
 
   /**
@@ -45,9 +53,10 @@ public final class AsyncCommunicator implements AutoCloseable {
    * any time. It is closed when the actor terminates.
    *
    * @param name equal on all members; an actor can use a name only once
+   * @throws IllegalStateException if {@code mesh.host.accept-code} does not allow code on this node
    */
   public static AsyncCommunicator open(ActorSystem<?> system, SpawnContext spawn, String name) {
-    Endpoint endpoint = Endpoint.open(system, spawn, name, false);
+    Endpoint endpoint = Endpoint.open(system, spawn, GraphCodec.of(system), name, false);
     Group group = Group.of(spawn.members(), spawn.rank());
     return new AsyncCommunicator(endpoint, new Operations(endpoint, spawn.runtime()), group);
   }

@@ -1,8 +1,8 @@
 package io.rankmesh.compute;
 
+import io.rankmesh.internal.compute.collective.Ranges;
 import java.lang.reflect.Array;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -56,10 +56,10 @@ public final class Blocks {
    * @throws IllegalArgumentException if the counts do not add up to the length of the array
    */
   public static <A> List<A> split(A array, int[] counts) {
-    int[] bounds = bounds(Array.getLength(array), counts);
+    int[] bounds = Ranges.bounds(Array.getLength(array), counts);
     List<A> blocks = new ArrayList<>(counts.length);
     for (int block = 0; block < counts.length; block++) {
-      blocks.add(copy(array, bounds[block], bounds[block + 1]));
+      blocks.add(Ranges.copy(array, bounds[block], bounds[block + 1]));
     }
     return blocks;
   }
@@ -76,38 +76,12 @@ public final class Blocks {
           "there are no blocks to concatenate; only the root of a gather gets any");
     }
     long length = blocks.stream().mapToLong(Array::getLength).sum();
-    A whole = newLike(blocks.get(0), Math.toIntExact(length));
+    A whole = Ranges.newLike(blocks.get(0), Math.toIntExact(length));
     int at = 0;
     for (A block : blocks) {
       System.arraycopy(block, 0, whole, at, Array.getLength(block));
       at += Array.getLength(block);
     }
     return whole;
-  }
-
-  /** Returns the start of each block, and then the end of the last. */
-  static int[] bounds(int length, int[] counts) {
-    if (IntStream.of(counts).anyMatch(count -> count < 0)
-        || IntStream.of(counts).asLongStream().sum() != length) {
-      throw new IllegalArgumentException(
-          "the counts %s do not divide an array of %s elements"
-              .formatted(Arrays.toString(counts), length));
-    }
-    int[] bounds = new int[counts.length + 1];
-    for (int block = 0; block < counts.length; block++) {
-      bounds[block + 1] = bounds[block] + counts[block];
-    }
-    return bounds;
-  }
-
-  static <A> A copy(A array, int from, int to) {
-    A copy = newLike(array, to - from);
-    System.arraycopy(array, from, copy, 0, to - from);
-    return copy;
-  }
-
-  @SuppressWarnings("unchecked") // the new array has the class of the given one
-  private static <A> A newLike(A array, int length) {
-    return (A) Array.newInstance(array.getClass().getComponentType(), length);
   }
 }

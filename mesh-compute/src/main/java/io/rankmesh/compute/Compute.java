@@ -3,25 +3,32 @@ package io.rankmesh.compute;
 import static java.util.Objects.requireNonNull;
 
 import akka.Done;
-import akka.actor.typed.DispatcherSelector;
-import io.rankmesh.MeshException;
+import akka.NotUsed;
+import akka.stream.javadsl.Flow;
 import io.rankmesh.WorldSlice;
-import io.rankmesh.WorldSpec;
-import io.rankmesh.actor.ValueCodec;
+import io.rankmesh.internal.client.UnfinishedWork;
+import io.rankmesh.internal.compute.code.CodeServer;
+import io.rankmesh.internal.compute.code.CodeServer.Prepared;
+import io.rankmesh.internal.compute.graph.GraphCodec;
+import io.rankmesh.internal.compute.job.JobLaunch;
+import io.rankmesh.internal.compute.job.JobMember;
+import io.rankmesh.internal.compute.task.ProgressBar;
+import io.rankmesh.internal.compute.task.TaskMap;
 import io.rankmesh.topology.ValueMesh;
+import java.io.Serializable;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
- * Runs functions on the ranks of a world or slice. Immutable; no method blocks. Several jobs can
- * run on the same ranks at a time.
+ * Runs functions on the ranks of a world or slice. Immutable. No method waits for the ranks.
+ * Several jobs can run on the same ranks at a time.
  *
  * <pre>{@code
  * ValueMesh<Integer> sums =
@@ -31,34 +38,69 @@ import java.util.function.Function;
 public final class Compute {
   private final WorldSlice ranks;
   private final Optional<Path> checkpoints;
-  private final ValueCodec codec;
+  private final boolean isOrdered;
+  private final Consumer<TaskProgress> listener;
 
-  private Compute(WorldSlice ranks, Optional<Path> checkpoints) {
+  private Compute(
+      WorldSlice ranks,
+      Optional<Path> checkpoints,
+      boolean isOrdered,
+      Consumer<TaskProgress> listener) {
     this.ranks = ranks;
     this.checkpoints = checkpoints;
-    this.codec = ValueCodec.of(ranks.system());
+    this.isOrdered = isOrdered;
+    this.listener = listener;
   }
 
   /** Returns a runner for these ranks. Within a job, they are numbered from 0. */
   public static Compute on(WorldSlice ranks) {
-    return new Compute(ranks, Optional.empty());
+    return new Compute(ranks, Optional.empty(), true, progress -> {});
   }
 
   /**
-   * Returns a copy whose jobs keep {@linkplain RankContext#checkpoint checkpoints} in a directory.
-   * If such a job loses a rank and the world {@linkplain WorldSpec#respawn() restarts it}, or a
-   * rank is restarted or moved on request, the function is called again on all ranks.
+   * Returns a copy that can resume its work from a directory, which is created if necessary.
    *
-   * @param directory is created if necessary. All ranks must see it under the same absolute path. A
-   *     job takes it over from any earlier one, and leaves its last two checkpoints in it.
+   * <p>A job keeps its last two {@linkplain RankContext#checkpoint checkpoints} there, and takes
+   * the directory over from any earlier one. All ranks must see it under the same absolute path. If
+   * the job loses a rank and the world {@linkplain WorldSpec#withRespawn() restarts it}, or a rank
+   * is restarted or moved on request, the function is called again on all ranks.
+   *
+   * <p>A {@linkplain #map map} stores its results there, on this node. A later run yields them
+   * without computing them, and fails with {@link CheckpointException} at the first item that has
+   * changed. Give each map its own directory.
    */
-  public Compute checkpoints(Path directory) {
-    return new Compute(ranks, Optional.of(directory.toAbsolutePath()));
+  public Compute withCheckpoints(Path directory) {
+    return new Compute(
+        ranks, Optional.of(directory.toAbsolutePath().normalize()), isOrdered, listener);
+  }
+
+  /**
+   * Returns a copy whose maps may yield results in any order, so that a slow item holds back no
+   * others. Maps with checkpoints keep the order.
+   */
+  public Compute withUnorderedResults() {
+    return new Compute(ranks, checkpoints, false, listener);
+  }
+
+  /**
+   * Returns a copy whose maps report their progress.
+   *
+   * @param progress called at most ten times per second, and before the results end; must not block
+   */
+  public Compute withProgressListener(Consumer<TaskProgress> progress) {
+    return new Compute(ranks, checkpoints, isOrdered, requireNonNull(progress, "progress"));
+  }
+
+  /** Returns a copy whose maps draw a progress bar on stderr, if this JVM runs in a terminal. */
+  public Compute withProgressBar() {
+    return ProgressBar.isOnTerminal()
+        ? withProgressListener(listener.andThen(new ProgressBar(System.err)))
+        : this;
   }
 
   /**
    * Calls a function on every rank, each on a thread of its own, and with its own copy of the
-   * captured values.
+   * captured values. Waits for ranks that are being restarted.
    *
    * <p>If a rank fails, the communication of the others throws, and a second later their threads
    * are interrupted. Cancelling the future interrupts them immediately. A function that neither
@@ -69,94 +111,42 @@ public final class Compute {
    *     be started or the world is stopped.
    * @throws IllegalArgumentException if the function or a captured value can't be serialized; names
    *     its type
+   * @throws IllegalStateException if {@code mesh.host.accept-code} does not allow code on this node
    */
   @SuppressWarnings("unchecked") // the function has returned an R
   public <R> CompletableFuture<ValueMesh<R>> run(RankFunction<R> function) {
     return start(
-        Closure.of(function, codec),
+        function,
         true,
-        results ->
+        (codec, results) ->
             ValueMesh.of(
                 results.size(), index -> (R) codec.deserialize(results.get(index), Object.class)));
   }
 
   /** Calls a function without a result on every rank, as {@link #run} does. */
   public CompletableFuture<Done> execute(RankProcedure procedure) {
-    return start(Closure.of(procedure, codec), false, results -> Done.getInstance());
-  }
-
-  private <T> CompletableFuture<T> start(
-      Closure function, boolean hasResult, Function<List<byte[]>, T> read) {
-    JobMember.Params params =
-        new JobMember.Params(function, hasResult, checkpoints.map(Path::toString));
-    CompletableFuture<List<byte[]>> results = JobLaunch.start(ranks, params);
-    return forCaller(results, read);
-  }
-
-  /** Maps items as {@link #map(Iterable, TaskFunction, Consumer)} does, without a listener. */
-  public <T, R> CompletableFuture<List<TaskResult<R>>> map(
-      Iterable<T> items, TaskFunction<? super T, R> function) {
-    return map(items, function, progress -> {});
-  }
-
-  /**
-   * Calls a function for each item, on whichever rank is free. A rank runs one task at a time, with
-   * its own copy of the captured values. Cancelling the future interrupts the tasks.
-   *
-   * <p>The tasks of a lost rank are retried on the others. An item fails if it has lost its rank
-   * three times, not counting restarts, moves and drains. A task that throws is not retried.
-   *
-   * @param items are serialized only when it is their turn, so do not modify them until the end
-   * @param listener called at most ten times per second, and at the end, before the future
-   *     completes. The calls do not overlap, and may block.
-   * @return one result for each item, in their order. Does not fail: if no rank is left or the
-   *     world is stopped, the unfinished items do.
-   * @throws IllegalArgumentException if the function or a captured value can't be serialized; names
-   *     its type
-   */
-  public <T, R> CompletableFuture<List<TaskResult<R>>> map(
-      Iterable<T> items, TaskFunction<? super T, R> function, Consumer<TaskProgress> listener) {
-    TaskFarm.Work<R> work =
-        new TaskFarm.Work<>(
-            ranks,
-            "map-" + UUID.randomUUID().toString().substring(0, 8),
-            Closure.of(requireNonNull(function, "function"), codec),
-            scheduler(items),
-            requireNonNull(listener, "listener"),
-            new CompletableFuture<>());
-    ranks
-        .system()
-        .systemActorOf(TaskFarm.create(work), "mesh-" + work.name(), DispatcherSelector.blocking());
-    return forCaller(work.results(), results -> results);
-  }
-
-  @SuppressWarnings("unchecked") // the function has returned an R
-  private <R> TaskScheduler<R> scheduler(Iterable<?> items) {
-    List<Object> copy = new ArrayList<>();
-    items.forEach(copy::add);
-    return new TaskScheduler<>(
-        copy.size(),
-        ranks.slice().baseRanks().mapToObj(ranks.id()::proc).toList(),
-        index -> serializeItem(copy.get(index)),
-        result -> (R) codec.deserialize(result, Object.class));
-  }
-
-  private byte[] serializeItem(Object item) {
-    if (item == null) {
-      throw new IllegalArgumentException("null can't be sent; use Optional.empty()");
-    }
-    return codec.serialize(item);
+    return start(procedure, false, (codec, results) -> Done.getInstance());
   }
 
   /**
    * Completes on the default executor of CompletableFuture, so that the caller's stages run on no
-   * actor's thread. Cancels the source if the caller completes the future first.
+   * actor's thread. Stops the job if the caller completes the future first.
    */
-  private static <S, T> CompletableFuture<T> forCaller(
-      CompletableFuture<S> source, Function<S, T> read) {
+  private <T> CompletableFuture<T> start(
+      Object function, boolean hasResult, BiFunction<GraphCodec, List<byte[]>, T> read) {
+    Prepared prepared = prepare(function);
     CompletableFuture<T> result = new CompletableFuture<>();
-    source
-        .thenApplyAsync(read)
+    CodeServer.get(ranks.system()).begin(prepared, result);
+    CompletableFuture<List<byte[]>> job =
+        JobLaunch.start(
+            ranks,
+            new JobMember.Params(prepared.closure(), hasResult, checkpoints.map(Path::toString)));
+    UnfinishedWork.get(ranks.system())
+        .add(
+            job,
+            ranks
+                + ": the mesh is closing before a job has finished; wait for its future, such as with join()");
+    job.thenApplyAsync(results -> read.apply(prepared.codec(), results))
         .whenCompleteAsync(
             (value, failure) -> {
               if (failure == null) {
@@ -166,7 +156,84 @@ public final class Compute {
                     failure instanceof CompletionException ? failure.getCause() : failure);
               }
             });
-    result.whenComplete((value, failure) -> source.cancel(false));
+    result.whenComplete((value, failure) -> job.cancel(false));
     return result;
   }
+
+  /**
+   * Calls a function for each item, on whichever rank is free. A rank runs one task at a time, with
+   * its own copy of the captured values.
+   *
+   * <p>The map starts when the first result is requested. It reads ahead, on another thread, by at
+   * most 4,000 items for each rank or about 16 MiB. Close the returned stream if you do not consume
+   * all of it; that interrupts the tasks.
+   *
+   * <p>The tasks of a lost rank are retried on the others. An item fails if it has lost its rank
+   * three times, not counting restarts, moves and drains. A task that throws is not retried.
+   *
+   * @param items not closed by the map
+   * @return the results, in the order of the items. At the first item that has failed, the stream
+   *     throws its {@linkplain TaskResult.Failure#error error}.
+   * @throws IllegalArgumentException as {@link #run}
+   * @throws IllegalStateException as {@link #run}, or if another function has used the checkpoint
+   *     directory on this node
+   */
+  public <T, R> Stream<R> map(Stream<T> items, TaskFunction<? super T, R> function) {
+    return this.<T, R>taskMap(function).stream(items, TaskResult::orThrow);
+  }
+
+  /**
+   * Maps items as {@link #map} does, but goes on after those that fail. The stream throws only if
+   * the whole map can't continue, such as when a {@link RankLocal} can't be created.
+   */
+  public <T, R> Stream<TaskResult<R>> tryMap(Stream<T> items, TaskFunction<? super T, R> function) {
+    return this.<T, R>taskMap(function).stream(items, result -> result);
+  }
+
+  /** Returns {@link #tryMap} as a flow of Akka Streams. */
+  public <T, R> Flow<T, TaskResult<R>, NotUsed> flow(TaskFunction<T, R> function) {
+    return this.<T, R>taskMap(function).flow();
+  }
+
+  private <T, R> TaskMap<T, R> taskMap(TaskFunction<? super T, R> function) {
+    Prepared prepared = prepare(function);
+    checkpoints.ifPresent(directory -> CodeServer.get(ranks.system()).reserve(directory, prepared));
+    return new TaskMap<>(
+        ranks, prepared, checkpoints, isOrdered || checkpoints.isPresent(), listener);
+  }
+
+  private Prepared prepare(Object function) {
+    return CodeServer.get(ranks.system()).prepare(requireNonNull(function, "function"));
+  }
+
+  /** A {@link RankFunction} without a result, for {@link Compute#execute}. */
+  @FunctionalInterface
+  public interface RankProcedure extends Serializable {
+    /** Does the work of one rank. May block. */
+    void run(RankContext rank) throws Exception;
+  }
+
+  /**
+   * A function that {@link Compute#map} calls for each item. It is sent like a {@link
+   * RankFunction}.
+   *
+   * @param <T> type of the items
+   * @param <R> type of the results
+   */
+  @FunctionalInterface
+  public interface TaskFunction<T, R> extends Serializable {
+    /**
+     * Computes the result of one item, which must not be null. May block, and may be called again
+     * for the same item if a rank is lost.
+     */
+    R apply(TaskContext rank, T item) throws Exception;
+  }
+
+  /**
+   * The progress of a {@link Compute#map}, in items.
+   *
+   * @param completed items that have a result, including the failed and the stored ones
+   * @param total empty until the end, unless the input is a stream of known size
+   */
+  public record TaskProgress(long completed, long failed, OptionalLong total) {}
 }

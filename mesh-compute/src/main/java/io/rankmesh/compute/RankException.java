@@ -10,9 +10,14 @@ public final class RankException extends RuntimeException {
 
   private final int rank;
 
-  RankException(String message, Fault fault) {
-    super(message, fault.thrown().map(Thrown::toException).orElse(null));
-    this.rank = fault.rank();
+  /**
+   * Creates the failure of a rank.
+   *
+   * @param cause null unless the rank has thrown an exception
+   */
+  public RankException(String message, int rank, RemoteException cause) {
+    super(message, cause);
+    this.rank = rank;
   }
 
   /** Returns the rank at fault, as numbered in its world. */

@@ -9,7 +9,13 @@ public final class RemoteException extends RuntimeException {
 
   private final String className;
 
-  RemoteException(String className, String text, RemoteException cause) {
+  /**
+   * Creates the copy of an exception.
+   *
+   * @param text its {@code toString}
+   * @param cause may be null
+   */
+  public RemoteException(String className, String text, RemoteException cause) {
     super(text, cause);
     this.className = className;
   }

@@ -2,7 +2,7 @@ package io.rankmesh.compute;
 
 import io.rankmesh.MeshException;
 
-/** The result of one item of a {@link Compute#map}: a value or an error. */
+/** The result of one item of a {@link Compute#tryMap}: a value or an error. */
 public sealed interface TaskResult<R> {
   /** Returns the value, or throws the {@linkplain Failure#error error}. */
   R orThrow();
@@ -20,7 +20,8 @@ public sealed interface TaskResult<R> {
    *
    * @param error a {@link RankException} if the function threw, its result could not be sent, or
    *     the item has lost its rank too often; an IllegalArgumentException if the item is null or
-   *     can't be serialized; a {@link MeshException} if the map ended before the item was finished
+   *     can't be serialized, or its result can't be deserialized; a {@link MeshException} if the
+   *     map ended before the item was finished
    */
   record Failure<R>(RuntimeException error) implements TaskResult<R> {
     @Override

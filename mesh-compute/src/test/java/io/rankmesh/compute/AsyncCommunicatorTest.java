@@ -12,11 +12,11 @@ import io.rankmesh.Ownership;
 import io.rankmesh.World;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.actor.ActorRuntime.PeerProgress;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.actor.PeerProgress;
 import io.rankmesh.actor.SpawnContext;
-import io.rankmesh.admin.ActorProgress;
+import io.rankmesh.admin.WorldStacks.ActorProgress;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
@@ -106,13 +106,12 @@ class AsyncCommunicatorTest {
 
   @BeforeAll
   static void createWorld(TestMesh mesh) {
-    world = mesh.world(WorldSpec.named("w").shape("slot=4").procsPerHost(2));
+    world = mesh.world(WorldSpec.named("w").withShape("slot=4").withProcsPerHost(2));
   }
 
   private static ActorMesh<Command> spawn(WorldSlice ranks, String name) {
-    ActorMesh<Command> actors = get(ranks.spawn(name, TYPE, "", Ownership.continueOnFailure()));
-    actors.onFailure(expected -> {});
-    return actors;
+    Ownership quiet = Ownership.continueOnFailure().withFailureListener(expected -> {});
+    return get(ranks.spawn(name, TYPE, "", quiet));
   }
 
   private static List<String> sums(ActorMesh<Command> actors) {

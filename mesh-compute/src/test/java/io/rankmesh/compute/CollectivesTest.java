@@ -7,7 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.admin.LinkStats;
+import io.rankmesh.admin.MeshLinks.LinkStats;
+import io.rankmesh.compute.Communicator.Message;
+import io.rankmesh.compute.Compute.RankProcedure;
+import io.rankmesh.internal.compute.collective.Collective;
+import io.rankmesh.internal.compute.collective.Matching;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import io.rankmesh.topology.Selection;
@@ -38,7 +42,7 @@ class CollectivesTest {
 
   @BeforeAll
   static void createWorld(TestMesh mesh) {
-    world = mesh.world(WorldSpec.named("collectives").shape("slot=8").procsPerHost(4));
+    world = mesh.world(WorldSpec.named("collectives").withShape("slot=8").withProcsPerHost(4));
   }
 
   /** Runs on the last ranks, so that a slice has other numbers than the world. */
@@ -88,6 +92,23 @@ class CollectivesTest {
             assertEqual(uneven, rank.index() == root ? sum(size, length) : new long[0]);
           }
         });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {32, 77, 130})
+  void combinesInRankOrderInLargeGroups(int size, TestMesh mesh) {
+    World large = mesh.world("slot=" + size);
+    List<Integer> all = IntStream.range(0, size).boxed().toList();
+
+    get(
+        Compute.on(large)
+            .execute(
+                rank -> {
+                  assertEqual(rank.allReduce(data(rank.index(), 5), Op.SUM), sum(size, 5));
+                  assertThat(rank.allGather(rank.index())).isEqualTo(all);
+                  assertThat(rank.broadcast(rank.index(), size - 1)).isEqualTo(size - 1);
+                }));
+    get(large.stop());
   }
 
   @ParameterizedTest
@@ -219,7 +240,7 @@ class CollectivesTest {
   @Test
   @DisplayName("each of 64 ranks sends about twice a large array, and nothing within its node")
   void sendsTwiceTheArray(TestMesh mesh) {
-    World wide = mesh.world(WorldSpec.named("wide").shape("host=2,slot=32"));
+    World wide = mesh.world(WorldSpec.named("wide").withShape("host=2,slot=32"));
     int length = 1 << 20;
     RankProcedure allReduce = rank -> rank.allReduce(new byte[length], Op.SUM);
 

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
@@ -20,6 +19,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -48,11 +48,9 @@ class ComputeTest {
     }
   }
 
-  record Holder(RankFunction<Integer> lambda) implements MeshSerializable {}
-
   @BeforeAll
   static void createWorld(TestMesh mesh) {
-    world = mesh.world(WorldSpec.named("w").shape("row=2,column=2").procsPerHost(4));
+    world = mesh.world(WorldSpec.named("w").withShape("row=2,column=2").withProcsPerHost(4));
   }
 
   @BeforeEach
@@ -73,6 +71,29 @@ class ComputeTest {
     Compute column = Compute.on(world.slice("column", 1));
     assertThat(get(column.run(RankContext::index)).values()).containsExactly(0, 1);
     assertThat(get(column.run(rank -> "" + rank.proc())).values()).containsExactly("w[1]", "w[3]");
+  }
+
+  @Test
+  void runsTheExampleOfState() {
+    Compute compute = Compute.on(world);
+    List<Double> moments = new ArrayList<>();
+
+    RankLocal<double[]> part = RankLocal.of(rank -> load(rank.index(), rank.size()));
+    for (int power = 1; power <= 3; power++) {
+      int p = power;
+      moments.add(
+          compute.run(rank -> rank.allReduce(sum(part.get(rank), p), Op.SUM)).join().get(0));
+    }
+
+    assertThat(moments).containsExactly(28.0, 140.0, 784.0);
+  }
+
+  private static double[] load(int index, int size) {
+    return new double[] {index, index + size};
+  }
+
+  private static double sum(double[] numbers, int power) {
+    return Arrays.stream(numbers).map(number -> Math.pow(number, power)).sum();
   }
 
   @Test
@@ -129,20 +150,42 @@ class ComputeTest {
     Compute compute = Compute.on(world);
     Thread thread = Thread.currentThread();
     IntSupplier plain = () -> 1;
-    Holder holder = new Holder(rank -> 1);
 
     assertThatIllegalArgumentException()
         .isThrownBy(() -> compute.run(rank -> thread.getName()))
-        .withMessageContainingAll("captures a value that can't be sent", "java.lang.Thread");
+        .withMessageContainingAll("cannot serialize", "java.lang.Thread");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> compute.run(rank -> field))
-        .withMessageContainingAll(ComputeTest.class.getName(), "enclosing object");
+        .withMessageContainingAll(ComputeTest.class.getName(), "encloses a lambda");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> compute.run(rank -> plain.getAsInt()))
         .withMessageContaining("java.util.function.IntSupplier");
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> compute.run(rank -> holder.lambda().apply(rank)))
-        .withMessageContainingAll("Holder", "a lambda of type " + RankFunction.class.getName());
+  }
+
+  @Test
+  void reducesMatricesInPlace() {
+    var results =
+        get(
+            Compute.on(world)
+                .run(
+                    rank -> {
+                      double[][] sums = {{1, rank.index()}, {2}};
+                      int[][][] atRoot = {{{rank.index()}}};
+                      rank.allReduce(sums, Op.SUM);
+                      rank.reduce(atRoot, Op.MAX, 0);
+                      return Arrays.deepToString(new Object[] {sums, atRoot});
+                    }));
+
+    assertThat(results.values())
+        .startsWith("[[[4.0, 6.0], [8.0]], [[[3]]]]", "[[[4.0, 6.0], [8.0]], [[[1]]]]");
+    assertThat(
+            failureOf(
+                Compute.on(world)
+                    .run(
+                        rank ->
+                            rank.allReduce(
+                                rank.index() == 0 ? new int[2][3] : new int[3][2], Op.SUM))))
+        .hasMessageContainingAll("int[2][3]", "int[3][2]");
   }
 
   private static void barrierOrRecord(RankContext rank) {
@@ -185,7 +228,7 @@ class ComputeTest {
   @Test
   @DisplayName("CO-6: a killed rank fails the collectives of the others, with its name")
   void reportsALostRank(TestMesh mesh) {
-    World doomed = mesh.world(WorldSpec.named("doomed").shape("slot=3"));
+    World doomed = mesh.world(WorldSpec.named("doomed").withShape("slot=3"));
     CompletableFuture<?> job =
         Compute.on(doomed)
             .execute(
@@ -242,7 +285,7 @@ class ComputeTest {
 
   @Test
   void namesOnlyTheRequestedRankInTheStacks(TestMesh mesh) {
-    World hanging = mesh.world(WorldSpec.named("hanging").shape("slot=2"));
+    World hanging = mesh.world(WorldSpec.named("hanging").withShape("slot=2"));
     CompletableFuture<?> job =
         Compute.on(hanging)
             .execute(
@@ -299,7 +342,7 @@ class ComputeTest {
   @DisplayName("a world that is stopped after a failed job has failed, unless one succeeds")
   void recordsTheResultOfTheLastJob(TestMesh mesh) {
     for (boolean retries : List.of(false, true)) {
-      World own = mesh.world(WorldSpec.named("last").shape("slot=2"));
+      World own = mesh.world(WorldSpec.named("last").withShape("slot=2"));
       var failing = Compute.on(own).run(rank -> 1 / (1 - rank.index()));
       assertThatThrownBy(() -> get(failing)).isInstanceOf(RankException.class);
       if (retries) {

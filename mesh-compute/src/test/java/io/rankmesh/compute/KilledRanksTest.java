@@ -37,10 +37,11 @@ class KilledRanksTest {
   @DisplayName("CO-10, CO-11: after kills during checkpoints, all ranks restore the last committed")
   void survivesKillsDuringCheckpoints(TestMesh mesh) {
     World world =
-        mesh.world(WorldSpec.named("busy").shape("slot=3").respawn(KILLS, Duration.ofHours(1)));
+        mesh.world(
+            WorldSpec.named("busy").withShape("slot=3").withRespawn(KILLS, Duration.ofHours(1)));
     CompletableFuture<?> job =
         Compute.on(world)
-            .checkpoints(directory)
+            .withCheckpoints(directory)
             .execute(
                 rank -> {
                   int number = rank.restore(Integer.class).orElse(0);
@@ -68,12 +69,13 @@ class KilledRanksTest {
   @Test
   @DisplayName("CO-11: after two processes are killed, the third stays, and the result is the same")
   void survivesKilledProcesses(TestMesh mesh) {
-    World world = mesh.world(WorldSpec.named("jvms").shape("slot=3").jvm().respawn());
+    World world =
+        mesh.world(WorldSpec.named("jvms").withShape("slot=3").withJvmProcs().withRespawn());
     List<Long> pids = world.procs().stream().map(ProcInfo::pid).toList();
     RankFunction<Integer> undisturbed = rank -> Relaxation.run(rank, LARGE, 10, step -> {});
     CompletableFuture<ValueMesh<Integer>> job =
         Compute.on(world)
-            .checkpoints(directory.resolve("job"))
+            .withCheckpoints(directory.resolve("job"))
             .run(
                 rank ->
                     Relaxation.run(
@@ -91,7 +93,8 @@ class KilledRanksTest {
     mesh.kill(world, 2);
 
     assertThat(get(job))
-        .isEqualTo(get(Compute.on(world).checkpoints(directory.resolve("other")).run(undisturbed)));
+        .isEqualTo(
+            get(Compute.on(world).withCheckpoints(directory.resolve("other")).run(undisturbed)));
     assertThat(world.procs()).map(ProcInfo::pid).containsOnlyOnce(pids.get(1));
 
     assertAllLearnTheExitCode(world);

@@ -22,7 +22,7 @@ class LongLoopTest {
   void aGarbageCollectionDoesNotWaitForTheEndOfANumericLoop() {
     String defaults = ConfigFactory.defaultReference().getList(OPTIONS).render();
     try (TestMesh mesh = TestMesh.start(1, OPTIONS + " = " + defaults)) {
-      World world = mesh.world(WorldSpec.named("loop").jvm());
+      World world = mesh.world(WorldSpec.named("loop").withJvmProcs());
 
       int done = Waiting.get(Compute.on(world).run(rank -> collectDuringALoop())).get(0);
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.compute.Compute.RankProcedure;
+import io.rankmesh.internal.compute.collective.Matching;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import java.util.List;
@@ -23,7 +25,7 @@ class MismatchTest {
 
   @BeforeAll
   static void createWorld(TestMesh mesh) {
-    world = mesh.world(WorldSpec.named("w").shape("row=2,column=3").procsPerHost(6));
+    world = mesh.world(WorldSpec.named("w").withShape("row=2,column=3").withProcsPerHost(6));
   }
 
   private static CompletableFuture<?> start(int odd, RankProcedure ofOdd, RankProcedure ofOthers) {

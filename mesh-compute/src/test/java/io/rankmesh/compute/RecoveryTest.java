@@ -6,15 +6,19 @@ import static io.rankmesh.compute.Relaxation.SMALL;
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Props;
-import io.rankmesh.ActorMesh;
 import io.rankmesh.Ownership;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.actor.ValueCodec;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.compute.Relaxation.State;
+import io.rankmesh.internal.compute.code.CodeServer;
+import io.rankmesh.internal.compute.graph.GraphCodec;
+import io.rankmesh.internal.compute.job.Job;
+import io.rankmesh.internal.compute.job.JobMember;
+import io.rankmesh.internal.compute.job.JobState;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
@@ -41,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Jobs that lose ranks in this JVM. */
 @MeshTest
 class RecoveryTest {
-  private static final WorldSpec WORLD = WorldSpec.named("w").shape("slot=3");
+  private static final WorldSpec WORLD = WorldSpec.named("w").withShape("slot=3");
   private static final Duration HOUR = Duration.ofHours(1);
   private static final int STEPS = 6;
 
@@ -75,7 +79,7 @@ class RecoveryTest {
   }
 
   private Compute compute() {
-    return Compute.on(world).checkpoints(directory.resolve("job"));
+    return Compute.on(world).withCheckpoints(directory.resolve("job"));
   }
 
   /** Starts a job whose victim blocks in attempt i before step {@code blocksAt[i - 1]}. */
@@ -106,7 +110,7 @@ class RecoveryTest {
 
   private void assertUndisturbed(CompletableFuture<ValueMesh<Integer>> job, int length) {
     ValueMesh<Integer> results = get(job);
-    Compute again = Compute.on(world).checkpoints(directory.resolve("undisturbed"));
+    Compute again = Compute.on(world).withCheckpoints(directory.resolve("undisturbed"));
     assertThat(results)
         .isEqualTo(get(again.run(rank -> Relaxation.run(rank, length, STEPS, step -> {}))));
   }
@@ -147,7 +151,7 @@ class RecoveryTest {
   @Test
   @DisplayName("CO-11: all ranks resume from the last checkpoint, or the start, after each loss")
   void resumesAfterEachLoss() {
-    world = mesh.world(WORLD.respawn());
+    world = mesh.world(WORLD.withRespawn());
     CompletableFuture<ValueMesh<Integer>> job = start(SMALL, 0, 1, 3, 2, 5);
 
     for (int attempt = 1; attempt <= 3; attempt++) {
@@ -167,7 +171,7 @@ class RecoveryTest {
   @Test
   @DisplayName("CO-11: a job resumes in a world that restarts all ranks")
   void resumesWhenAllRanksRestart() {
-    world = mesh.world(WORLD.restartAll());
+    world = mesh.world(WORLD.withRestartAll());
     CompletableFuture<ValueMesh<Integer>> job = start(LARGE, 2, 3);
 
     killIn(1, 2);
@@ -180,8 +184,8 @@ class RecoveryTest {
   @Test
   @DisplayName("CO-11: no attempt starts before the loss of a replaced rank has been reported")
   void wastesNoAttemptOnALateReport() {
-    world = mesh.world(WORLD.respawn());
-    ValueCodec codec = ValueCodec.of(world.system());
+    world = mesh.world(WORLD.withRespawn());
+    GraphCodec codec = GraphCodec.of(world.system());
     RankFunction<Integer> function =
         rank -> {
           if (rank.index() == 1 && rank.attempt() == 1) {
@@ -190,20 +194,31 @@ class RecoveryTest {
           }
           return rank.attempt();
         };
-    var params = new JobMember.Params(Closure.of(function, codec), true, Optional.empty());
-    var members = get(world.spawn("job", JobMember.TYPE, params, Ownership.restartOnFailure()));
+    var params =
+        new JobMember.Params(
+            CodeServer.get(world.system()).prepare(function).closure(), true, Optional.empty());
     var results = new CompletableFuture<List<byte[]>>();
+    ActorRef<Job.Command> job =
+        world.system().systemActorOf(Job.create(world, true, results), "job", Props.empty());
 
-    // These listeners block the supervisor before and after it tells the job that rank 1 is back.
-    whenRank1IsBack(members, () -> get(world.at(0).restart()));
-    world.system().systemActorOf(Job.create(world, members, true, results), "job", Props.empty());
+    // This listener blocks the supervisor before and after it tells the job that rank 1 is back.
+    Ownership ownership =
+        Ownership.restartOnFailure()
+            .withFailureListener(failure -> job.tell(new Job.MemberLost(failure)))
+            .withReplacementListener(
+                replacement -> {
+                  if (replacement.rank() == 1) {
+                    get(world.at(0).restart());
+                  }
+                  job.tell(new Job.MemberRestarted(replacement));
+                  if (replacement.rank() == 1) {
+                    get(world.whenRunning());
+                    get(Compute.on(world).execute(RankContext::barrier));
+                  }
+                });
+    job.tell(
+        new Job.Spawned(Optional.of(get(world.spawn("job", JobMember.TYPE, params, ownership)))));
     Waiting.until("attempt 1", () -> BLOCKED.contains(1));
-    whenRank1IsBack(
-        members,
-        () -> {
-          get(world.whenRunning());
-          get(Compute.on(world).execute(RankContext::barrier));
-        });
     mesh.kill(world, 1);
 
     assertThat(get(results))
@@ -211,20 +226,11 @@ class RecoveryTest {
         .containsExactly(2, 2, 2);
   }
 
-  private static void whenRank1IsBack(ActorMesh<?> members, Runnable action) {
-    members.onReplaced(
-        replacement -> {
-          if (replacement.rank() == 1) {
-            action.run();
-          }
-        });
-  }
-
   @Test
   @Tag("faults")
   @DisplayName("CO-11: a job waits for a rank that is lost while the job is being spawned")
   void survivesALossDuringTheSpawn() {
-    world = mesh.world(WORLD.respawn());
+    world = mesh.world(WORLD.withRespawn());
     get(Compute.on(world).execute(RankContext::barrier));
     mesh.kill(world, 1);
 
@@ -234,7 +240,7 @@ class RecoveryTest {
   @Test
   @DisplayName("CO-11: ranks that have returned run again if another one is lost")
   void runsReturnedRanksAgain() {
-    world = mesh.world(WORLD.respawn());
+    world = mesh.world(WORLD.withRespawn());
     CompletableFuture<ValueMesh<Integer>> job =
         compute()
             .run(
@@ -262,7 +268,7 @@ class RecoveryTest {
     assertThat(failureOf(job)).hasMessageStartingWith("w[1] is lost: proc w[1] ");
     get(world.stop());
 
-    world = mesh.world(WORLD.respawn());
+    world = mesh.world(WORLD.withRespawn());
     job =
         Compute.on(world)
             .execute(
@@ -281,8 +287,8 @@ class RecoveryTest {
   @Test
   @DisplayName("a job fails at the restart limit, even if its world is never evicted")
   void failsAtTheRestartLimit() {
-    WorldSpec optional = WORLD.respawn(1, HOUR).importance(WorldSpec.Importance.OPTIONAL);
-    for (WorldSpec spec : List.of(optional, WORLD.restartAll(1, HOUR))) {
+    WorldSpec optional = WORLD.withRespawn(1, HOUR).withImportance(WorldSpec.Importance.OPTIONAL);
+    for (WorldSpec spec : List.of(optional, WORLD.withRestartAll(1, HOUR))) {
       BLOCKED.clear();
       world = mesh.world(spec);
       CompletableFuture<?> job = start(SMALL, 1, 1, 1);
@@ -301,7 +307,7 @@ class RecoveryTest {
   @Tag("faults")
   @DisplayName("a job fails ten attempts after its last checkpoint, even if no rank survives")
   void failsWithoutProgress() {
-    world = mesh.world(WorldSpec.named("w").shape("slot=1").respawn(100, HOUR));
+    world = mesh.world(WorldSpec.named("w").withShape("slot=1").withRespawn(100, HOUR));
     CompletableFuture<?> job =
         compute()
             .execute(
@@ -325,7 +331,7 @@ class RecoveryTest {
   @Test
   @DisplayName("requested restarts use up no attempts, and do not wait for the function")
   void countsNoRequestedRestart() {
-    world = mesh.world(WorldSpec.named("w").shape("slot=2").gracePeriod(HOUR));
+    world = mesh.world(WorldSpec.named("w").withShape("slot=2").withGracePeriod(HOUR));
     int restarts = JobState.MAX_ATTEMPTS_WITHOUT_CHECKPOINT + 1;
     CompletableFuture<ValueMesh<Integer>> job =
         compute()
@@ -352,7 +358,7 @@ class RecoveryTest {
   @Test
   @DisplayName("CO-10: a job takes the directory over from one that is still running")
   void takesOverFromARunningJob() {
-    world = mesh.world(WORLD.respawn());
+    world = mesh.world(WORLD.withRespawn());
     CompletableFuture<?> earlier =
         compute()
             .execute(
@@ -380,7 +386,7 @@ class RecoveryTest {
   @Test
   @DisplayName("CO-11: a job fails if it does not find the checkpoint that it has reached")
   void neverResumesFromAnEarlierCheckpoint() throws IOException {
-    world = mesh.world(WORLD.respawn());
+    world = mesh.world(WORLD.withRespawn());
     Path checkpoints = directory.resolve("job");
     Path elsewhere = directory.resolve("elsewhere");
 
@@ -403,7 +409,7 @@ class RecoveryTest {
   @Test
   @DisplayName("CO-11: damage and another type fail the job, which does not start afresh")
   void failsWithADamagedCheckpoint() throws IOException {
-    world = mesh.world(WORLD.respawn());
+    world = mesh.world(WORLD.withRespawn());
     get(start(SMALL, 0));
     Path file = directory.resolve("job/checkpoint-3/rank-2");
 

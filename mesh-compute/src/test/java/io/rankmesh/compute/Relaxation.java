@@ -1,6 +1,7 @@
 package io.rankmesh.compute;
 
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.internal.compute.collective.Collective;
 import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.IntConsumer;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.admin.Measure;
+import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.TestMesh;
 import java.time.Duration;
@@ -26,7 +26,7 @@ class UsageOfJobsTest {
   @DisplayName("JVM procs that run many short jobs have waits and traffic")
   void measuresShortJobs() {
     try (TestMesh mesh = TestMesh.start(1, "mesh.history.sample-interval = 2s")) {
-      World world = mesh.world(WorldSpec.named("steps").shape("slot=2").jvm());
+      World world = mesh.world(WorldSpec.named("steps").withShape("slot=2").withJvmProcs());
       Waiting.untilAsserted(
           () -> {
             get(Compute.on(world).execute(UsageOfJobsTest::step));

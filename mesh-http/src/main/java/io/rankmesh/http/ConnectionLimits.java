@@ -59,7 +59,7 @@ final class ConnectionLimits {
   Flow<HttpRequest, HttpResponse, NotUsed> around(Flow<HttpRequest, HttpResponse, ?> handler) {
     return Flow.of(HttpRequest.class)
         .initialTimeout(settings.requestTimeout())
-        .onErrorComplete(TimeoutException.class)
+        .recoverWithRetries(1, TimeoutException.class, Source::empty)
         .viaMat(KillSwitches.single(), Keep.right())
         .via(handler)
         .map(response -> inParts(response).addHeader(Connection.create("close")))

@@ -36,6 +36,7 @@ final class RequestGuard {
   static final List<HttpHeader> RESPONSE_HEADERS =
       List.of(
           CacheControl.create(CacheDirectives.NO_STORE),
+          RawHeader.create("X-Accel-Buffering", "no"), // nginx would hold back events
           RawHeader.create("X-Content-Type-Options", "nosniff"),
           RawHeader.create("Referrer-Policy", "no-referrer"),
           RawHeader.create("Cross-Origin-Resource-Policy", "same-origin"),

@@ -29,7 +29,7 @@ enum Metric {
       "mesh.world.collective.wait", "Fraction of the time that the median rank waits for peers."),
   RANK_EXITS("mesh.rank.exits", "Rank exits by cause."),
   RANK_RESTARTS("mesh.rank.restarts", "Ranks that rejoined after an exit."),
-  ENVELOPES("mesh.envelopes", "Messages sent by name between nodes, by result."),
+  ENVELOPES("mesh.envelopes", "Messages between nodes, one for each receiver, by result."),
   ENVELOPES_WAITING("mesh.envelopes.waiting", "Messages sent by name and not yet handled."),
   NODES_UNRESPONSIVE("mesh.nodes.unresponsive", "Hosts and procs that did not reply in time.");
 

@@ -1,9 +1,9 @@
 package io.rankmesh.metrics;
 
-import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldUsage;
+import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.internal.view.Aggregate;
 import io.rankmesh.internal.view.UsageView;
 import io.rankmesh.metrics.Metric.Series;

@@ -22,6 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** The API on a real mesh. */
 class ApiTest extends HttpTest {
@@ -47,9 +49,13 @@ class ApiTest extends HttpTest {
   @DisplayName("every described path responds according to its schema")
   void everyDescribedPathRespondsAccordingToItsSchema() {
     World world =
-        mesh.world(WorldSpec.named("described").program("sh", "-c", "echo hello; exec sleep 600"));
+        mesh.world(
+            WorldSpec.named("described").withProgram("sh", "-c", "echo hello; exec sleep 600"));
     Waiting.until("output", () -> get(path(world, "/ranks/0/log")).body().contains("hello"));
-    Waiting.until("usage", () -> json(get(path(world, "/usage"))).at("/measures/cpu/0").isNumber());
+    if (OS.LINUX.isCurrentOs()) {
+      Waiting.until(
+          "usage", () -> json(get(path(world, "/usage"))).at("/measures/cpu/0").isNumber());
+    }
     JsonNode api = json(get("/api/v1/openapi.json"));
     api.get("paths")
         .properties()
@@ -86,7 +92,8 @@ class ApiTest extends HttpTest {
   @DisplayName("serves a finished world by its id, also if its name is in use again")
   void servesAFinishedWorld() {
     String script = "[ $RANK = 0 ] && exec sleep 600; echo out; echo no data >&2; exit 3";
-    World world = mesh.world(WorldSpec.named("over").shape("slot=2").program("sh", "-c", script));
+    World world =
+        mesh.world(WorldSpec.named("over").withShape("slot=2").withProgram("sh", "-c", script));
     Waiting.until("the exit", () -> get(path(world, "/ranks/1")).body().contains("EXITED"));
     Waiting.get(world.stop());
 
@@ -99,7 +106,7 @@ class ApiTest extends HttpTest {
     assertThat(json(get(path(world, "/ranks/1/log" + id))).findValuesAsText("text"))
         .containsExactlyInAnyOrder("out", "no data");
 
-    mesh.world(WorldSpec.named("over").shape("slot=2"));
+    mesh.world(WorldSpec.named("over").withShape("slot=2"));
     assertThat(json(get(path(world, ""))).get("status").asText()).isEqualTo("LIVE");
     assertThat(json(get(path(world, "/ranks/1" + id))).get("health").asText()).isEqualTo("EXITED");
     assertThat(json(get(path(world, "/ranks/1/log" + id))).findValuesAsText("text"))
@@ -108,9 +115,14 @@ class ApiTest extends HttpTest {
 
   @Test
   @DisplayName("serves the usage and the timeline of a world, also after it has finished")
+  @EnabledOnOs(OS.LINUX)
   void servesUsageAndTimeline() {
     World world =
-        mesh.world(WorldSpec.named("used").shape("slot=2").procsPerHost(2).program("sleep", "600"));
+        mesh.world(
+            WorldSpec.named("used")
+                .withShape("slot=2")
+                .withProcsPerHost(2)
+                .withProgram("sleep", "600"));
     Waiting.until(
         "usage", () -> json(get(path(world, "/usage"))).at("/measures/memory/0").isNumber());
 
@@ -202,7 +214,7 @@ class ApiTest extends HttpTest {
 
   @Test
   void sendsALargeDocumentInFull() {
-    World world = mesh.world(WorldSpec.named("large").shape("slot=600").procsPerHost(600));
+    World world = mesh.world(WorldSpec.named("large").withShape("slot=600").withProcsPerHost(600));
 
     HttpResponse<String> response = get(path(world, ""));
 

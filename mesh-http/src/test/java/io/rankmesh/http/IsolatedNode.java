@@ -14,7 +14,7 @@ public record IsolatedNode(ActorSystem<Void> system) implements AutoCloseable {
             Behaviors.empty(),
             "mesh",
             NodeConfig.withRoles()
-                .address("127.0.0.1", 0)
+                .withAddress("127.0.0.1", 0)
                 .over(ConfigFactory.parseString(settings))));
   }
 

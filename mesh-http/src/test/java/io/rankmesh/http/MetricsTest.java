@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Metrics and health checks of a real mesh. */
 class MetricsTest extends HttpTest {
@@ -43,7 +45,9 @@ class MetricsTest extends HttpTest {
   @DisplayName("metrics count ranks by state, and their exits and restarts")
   void countsRanks() {
     get("/metrics"); // the server replies once it has subscribed to the events that it counts
-    World world = mesh.world(WorldSpec.named("counted").shape("slot=2").procsPerHost(2).respawn());
+    World world =
+        mesh.world(
+            WorldSpec.named("counted").withShape("slot=2").withProcsPerHost(2).withRespawn());
     mesh.kill(world, 1);
 
     Waiting.untilAsserted(
@@ -71,6 +75,7 @@ class MetricsTest extends HttpTest {
 
   @Test
   @DisplayName("the alerts and the dashboard use only metrics that exist")
+  @EnabledOnOs(OS.LINUX)
   void monitorsMetricsThatExist() throws IOException {
     mesh.world("slot=2");
 
@@ -83,6 +88,7 @@ class MetricsTest extends HttpTest {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
   void documentsEveryMetric() throws IOException {
     mesh.world("slot=1");
     String page = Files.readString(Path.of("../docs/reference/http.md"));

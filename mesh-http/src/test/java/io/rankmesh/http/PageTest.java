@@ -10,16 +10,22 @@ import io.rankmesh.testkit.TestMesh;
 import io.rankmesh.topology.WorldId;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.chrome.ChromeDriver;
@@ -70,7 +76,8 @@ class PageTest extends HttpTest {
 
   /** Creates the world {@code train} in this JVM. */
   private World train(int ranks) {
-    return mesh.world(WorldSpec.named(TRAIN.name()).shape("slot=" + ranks).procsPerHost(ranks));
+    return mesh.world(
+        WorldSpec.named(TRAIN.name()).withShape("slot=" + ranks).withProcsPerHost(ranks));
   }
 
   /** Creates the world {@code train} of four Python programs. */
@@ -78,9 +85,9 @@ class PageTest extends HttpTest {
     String python = Prerequisites.program("python3", "python3").toString();
     mesh.world(
         WorldSpec.named(TRAIN.name())
-            .shape("slot=4")
-            .procsPerHost(4)
-            .program(python, "-c", script));
+            .withShape("slot=4")
+            .withProcsPerHost(4)
+            .withProgram(python, "-c", script));
   }
 
   private void load() {
@@ -140,6 +147,46 @@ class PageTest extends HttpTest {
 
       see("#summary", "train is UNHEALTHY");
       assertThat(browser.getCurrentUrl()).startsWith(app.url("/mesh/").toString());
+    }
+  }
+
+  @Test
+  @DisplayName("the page and its events work behind nginx with default settings")
+  void worksBehindAProxy(@TempDir Path directory) throws Exception {
+    try (Nginx proxy =
+        new Nginx(directory, "location /mesh/ { proxy_pass %s/; }".formatted(http.address()))) {
+      browser.get(proxy.url("/mesh/#token=" + http.token()));
+      see("#summary", "No world is running");
+
+      URI events = URI.create(proxy.url("/mesh/api/v1/events"));
+      var response = client.send(request("/").uri(events).build(), BodyHandlers.ofLines());
+      try (Stream<String> lines = response.body()) {
+        assertThat(Waiting.get(CompletableFuture.supplyAsync(lines::findFirst)))
+            .hasValueSatisfying(line -> assertThat(line).startsWith("data:"));
+      }
+    }
+  }
+
+  @Test
+  @DisplayName("the page shows why a proxy or the server has refused a request")
+  void showsARefusal(@TempDir Path directory) throws Exception {
+    String locations =
+        """
+        location /renamed/ { proxy_pass %1$s/; }
+        location /renamed/api/ { proxy_pass %1$s/api/; proxy_set_header Host mesh.example; }
+        location /closed/ { proxy_pass %1$s/; }
+        location /closed/page.js { return 403; }
+        """;
+    try (Nginx proxy = new Nginx(directory, locations.formatted(http.address()))) {
+      browser.get(proxy.url("/renamed/#token=" + http.token()));
+      see("#connection", "mesh.http.hosts");
+      assertThat(browser.findElement(By.id("summary")).getText()).isEmpty();
+
+      browser.get(proxy.url("/closed/"));
+      Waiting.until(
+          "the hint", () -> browser.findElement(By.cssSelector("#summary a")).isDisplayed());
+      click("#summary a");
+      see("body", "403");
     }
   }
 

@@ -50,7 +50,9 @@ class MeshMetricsTest {
     try (MeshMetrics metrics = MeshMetrics.polling(Mesh.get(system), Duration.ofSeconds(1))) {
       metrics.bindTo(registry);
       Waiting.get(metrics.refresh()); // has subscribed to the events that it counts
-      World world = mesh.world(WorldSpec.named("bound").shape("slot=2").procsPerHost(2).respawn());
+      World world =
+          mesh.world(
+              WorldSpec.named("bound").withShape("slot=2").withProcsPerHost(2).withRespawn());
 
       mesh.kill(world, 1);
 

@@ -2,16 +2,16 @@ package io.rankmesh.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.admin.Usage;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.admin.WorldUsage;
-import io.rankmesh.topology.Incarnation;
+import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.admin.WorldUsage.Usage;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;

@@ -1,12 +1,18 @@
 package io.rankmesh.actor;
 
+import io.rankmesh.topology.RankSet;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
 /**
- * Runs the blocking code of an actor, and reports its checkpoints and the peers that it waits for.
- * An actor gets it from {@link SpawnContext#runtime}. Thread-safe; no method blocks.
+ * Runs the blocking code of an actor, finds its files, and reports its checkpoints and the peers
+ * that it waits for. An actor gets it from {@link SpawnContext#runtime}. Thread-safe; no method
+ * blocks.
  */
 public interface ActorRuntime {
   /**
@@ -57,4 +63,72 @@ public interface ActorRuntime {
    * @param checkpoint names the checkpoint, for example by its path; truncated to 1,000 characters
    */
   void reportCheckpoint(String checkpoint);
+
+  /**
+   * Returns this JVM proc's own copy of a file or directory that was shipped with {@code
+   * WorldSpec.withFile} or {@code mesh run --file}. The copy is deleted when the proc exits.
+   *
+   * @param name the last part of the path that was shipped, such as {@code model.onnx}
+   * @throws IllegalArgumentException if the proc has no such file; the message lists its files
+   */
+  Path file(String name);
+
+  /**
+   * How far a member of an actor mesh has come in its communication with the other members. See
+   * {@link ActorRuntime#reportProgress}.
+   *
+   * @param entered the number of collectives that it has entered, by {@linkplain
+   *     PeerWait.Collective#group group}; a missing group counts as 0
+   * @param waits the calls in which it waits now
+   * @param waited how long it has waited for other members so far, including the current waits.
+   *     Concurrent waits count once. Empty if it should not be compared with the others.
+   */
+  record PeerProgress(Map<String, Long> entered, List<PeerWait> waits, Optional<Duration> waited) {
+    public PeerProgress {
+      entered = Map.copyOf(entered);
+      waits = List.copyOf(waits);
+    }
+  }
+
+  /**
+   * A call in which an actor waits for other members of its actor mesh. Ranks are those of the
+   * world.
+   */
+  sealed interface PeerWait {
+    /** Returns the call as people read it, such as {@code allReduce(float[1000], SUM)}. */
+    String call();
+
+    /** Returns how long the call has been waiting. Less than a second is normal work. */
+    Duration age();
+
+    /**
+     * An operation that all members of a group must enter.
+     *
+     * @param group identifies the group among all groups of the actor mesh; never shown
+     * @param number position among the collectives of the group, from 1
+     * @param members the ranks of the group
+     */
+    record Collective(String group, long number, String call, RankSet members, Duration age)
+        implements PeerWait {
+      public Collective {
+        if (number < 1) {
+          throw new IllegalArgumentException(
+              call + ": collectives are numbered from 1, but this one has number " + number);
+        }
+      }
+    }
+
+    /**
+     * A call that waits for one peer, such as {@code receive(source 3, tag 0)}.
+     *
+     * @param peer the rank that it waits for
+     */
+    record Message(String call, int peer, Duration age) implements PeerWait {
+      public Message {
+        if (peer < 0) {
+          throw new IllegalArgumentException(call + ": " + peer + " is not a rank");
+        }
+      }
+    }
+  }
 }

@@ -15,7 +15,7 @@ import java.util.function.BiFunction;
  *     ActorType.of("greeter", Greeter.Command.class, Greeter.Params.class, Greeter::create);
  * }</pre>
  *
- * <p>Messages and parameters are standard values such as arrays and collections, implement {@link
+ * <p>Messages and parameters are strings, boxed primitives or primitive arrays, implement {@link
  * MeshSerializable}, or have their own Akka serializer.
  *
  * @param <M> type of the actor's messages

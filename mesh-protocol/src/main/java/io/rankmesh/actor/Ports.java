@@ -4,7 +4,9 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.Point;
 import io.rankmesh.topology.PortId;
+import io.rankmesh.topology.Slice;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -22,7 +24,7 @@ import java.util.function.Consumer;
  * </ul>
  *
  * <p>During a planned restart, move or drain, messages to the inbox of an actor are returned as
- * {@link UndeliverableReason.ProcLost}, with {@code isPlanned}.
+ * {@link FailureCause.ProcLost}, with {@code isPlanned}.
  */
 public interface Ports {
   /** Returns the actor that owns these ports: the sender of every message sent with them. */
@@ -117,4 +119,66 @@ public interface Ports {
    * none, and when the actor is not handling a message.
    */
   Labels currentHeaders();
+
+  /**
+   * The position of an actor among the recipients of a cast.
+   *
+   * @param slice the ranks of the world that the cast was sent to
+   * @param rank the rank of this actor within the slice, 0..size-1
+   */
+  record CastPoint(Slice slice, int rank) {
+    /** Returns the rank and coordinates of this actor in the slice. */
+    public Point point() {
+      return slice.shape().point(rank);
+    }
+
+    /** Returns the number of recipients of the cast. */
+    public int size() {
+      return slice.size();
+    }
+  }
+
+  /**
+   * A named port with which the members of one actor mesh exchange messages outside their
+   * mailboxes, so also while they are busy. Intended for libraries, such as collective operations.
+   * {@link Ports#channel} opens a channel. Thread-safe; no method blocks.
+   *
+   * <p>A channel reaches only the members of the same spawn, never those of an earlier or later
+   * actor mesh of the same name. For each rank, it stays with the member to which it sent its first
+   * message. To reach the successor of a restarted member, open a channel with a new name.
+   */
+  interface Channel<M> extends AutoCloseable {
+    /**
+     * Sends a message to the channel of the same name of another member, or of this one. Messages
+     * from one thread to one member arrive once and in order. A member on another node gets a copy,
+     * which is serialized during this call. A member on this node gets the message object itself.
+     *
+     * <p>The message waits until the member has opened the channel. If the member's actor is not
+     * spawned within {@code mesh.link.delivery-timeout}, the message is returned. Waiting messages
+     * count towards the limits of {@code mesh.link}.
+     *
+     * <p>A returned message is reported only through the future. The future may complete on a
+     * thread of the mesh, so its continuations must not block. Acknowledgements between nodes are
+     * batched, so it may complete some milliseconds after the message has arrived.
+     *
+     * @param rank the member's rank in the world
+     * @return completes when the member's receiver is called. Fails with {@link
+     *     UndeliverableException} if the member has failed, stopped or closed the channel, its proc
+     *     is lost or was stopped on request, the link has failed or is full, or this channel is
+     *     closed. Fails with IllegalStateException if the ActorSystem terminates first.
+     * @throws IllegalArgumentException if the rank is negative, or the message cannot be serialized
+     */
+    CompletableFuture<Done> deliver(int rank, M message);
+
+    /** Completes when this channel is closed, by {@link #close} or because its actor terminated. */
+    CompletableFuture<Done> whenClosed();
+
+    /**
+     * Closes this channel. Messages that were already passed to {@link #deliver} are still
+     * transferred, and messages to this channel are returned. Does not wait for calls of the
+     * receiver that have begun. A repetition has no effect.
+     */
+    @Override
+    void close();
+  }
 }

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.rankmesh.topology.Run;
 import io.rankmesh.topology.ValueMesh;
-import io.rankmesh.topology.ValueOverlay;
+import io.rankmesh.topology.ValueMesh.Run;
+import io.rankmesh.topology.ValueMesh.ValueOverlay;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -5,8 +5,8 @@ import io.rankmesh.topology.PortId;
 import java.util.OptionalLong;
 
 /**
- * A message that was returned to its sender, with the reason. {@code toString} describes the
- * message and the reason in one line.
+ * A message that was returned to its sender, with the cause. {@code toString} describes the message
+ * and the cause in one line.
  *
  * <p>Thread-safe. It is not serializable, and so stays on the sender's node.
  */
@@ -17,7 +17,20 @@ public interface Undeliverable {
   /** Returns the port that the message was addressed to. */
   PortId destination();
 
-  UndeliverableReason reason();
+  /** Returns the rank of the receiver in its world. */
+  default int rank() {
+    return destination().owner().owner().rank().value();
+  }
+
+  FailureCause cause();
+
+  /**
+   * Returns true if the message was certainly not delivered. Otherwise the cause is {@link
+   * FailureCause.Unknown}: it may have been delivered, but is never delivered afterwards.
+   */
+  default boolean isCertain() {
+    return !(cause() instanceof FailureCause.Unknown);
+  }
 
   /**
    * Returns the message. If it was serialized, each call deserializes a copy on the calling thread.

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** How a host runs the procs of a world. */
 public sealed interface Environment {
@@ -20,21 +21,38 @@ public sealed interface Environment {
   record Local() implements Environment {}
 
   /**
-   * Runs each proc in its own JVM, with the host's class path.
+   * Runs the procs in JVMs that their host starts for the world, with the host's class path.
    *
    * @param options JVM options such as {@code -Xmx1g}, in addition to those that the host sets for
    *     all procs
-   * @param code jars that are appended to the host's class path. They must have been uploaded to
-   *     the control plane nodes.
+   * @param classPath jars that are appended to the host's class path. They must have been uploaded
+   *     to the control plane nodes.
    * @param debuggedRank the rank that waits for a debugger before it starts. It listens on a free
    *     loopback port, which it prints to stdout. Its host tolerates pauses of any length.
+   * @param variables environment variables in addition to those of the host. The mesh never shows
+   *     their values.
+   * @param files files for {@link io.rankmesh.actor.ActorRuntime#file}, with distinct names. They
+   *     must have been uploaded like the jars.
+   * @param procsPerJvm at least 1. The ranks of a host share a JVM if they have the same {@link
+   *     #jvmOf} and start together.
    */
-  record Jvm(List<String> options, List<CodeJar> code, Optional<Integer> debuggedRank)
+  record Jvm(
+      List<String> options,
+      List<CodeJar> classPath,
+      Optional<Integer> debuggedRank,
+      Map<String, String> variables,
+      List<CodeJar> files,
+      int procsPerJvm)
       implements Environment {
     public Jvm {
+      if (procsPerJvm < 1) {
+        throw new IllegalArgumentException("procs per JVM must be at least 1, was " + procsPerJvm);
+      }
       options = List.copyOf(options);
-      checkSize("arguments", options);
-      code = List.copyOf(code);
+      classPath = List.copyOf(classPath);
+      variables = Map.copyOf(variables);
+      files = List.copyOf(files);
+      check("JVM procs", options, variables, files);
     }
 
     /** Creates an environment without shipped code. */
@@ -42,9 +60,26 @@ public sealed interface Environment {
       this(options, List.of());
     }
 
-    /** Creates an environment without a debugged rank. */
-    public Jvm(List<String> options, List<CodeJar> code) {
-      this(options, code, Optional.empty());
+    /** Creates an environment without a debugged rank, variables and files. */
+    public Jvm(List<String> options, List<CodeJar> classPath) {
+      this(options, classPath, Optional.empty(), Map.of(), List.of(), 1);
+    }
+
+    public Jvm withProcsPerJvm(int procs) {
+      return new Jvm(options, classPath, debuggedRank, variables, files, procs);
+    }
+
+    /** Returns the class path, followed by the files. */
+    @Override
+    public List<CodeJar> code() {
+      return Stream.concat(classPath.stream(), files.stream()).toList();
+    }
+
+    /** Omits the values of variables, which may be secret. */
+    @Override
+    public String toString() {
+      return "Jvm[options=%s, classPath=%s, debuggedRank=%s, variables=%s, files=%s, procsPerJvm=%s]"
+          .formatted(options, classPath, debuggedRank, variables.keySet(), files, procsPerJvm);
     }
   }
 
@@ -86,16 +121,6 @@ public sealed interface Environment {
     public Exec {
       arguments = List.copyOf(arguments);
       variables = Map.copyOf(variables);
-      List<String> texts = new ArrayList<>(arguments);
-      for (Map.Entry<String, String> variable : variables.entrySet()) {
-        if (!variable.getKey().matches("[^=\0]+") || variable.getValue().contains("\0")) {
-          throw new IllegalArgumentException(
-              "program %s: a variable needs a name without '=', and must not contain NUL"
-                  .formatted(program));
-        }
-        texts.add(variable.getKey() + "=" + variable.getValue());
-      }
-      checkSize(variables.isEmpty() ? "arguments" : "arguments and variables", texts);
       files = List.copyOf(files);
       if (directory.isPresent() && !files.isEmpty()) {
         throw new IllegalArgumentException(
@@ -104,14 +129,7 @@ public sealed interface Environment {
                 + ": shipped files are placed in a new directory, so it cannot run in "
                 + directory.get());
       }
-      Set<String> names = new HashSet<>();
-      for (CodeJar file : files) {
-        String name = file.name().replace("/", "");
-        if (!names.add(name)) {
-          throw new IllegalArgumentException(
-              "program " + program + ": two files are named " + name);
-        }
-      }
+      check("program " + program, arguments, variables, files);
     }
 
     /** Runs a program that is ready as soon as it has started. */
@@ -120,25 +138,25 @@ public sealed interface Environment {
     }
 
     /** Adds an environment variable. */
-    public Exec variable(String name, String value) {
+    public Exec withVariable(String name, String value) {
       Map<String, String> all = new HashMap<>(variables);
       all.put(name, value);
       return new Exec(program, arguments, all, directory, ready, hasInput, files);
     }
 
-    public Exec directory(String path) {
+    public Exec withDirectory(String path) {
       return new Exec(program, arguments, variables, Optional.of(path), ready, hasInput, files);
     }
 
-    public Exec ready(Ready when) {
+    public Exec withReady(Ready when) {
       return new Exec(program, arguments, variables, directory, when, hasInput, files);
     }
 
-    public Exec hasInput(boolean isSent) {
+    public Exec withInput(boolean isSent) {
       return new Exec(program, arguments, variables, directory, ready, isSent, files);
     }
 
-    public Exec files(List<CodeJar> sent) {
+    public Exec withFiles(List<CodeJar> sent) {
       return new Exec(program, arguments, variables, directory, ready, hasInput, sent);
     }
 
@@ -185,6 +203,21 @@ public sealed interface Environment {
     return List.of();
   }
 
+  /** Returns the files of which each proc gets a copy. They are the end of {@link #code}. */
+  default List<CodeJar> files() {
+    return List.of();
+  }
+
+  /** Returns the largest number of procs that share a process that their host starts. */
+  default int procsPerJvm() {
+    return 1;
+  }
+
+  /** Returns a number that is equal for the ranks that share a process if they are on one host. */
+  default int jvmOf(int rank) {
+    return rank / procsPerJvm();
+  }
+
   /** Returns the rank that waits for a debugger, if any. */
   default Optional<Integer> debuggedRank() {
     return Optional.empty();
@@ -196,12 +229,55 @@ public sealed interface Environment {
    */
   int MAX_ARGUMENT_BYTES = 128 * 1024;
 
+  private static void check(
+      String procs, List<String> arguments, Map<String, String> variables, List<CodeJar> files) {
+    List<String> texts = new ArrayList<>(arguments);
+    for (Map.Entry<String, String> variable : variables.entrySet()) {
+      if (!variable.getKey().matches("[^=\0]+") || variable.getValue().contains("\0")) {
+        throw new IllegalArgumentException(
+            procs + ": a variable needs a name without '=', and must not contain NUL");
+      }
+      texts.add(variable.getKey() + "=" + variable.getValue());
+    }
+    checkSize(variables.isEmpty() ? "arguments" : "arguments and variables", texts);
+    Set<String> names = new HashSet<>();
+    for (CodeJar file : files) {
+      String name = file.name().replace("/", "");
+      if (!names.add(name)) {
+        throw new IllegalArgumentException(procs + ": two files are named " + name);
+      }
+    }
+  }
+
   private static void checkSize(String what, List<String> texts) {
     int bytes = texts.stream().mapToInt(text -> text.getBytes(UTF_8).length + 1).sum();
     if (bytes > MAX_ARGUMENT_BYTES) {
       throw new IllegalArgumentException(
           "the %s of a proc have %s bytes, but the limit is %s; use a file instead"
               .formatted(what, bytes, MAX_ARGUMENT_BYTES));
+    }
+  }
+
+  /**
+   * A jar that procs need, or a file of a program, identified by its content.
+   *
+   * @param name file name at the sender. A directory is shipped as a jar, and its name ends with a
+   *     slash.
+   * @param sha256 SHA-256 hash of the content, as 64 lowercase hexadecimal digits
+   * @param bytes size of the content
+   */
+  record CodeJar(String name, String sha256, long bytes) {
+    private static final Pattern SHA_256 = Pattern.compile("[0-9a-f]{64}");
+    private static final String EMPTY =
+        "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
+
+    public CodeJar {
+      if (!SHA_256.matcher(sha256).matches()) {
+        throw new IllegalArgumentException("sha256 must be 64 hexadecimal digits, was " + sha256);
+      }
+      if (bytes < 0 || bytes == 0 && !sha256.equals(EMPTY)) {
+        throw new IllegalArgumentException(name + " with this hash can't have " + bytes + " bytes");
+      }
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.rankmesh.admin;
 
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
+import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.topology.ProcId;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.rankmesh.admin;
 
+import akka.Done;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -28,9 +29,11 @@ public record StackTrace(String error, Optional<String> frame) {
    */
   private static final Pattern NOT_USERS =
       Pattern.compile(
-          "(java|javax|jdk|sun|com\\.sun|akka|scala)\\..*"
+          "(java|javax|jdk|sun|com\\.sun|scala|%s)\\..*"
+                  .formatted(Pattern.quote(Done.class.getPackageName()))
               + "|(com\\.fasterxml\\.jackson|com\\.typesafe|ch\\.qos\\.logback|org\\.slf4j)\\..*"
-              + "|io\\.rankmesh\\.(actor|admin|cli|compute|http|internal|protocol|report|topology)\\..*"
+              + "|io\\.rankmesh\\.(actor|admin|agent|bootstrap|cli|compute|http|internal|metrics)\\..*"
+              + "|io\\.rankmesh\\.(protocol|system|topology)\\..*"
               + "|io\\.rankmesh\\.[A-Z].*"
               + "|.*\\$\\$Lambda.*");
 

@@ -1,5 +1,6 @@
 package io.rankmesh.admin;
 
+import akka.actor.DeadLetterSuppression;
 import io.rankmesh.actor.MeshSerializable;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,7 @@ public record SystemSnapshot(
     long epoch,
     Optional<List<String>> nodes,
     List<EndedWorld> ended)
-    implements MeshSerializable {
+    implements MeshSerializable, DeadLetterSuppression {
   public SystemSnapshot {
     worlds = List.copyOf(worlds);
     idleHosts = List.copyOf(idleHosts);
@@ -40,5 +41,19 @@ public record SystemSnapshot(
   public SystemSnapshot(
       List<WorldSnapshot> worlds, List<String> idleHosts, String executionId, long epoch) {
     this(worlds, idleHosts, List.of(), executionId, epoch, Optional.empty(), List.of());
+  }
+
+  /**
+   * How a world has ended, for a client that has missed it.
+   *
+   * @param last its state when its stop began. It lists no hosts, and only the procs that had
+   *     exited or were lost. It lists none if the world has completed, or if all worlds were
+   *     requested.
+   * @param event {@link WorldEvent.Stopped} or {@link WorldEvent.Evicted}
+   */
+  public record EndedWorld(WorldSnapshot last, WorldEvent.Change event) {
+
+    /** The number of names for which the control plane keeps the latest end. */
+    public static final int MAX_KEPT = 100;
   }
 }

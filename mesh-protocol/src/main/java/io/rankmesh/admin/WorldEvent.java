@@ -1,16 +1,18 @@
 package io.rankmesh.admin;
 
+import akka.actor.DeadLetterSuppression;
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.topology.Incarnation;
-import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.admin.WorldSnapshot.FailedActor;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldUid;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.util.Optional;
 
 /** An event in the lifecycle of a world. */
-public sealed interface WorldEvent extends MeshSerializable {
+public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppression {
   /** A change of one world. The text form is a message for logs. */
   sealed interface Change extends WorldEvent {
     WorldId world();

@@ -1,11 +1,15 @@
 package io.rankmesh.admin;
 
+import io.rankmesh.admin.RankFailure.FailureGroup;
+import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The failures of a world since it was last LIVE, with the probable cause first. Only the control
@@ -108,5 +112,142 @@ public record WorldProblems(
   @Override
   public String toString() {
     return String.join("\n  ", lines());
+  }
+
+  /**
+   * A root cause of failures in a world.
+   *
+   * @param cause the ranks that failed on their own
+   * @param followed the failures that the cause probably triggered, in chronological order
+   */
+  public record Problem(FailureGroup cause, List<FailureGroup> followed) {
+    public Problem {
+      followed = List.copyOf(followed);
+    }
+
+    /** Returns the earliest failure of the cause. */
+    public RankFailure first() {
+      return cause.first();
+    }
+
+    /** Returns the cause and the failures that it triggered. */
+    public Stream<FailureGroup> groups() {
+      return Stream.concat(Stream.of(cause), followed.stream());
+    }
+
+    /**
+     * Returns the number of other failed ranks, with the same cause or because of it. The ranks of
+     * a lost host are one failure.
+     */
+    public int more() {
+      int same = first().lostHost().isPresent() ? 0 : cause.ranks().size() - 1;
+      return same + followed.stream().mapToInt(f -> f.ranks().size()).sum();
+    }
+
+    /** Returns the time from the first failure to the last one. */
+    public Duration lasted() {
+      Instant last = followed.stream().map(FailureGroup::last).reduce(cause.last(), Problem::later);
+      return Duration.between(first().at(), last);
+    }
+
+    /** Returns the cause in one line, followed by the last lines of output, indented. */
+    @Override
+    public String toString() {
+      List<String> output = first().output();
+      return cause()
+          + (output.isEmpty() ? "" : "; last lines of stderr:\n  " + String.join("\n  ", output));
+    }
+
+    private static Instant later(Instant a, Instant b) {
+      return a.isAfter(b) ? a : b;
+    }
+  }
+
+  /** Why a world is not LIVE or has ended, other than a {@link RankFailure}. */
+  public sealed interface WorldCause {
+
+    /**
+     * A rank is not restarted any more.
+     *
+     * @param reasons the distinct reasons of its deaths
+     */
+    record RankRestartLimit(ProcId proc, int deaths, List<String> reasons) implements WorldCause {
+      @Override
+      public String toString() {
+        return "proc %s has exceeded its restart limit: it died %s times: %s"
+            .formatted(proc, deaths, String.join("; ", reasons));
+      }
+    }
+
+    /**
+     * The ranks of a world that restart together are not restarted any more.
+     *
+     * @param reasons the distinct reasons of the restarts
+     */
+    record WorldRestartLimit(WorldId world, List<String> reasons) implements WorldCause {
+      @Override
+      public String toString() {
+        return "world %s has exceeded its restart limit: %s"
+            .formatted(world, String.join("; ", reasons));
+      }
+    }
+
+    /**
+     * A rank that is being restarted has not joined.
+     *
+     * @param death how its previous start has died, if it has
+     * @param activity its phase, such as {@code waiting for a host}
+     */
+    record NotJoined(ProcId proc, boolean wasStarted, Optional<String> death, String activity)
+        implements WorldCause {
+      @Override
+      public String toString() {
+        return "proc %s has not %s%s: %s"
+            .formatted(
+                proc,
+                wasStarted ? "rejoined" : "joined yet",
+                death.map(" since it "::concat).orElse(""),
+                activity);
+      }
+    }
+
+    /** Stands for further causes in a list that would be too long. */
+    record Omitted(int count) implements WorldCause {
+      @Override
+      public String toString() {
+        return "and " + count + " more";
+      }
+    }
+
+    /**
+     * The world stops with its creator, which is gone.
+     *
+     * @param how how the creator was lost, such as {@code has terminated}
+     */
+    record CreatorLost(String node, String how) implements WorldCause {
+      @Override
+      public String toString() {
+        return "its creator at " + node + " " + how;
+      }
+    }
+
+    /**
+     * A client has reported that its job or its driver has failed.
+     *
+     * @param message cut to the start of its first line
+     */
+    record JobFailed(String message) implements WorldCause {
+      private static final int MAX_LENGTH = 1000;
+
+      public JobFailed {
+        String first = message.lines().findFirst().orElse("");
+        message = first.substring(0, Math.min(first.length(), MAX_LENGTH));
+      }
+
+      @Override
+      public String toString() {
+        return message;
+      }
+    }
   }
 }

@@ -1,16 +1,18 @@
 package io.rankmesh.admin;
 
+import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.HostId;
-import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldRef;
-import io.rankmesh.topology.WorldUid;
+import io.rankmesh.topology.WorldId.WorldRef;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -26,7 +28,7 @@ import java.util.TreeMap;
  * @param pending the ranks that have not joined, in rank order
  * @param problems the failures since the world was last LIVE, with the probable cause first
  * @param restartsLostRanks whether the world was created with {@code respawn} or {@code
- *     restartAll}; false in a state that was derived from events
+ *     withRestartAll}; false in a state that was derived from events
  * @param gracePeriod how long each rank may take to stop; 0 in a state that was derived from events
  */
 public record WorldSnapshot(
@@ -244,6 +246,24 @@ public record WorldSnapshot(
     @Override
     public String toString() {
       return (count == 1 ? first.toString() : first + " to " + last()) + ": " + activity;
+    }
+  }
+
+  /**
+   * An actor that has failed.
+   *
+   * @param cause the root cause of the exception, in one line
+   * @param at time of the failure on the proc's clock. An actor of the same name that was started
+   *     later is a different actor.
+   */
+  public record FailedActor(ActorId actor, String cause, Instant at) {
+    /**
+     * Returns text such as {@code train[3].trainer[0] failed: java.lang.IllegalStateException: on
+     * fire}.
+     */
+    @Override
+    public String toString() {
+      return actor + " failed: " + cause;
     }
   }
 }

@@ -1,8 +1,10 @@
 package io.rankmesh.admin;
 
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The latest resource usage of a world's ranks, and the outliers among them.
@@ -21,5 +23,56 @@ public record WorldUsage(
   public WorldUsage {
     ranks = List.copyOf(ranks);
     outliers = List.copyOf(outliers);
+  }
+
+  /** A quantity that is sampled for each rank. Rates are averages since the previous sample. */
+  public enum Measure {
+    /** CPU time per second of the process and its descendants: 1.0 is one busy core. */
+    CPU,
+    /** Resident set size of the process and its descendants, in bytes. */
+    MEMORY,
+    /** Heap in use after the latest garbage collection, in bytes. JVMs only. */
+    HEAP,
+    /** Fraction of the time spent in garbage collection pauses, from 0 to 1. JVMs only. */
+    GC,
+    /** Bytes per second sent through the mesh to other nodes. JVMs only. */
+    TRAFFIC,
+    /**
+     * Fraction of the time spent waiting for peers in collectives, from 0 to 1. Only ranks that
+     * take part in collectives have it.
+     */
+    WAIT
+  }
+
+  /**
+   * One sample of the resources that ranks use.
+   *
+   * @param ranks the procs of one JVM if {@code isShared}; else ranks that each have these values
+   * @param isShared whether the values are those of a JVM that the ranks share. Local procs also
+   *     share it with their host.
+   * @param values the measures that are known, in the units of {@link Measure}
+   */
+  public record Usage(RankSet ranks, boolean isShared, Map<Measure, Double> values) {
+
+    public Usage {
+      values = Map.copyOf(values);
+    }
+  }
+
+  /**
+   * Ranks whose resource usage explains why a world is slow, or why it may fail.
+   *
+   * @param measure the measure whose chart shows it
+   * @param text completes a sentence that begins with the ranks, and compares them with the others
+   */
+  public record UsageOutlier(RankSet ranks, Kind kind, Measure measure, String text) {
+
+    /** The kinds of outliers, the most important first. */
+    public enum Kind {
+      /** The other ranks wait for it in collectives. */
+      STRAGGLER,
+      /** Its heap keeps growing, or its memory if it is a program. */
+      MEMORY_GROWTH
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.rankmesh.protocol;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Comparator;
 
 /**
  * The term of the control plane that sent a command. The epoch increases with every takeover.
@@ -25,5 +26,30 @@ public record Epoch(@JsonValue long value) implements Comparable<Epoch> {
   @Override
   public String toString() {
     return Long.toString(value);
+  }
+
+  /**
+   * A message that only the control plane sends to hosts and procs. The receiver ignores a message
+   * whose epoch is older than the newest one it has seen.
+   */
+  public interface OfEpoch {
+    Epoch epoch();
+  }
+
+  /**
+   * Orders the records of one world. A control plane numbers its records; those of a newer control
+   * plane are newer.
+   *
+   * @param epoch epoch of the control plane that wrote the record
+   * @param revision increases with each record of this control plane
+   */
+  public record RecordVersion(Epoch epoch, long revision) implements Comparable<RecordVersion> {
+    private static final Comparator<RecordVersion> ORDER =
+        Comparator.comparing(RecordVersion::epoch).thenComparing(RecordVersion::revision);
+
+    @Override
+    public int compareTo(RecordVersion other) {
+      return ORDER.compare(this, other);
+    }
   }
 }

@@ -3,7 +3,6 @@
  *
  * <p>The packages {@code system}, {@code host} and {@code proc} contain the messages that the
  * control plane, a host and a proc <em>receive</em>, with their replies. {@code routing} and {@code
- * cast} contain envelopes, and {@code wire} contains the serialization. This package contains no
- * decisions, blocking calls or I/O.
+ * cast} contain envelopes. This package contains no decisions, blocking calls or I/O.
  */
 package io.rankmesh.protocol;

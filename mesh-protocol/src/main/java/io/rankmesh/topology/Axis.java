@@ -1,5 +1,6 @@
 package io.rankmesh.topology;
 
+import io.rankmesh.topology.Shape.Dimension;
 import java.util.stream.IntStream;
 
 /** The positions that a slice selects along one dimension of its base shape. */

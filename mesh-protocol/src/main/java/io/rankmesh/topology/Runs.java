@@ -2,6 +2,7 @@ package io.rankmesh.topology;
 
 import static java.util.stream.Collectors.joining;
 
+import io.rankmesh.topology.ValueMesh.Run;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

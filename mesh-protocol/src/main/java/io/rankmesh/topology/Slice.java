@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.rankmesh.topology.Shape.Dimension;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;

@@ -1,12 +1,18 @@
 package io.rankmesh.topology;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
 
 /**
  * One value for each rank 0..size-1. Consecutive ranks with equal values are stored as one run, so
@@ -119,5 +125,117 @@ public record ValueMesh<T>(@JsonValue List<Run<T>> runs) {
   @Override
   public String toString() {
     return Runs.text(runs);
+  }
+
+  /**
+   * A run of consecutive ranks with equal values.
+   *
+   * @param start first rank, from 0
+   * @param end last rank plus 1; greater than {@code start}
+   */
+  public record Run<T>(int start, int end, T value) {
+    public Run {
+      if (start < 0 || end <= start) {
+        throw new IllegalArgumentException(
+            "a run needs 0 <= start < end, was [" + start + ", " + end + ")");
+      }
+      requireNonNull(value, "value");
+    }
+
+    /** Returns the ranks of this run in ascending order. */
+    public IntStream ranks() {
+      return IntStream.range(start, end);
+    }
+
+    @Override
+    public String toString() {
+      return (end == start + 1 ? "rank " + start : "ranks " + start + "-" + (end - 1))
+          + " "
+          + value;
+    }
+  }
+
+  /**
+   * Values for some ranks of a mesh, such as the part that one proc or host reports. Overlays can
+   * be merged.
+   */
+  public record ValueOverlay<T>(@JsonValue List<Run<T>> runs) {
+    /**
+     * Creates an overlay from runs in ascending order; equal neighbours are merged.
+     *
+     * @throws IllegalArgumentException if runs overlap or are out of order
+     */
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    public ValueOverlay {
+      runs = Runs.normalized(runs);
+    }
+
+    /** Returns an overlay without values. */
+    public static <T> ValueOverlay<T> empty() {
+      return new ValueOverlay<>(List.of());
+    }
+
+    /** Returns an overlay with a value for one rank. */
+    public static <T> ValueOverlay<T> of(int rank, T value) {
+      return new ValueOverlay<>(List.of(new Run<>(rank, rank + 1, value)));
+    }
+
+    /** Returns an overlay with these values by rank. */
+    public static <T> ValueOverlay<T> of(SortedMap<Integer, ? extends T> values) {
+      List<Run<T>> runs = new ArrayList<>(values.size());
+      values.forEach((rank, value) -> runs.add(new Run<>(rank, rank + 1, value)));
+      return new ValueOverlay<>(runs);
+    }
+
+    /** Returns an overlay with the same value for all of these distinct ranks. */
+    public static <T> ValueOverlay<T> filled(IntStream ranks, T value) {
+      return new ValueOverlay<>(
+          ranks.sorted().mapToObj(rank -> new Run<>(rank, rank + 1, value)).toList());
+    }
+
+    /** Returns the number of ranks that have a value. */
+    public int size() {
+      return runs.stream().mapToInt(run -> run.end() - run.start()).sum();
+    }
+
+    /** Returns the ranks that have a value, in ascending order. */
+    public IntStream ranks() {
+      return runs.stream().flatMapToInt(Run::ranks);
+    }
+
+    /** Passes each value and its rank to {@code action}, in rank order. */
+    public void forEach(ObjIntConsumer<? super T> action) {
+      runs.forEach(run -> run.ranks().forEach(rank -> action.accept(run.value(), rank)));
+    }
+
+    public boolean isEmpty() {
+      return runs.isEmpty();
+    }
+
+    /** Returns the value at {@code rank}, or empty when this overlay has none. */
+    public Optional<T> get(int rank) {
+      int index = Runs.find(runs, rank);
+      return index < 0 ? Optional.empty() : Optional.of(runs.get(index).value());
+    }
+
+    /** Merges both overlays. Where both have a value, {@code right} wins. */
+    public ValueOverlay<T> merge(ValueOverlay<T> right) {
+      return new ValueOverlay<>(Runs.overlaid(runs, right.runs));
+    }
+
+    /**
+     * Returns a mesh with these values, and with {@code missing} at all other ranks.
+     *
+     * @param size number of ranks of the mesh
+     * @throws IllegalArgumentException if a rank of this overlay is not in 0..size-1
+     */
+    public ValueMesh<T> toMesh(int size, T missing) {
+      return ValueMesh.filled(size, missing).with(this);
+    }
+
+    @Override
+    public String toString() {
+      return "{" + Runs.text(runs) + "}";
+    }
   }
 }

@@ -3,9 +3,9 @@ package io.rankmesh.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rankmesh.topology.Run;
 import io.rankmesh.topology.ValueMesh;
-import io.rankmesh.topology.ValueOverlay;
+import io.rankmesh.topology.ValueMesh.Run;
+import io.rankmesh.topology.ValueMesh.ValueOverlay;
 import java.time.Duration;
 import java.util.List;
 import java.util.NoSuchElementException;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +22,7 @@ class EnvironmentTest {
             "the arguments of a proc have 131073 bytes, but the limit is 131072;"
                 + " use a file instead");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new Environment.Exec("echo", List.of(half)).variable("A", half))
+        .isThrownBy(() -> new Environment.Exec("echo", List.of(half)).withVariable("A", half))
         .withMessageStartingWith("the arguments and variables of a proc have 131074 bytes");
   }
 
@@ -29,11 +31,17 @@ class EnvironmentTest {
   void hidesTheValuesOfVariables() {
     Environment.Exec program = new Environment.Exec("echo", List.of());
 
-    assertThat(program.variable("TOKEN", "secret").toString())
+    assertThat(program.withVariable("TOKEN", "secret").toString())
+        .contains("TOKEN")
+        .doesNotContain("secret");
+    assertThat(
+            new Environment.Jvm(
+                    List.of(), List.of(), Optional.empty(), Map.of("TOKEN", "secret"), List.of(), 2)
+                .toString())
         .contains("TOKEN")
         .doesNotContain("secret");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> program.variable("TOKEN", "secret\0"))
+        .isThrownBy(() -> program.withVariable("TOKEN", "secret\0"))
         .withMessageNotContaining("secret");
   }
 }

@@ -3,6 +3,7 @@ package io.rankmesh.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.RankOutput.LineDecoder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

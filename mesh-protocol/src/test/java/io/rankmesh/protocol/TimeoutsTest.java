@@ -3,13 +3,14 @@ package io.rankmesh.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.SystemMessage.StopScope;
 import io.rankmesh.topology.ActorId;
-import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;

@@ -14,14 +14,19 @@ public final class ReservedPorts {
 
   /**
    * Reserves a port. The socket that holds it does not listen, so a server can bind the port, also
-   * repeatedly. Without a server, connections are refused.
+   * repeatedly. Without a server, connections are refused. Only Linux behaves like that, so other
+   * systems get a port that is merely free.
    */
   public static int next() {
     try {
       Socket socket = new Socket();
       socket.setReuseAddress(true);
       socket.bind(null);
-      HELD.add(socket);
+      if (System.getProperty("os.name").equals("Linux")) {
+        HELD.add(socket);
+      } else {
+        socket.close();
+      }
       return socket.getLocalPort();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -1,5 +1,6 @@
 package io.rankmesh.topology;
 
+import io.rankmesh.topology.Shape.Dimension;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

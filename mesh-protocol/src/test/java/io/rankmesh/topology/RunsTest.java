@@ -2,6 +2,7 @@ package io.rankmesh.topology;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.topology.ValueMesh.Run;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.RandomAccess;

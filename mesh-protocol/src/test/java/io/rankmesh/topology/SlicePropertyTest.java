@@ -2,6 +2,7 @@ package io.rankmesh.topology;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.topology.Shape.Dimension;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

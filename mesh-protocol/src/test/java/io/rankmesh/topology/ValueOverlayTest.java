@@ -3,6 +3,8 @@ package io.rankmesh.topology;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rankmesh.topology.ValueMesh.Run;
+import io.rankmesh.topology.ValueMesh.ValueOverlay;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

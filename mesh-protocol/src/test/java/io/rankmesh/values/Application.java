@@ -2,15 +2,11 @@ package io.rankmesh.values;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import akka.actor.BootstrapSetup;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.serialization.SerializerWithStringManifest;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
@@ -19,18 +15,13 @@ import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.NullSerializer;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.protocol.wire.PayloadCodec;
+import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.Labels;
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.Stack;
-import org.slf4j.LoggerFactory;
 
 /** An application with its own serializers and Jackson modules, shared by all tests. */
 public final class Application {
@@ -46,14 +37,13 @@ public final class Application {
         actor.serializers.own = "io.rankmesh.values.Application$OwnSerializer"
         actor.serialization-bindings {
           "io.rankmesh.values.Application$Ticket" = own
-          "io.rankmesh.values.Application$Blob" = own
           "java.util.Stack" = own
         }
+        serialization.jackson.jackson-modules += "io.rankmesh.values.Application$MoneyModule"
       }
       """
           .formatted(LIMIT);
 
-  private static final ListAppender<ILoggingEvent> LOG = new ListAppender<>();
   static final ActorSystem<Object> SYSTEM = start();
   static final PayloadCodec CODEC = new PayloadCodec(SYSTEM);
 
@@ -63,26 +53,15 @@ public final class Application {
   private Application() {}
 
   private static ActorSystem<Object> start() {
-    LOG.start();
-    ((Logger) LoggerFactory.getLogger("io.rankmesh.protocol.wire")).addAppender(LOG);
-    URL modules = Application.class.getResource("/jackson-modules/");
-    ClassLoader loader =
-        new URLClassLoader(new URL[] {modules}, Application.class.getClassLoader());
-    return ActorSystem.create(
-        Behaviors.ignore(),
-        "application",
-        BootstrapSetup.create(
-            Optional.of(loader),
-            Optional.of(TestKits.patient(ConfigFactory.parseString(SETTINGS))),
-            Optional.empty()));
+    Config settings =
+        ConfigFactory.parseString(SETTINGS)
+            .withFallback(ConfigFactory.defaultReference())
+            .resolve();
+    return ActorSystem.create(Behaviors.ignore(), "application", TestKits.patient(settings));
   }
 
   static <T> ActorRef<T> someone() {
     return SOMEONE.narrow();
-  }
-
-  static List<String> warnings() {
-    return LOG.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
   }
 
   /** Returns the value as a receiver gets it. */
@@ -94,10 +73,7 @@ public final class Application {
   /** Has its own Akka serializer. */
   record Ticket(String text) {}
 
-  /** Its serializer returns the array itself. */
-  record Blob(byte[] bytes) {}
-
-  /** Writes tickets, blobs, and stacks of one string. */
+  /** Writes tickets, and stacks of one string. */
   public static final class OwnSerializer extends SerializerWithStringManifest {
     @Override
     public int identifier() {
@@ -106,26 +82,17 @@ public final class Application {
 
     @Override
     public String manifest(Object value) {
-      if (value instanceof Blob) {
-        return "blob";
-      }
       return value instanceof Ticket ? "ticket$" : "stack";
     }
 
     @Override
     public byte[] toBinary(Object value) {
-      if (value instanceof Blob blob) {
-        return blob.bytes();
-      }
       Object text = value instanceof Ticket ticket ? ticket.text() : ((Stack<?>) value).peek();
       return text.toString().getBytes(UTF_8);
     }
 
     @Override
     public Object fromBinary(byte[] bytes, String manifest) {
-      if (manifest.equals("blob")) {
-        return new Blob(bytes);
-      }
       String text = new String(bytes, UTF_8);
       Stack<String> stack = new Stack<>();
       stack.push(text);
@@ -166,18 +133,6 @@ public final class Application {
               return new Money(0, in.getLongValue());
             }
           });
-    }
-  }
-
-  /** Fails like a module for another version of Jackson, after it has changed the mapper. */
-  public static final class IncompatibleModule extends SimpleModule {
-    private static final long serialVersionUID = 1L;
-
-    @Override
-    public void setupModule(SetupContext context) {
-      addSerializer(Duration.class, NullSerializer.instance);
-      super.setupModule(context);
-      throw new NoSuchMethodError("SetupContext.addMagic()");
     }
   }
 }

@@ -53,13 +53,18 @@ class GadgetsTest {
     }
   }
 
+  sealed interface Closed {}
+
+  record Only() implements Closed {}
+
   record Open(
       Object any,
       Serializable serializable,
       Runnable task,
-      List<Object> list,
+      Closed closed,
       @JsonTypeInfo(use = JsonTypeInfo.Id.CLASS) Object annotated,
-      Class<?> type)
+      Class<?> type,
+      Map<Class<?>, String> byType)
       implements MeshSerializable {}
 
   static Stream<String> gadgets() {
@@ -69,6 +74,8 @@ class GadgetsTest {
         Gadget$.class.getName(),
         Gadget.class.getName() + "[]",
         "java.util.ArrayList<" + Gadget.class.getName() + ">",
+        "java.lang.String<" + Gadget.class.getName() + ">",
+        "[L" + Gadget.class.getName() + ";",
         "java.net.URL",
         "java.lang.ProcessBuilder",
         "java.util.Properties",
@@ -96,53 +103,44 @@ class GadgetsTest {
 
   @ParameterizedTest(name = "SY-1: {0}")
   @MethodSource("gadgets")
-  void anElementOrFieldCannotNameAGadget(String gadget) throws JsonProcessingException {
+  void aFieldCannotNameAGadget(String gadget) throws JsonProcessingException {
     List<Object> named = List.of(gadget, Map.of());
 
-    for (String container : List.of("java.util.List", "java.util.Map", "java.lang.Object[]")) {
-      assertRefused(payload(container, List.of(named, named)), gadget);
+    for (String field : List.of("any", "serializable")) {
+      Open open = CODEC.decode(payload(Open.class.getName(), Map.of(field, named)), Open.class);
+      assertThat(open.any() == null ? open.serializable() : open.any()).isNotNull();
     }
-    for (String field : List.of("any", "serializable", "task", "list")) {
-      assertRefused(payload(Open.class.getName(), Map.of(field, named)), gadget);
-    }
+    assertRefused(payload(Open.class.getName(), Map.of("task", named)), "cannot read");
+    assertRefused(
+        payload(Open.class.getName(), Map.of("closed", Map.of("@type", gadget))), "cannot read");
     assertRefused(payload(Open.class.getName(), Map.of("annotated", named)), "cannot read");
-  }
-
-  @ParameterizedTest(name = "SY-1: {0}")
-  @MethodSource("gadgets")
-  void aNestedPayloadCannotNameAGadget(String gadget) throws JsonProcessingException {
-    for (int serializer : List.of(MESH_CBOR, AKKA_CBOR)) {
-      Map<String, Object> nested =
-          Map.of(
-              "serializerId",
-              serializer,
-              "manifest",
-              gadget,
-              "bytes",
-              PEER.writeValueAsBytes(Map.of()),
-              "attachments",
-              List.of());
-
-      assertRefused(
-          payload(Open.class.getName(), Map.of("any", List.of("foreign", nested))), "cannot read");
-    }
+    assertRefused(payload(Open.class.getName(), Map.of("type", gadget)), "cannot read");
+    assertRefused(
+        payload(Open.class.getName(), Map.of("byType", Map.of(gadget, ""))), "cannot read");
   }
 
   @Test
-  @DisplayName("SY-1: a field of type Class does not initialize the class")
-  void aClassIsNotInitialized() throws JsonProcessingException {
-    Payload payload = payload(Open.class.getName(), Map.of("type", Gadget.class.getName()));
+  @DisplayName("SY-1: Akka gets an exception, not an Error, for a field that names a gadget")
+  void aGadgetIsNotFatalForAkka() throws JsonProcessingException {
+    byte[] bytes = PEER.writeValueAsBytes(Map.of("type", Gadget.class.getName()));
 
-    assertThat(CODEC.decode(payload, Open.class).type()).isEqualTo(Gadget.class);
+    assertThat(
+            SerializationExtension.get(Application.SYSTEM)
+                .deserialize(bytes, MESH_CBOR, Open.class.getName())
+                .failed()
+                .get())
+        .hasMessageContaining("Gadget has no serializer");
   }
 
   @Test
   void thePeerOfTheseTestsUsesTheRightFormat() throws JsonProcessingException {
     List<Object> named = List.of("java.lang.Long", 7);
-    Payload payload = payload(Open.class.getName(), Map.of("any", named, "annotated", named));
+    Payload payload =
+        payload(
+            Open.class.getName(), Map.of("closed", Map.of("@type", "Only"), "annotated", named));
 
     assertThat(CODEC.decode(payload, Open.class))
-        .isEqualTo(new Open(7L, null, null, null, 7L, null));
+        .isEqualTo(new Open(null, null, null, new Only(), 7L, null, null));
   }
 
   private static Payload payload(String manifest, Object content) throws JsonProcessingException {

@@ -12,13 +12,11 @@ import com.sun.management.ThreadMXBean;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.protocol.proc.ResourceMessage.ActorSpec;
 import io.rankmesh.protocol.proc.ResourceMessage.CreateOrUpdate;
-import io.rankmesh.protocol.proc.ResourceName;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.Shape;
-import io.rankmesh.values.Application.Blob;
 import io.rankmesh.values.Application.Ticket;
 import java.lang.management.ManagementFactory;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +34,12 @@ class LargeValuesTest {
 
   record Wrapper(Payload payload) implements MeshSerializable {}
 
+  record Rows(float[][] rows) implements MeshSerializable {}
+
+  record Series(List<long[]> longs, List<byte[]> bytes) implements MeshSerializable {}
+
+  record Wrappers(List<Payload> payloads) implements MeshSerializable {}
+
   static Stream<Object> valuesOfOneMegabyte() {
     Random random = new Random(1);
     byte[] bytes = new byte[MB];
@@ -44,10 +48,9 @@ class LargeValuesTest {
         bytes,
         random.ints(MB / 4).toArray(),
         random.doubles(MB / 8).toArray(),
-        new float[][] {new float[MB / 8], new float[MB / 8]},
-        "\u00fcb".repeat(MB / 2),
+        new Rows(new float[][] {new float[MB / 8], new float[MB / 8]}),
         new Sample(null, random.doubles(MB / 8).toArray(), "a"),
-        new ArrayList<>(List.of(random.longs(MB / 8).toArray())));
+        new Series(List.of(random.longs(MB / 8).toArray()), List.of()));
   }
 
   @ParameterizedTest(name = "value {index}")
@@ -87,7 +90,7 @@ class LargeValuesTest {
 
   @Test
   void aLargeStringKeepsEveryChar() {
-    String text = "a\u20ac\ud83d\ude00\ud800".repeat(20_000);
+    String text = "a\u20ac\ud83d\ude00b".repeat(20_000);
 
     assertThat(sent(text)).isEqualTo(text);
     assertThat(sent(new Sample(null, null, text)).text()).isEqualTo(text);
@@ -137,7 +140,7 @@ class LargeValuesTest {
         new byte[LIMIT + 1],
         new Sample(new byte[LIMIT / 2], new double[LIMIT / 16], ""),
         "x".repeat(LIMIT + 1),
-        Collections.nCopies(LIMIT / 1000, "x".repeat(1000)),
+        new Series(List.of(), Collections.nCopies(LIMIT / 1000, new byte[1000])),
         new Ticket("x".repeat(LIMIT + 1)));
   }
 
@@ -153,7 +156,7 @@ class LargeValuesTest {
   @Test
   @DisplayName("a value far above the limit is refused without being copied")
   void aHugeValueIsOnlyMeasured() {
-    List<long[]> huge = Collections.nCopies(100_000, new long[MB / 8]);
+    Series huge = new Series(Collections.nCopies(100_000, new long[MB / 8]), List.of());
 
     assertThatThrownBy(() -> CODEC.encode(huge)).hasMessageFindingMatch("of 1048\\d{8} bytes");
   }
@@ -203,32 +206,27 @@ class LargeValuesTest {
   }
 
   static Stream<Object> valuesWithAnAttachment() {
-    return Stream.of(new byte[MB], new long[MB / 8], "x".repeat(MB), new Ticket("x".repeat(MB)));
+    return Stream.of(
+        new Series(Collections.nCopies(2, new long[MB / 8]), List.of()),
+        new Series(List.of(), Collections.nCopies(2, new byte[MB])));
   }
 
   @ParameterizedTest(name = "value {index} is not copied twice")
   @MethodSource("valuesWithAnAttachment")
   void anAttachmentIsCopiedOnlyOnce(Object value) {
-    Payload twice = CODEC.encode(List.of(value, value));
+    Payload twice = CODEC.encode(value);
     List<byte[]> same = Collections.nCopies(2, twice.attachments().get(0));
     Payload forged = new Payload(twice.serializerId(), twice.manifest(), twice.bytes(), same);
 
-    assertThat(CODEC.decode(twice, List.class).size()).isEqualTo(2);
-    assertThatThrownBy(() -> CODEC.decode(forged, List.class)).hasMessageContaining("used twice");
-  }
-
-  @Test
-  void aSerializerMayReturnOneArrayTwice() {
-    Blob blob = new Blob(new byte[MB]);
-
-    assertThat(sent(List.of(blob, blob)).get(1).bytes()).isEqualTo(blob.bytes());
+    assertThat(CODEC.encode(CODEC.decode(twice, Series.class))).isEqualTo(twice);
+    assertThatThrownBy(() -> CODEC.decode(forged, Series.class)).hasMessageContaining("used twice");
   }
 
   @Test
   void nestedPayloadsMayShareAnAttachment() {
     Payload inner = CODEC.encode(new byte[MB]);
 
-    assertThat(sent(List.of(inner, inner))).containsExactly(inner, inner);
+    assertThat(sent(new Wrappers(List.of(inner, inner))).payloads()).containsExactly(inner, inner);
   }
 
   @Test

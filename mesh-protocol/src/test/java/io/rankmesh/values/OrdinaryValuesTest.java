@@ -14,90 +14,41 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Status;
+import io.rankmesh.admin.Signal;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.Run;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.ValueMesh;
+import io.rankmesh.topology.ValueMesh.Run;
 import io.rankmesh.values.Application.Money;
-import io.rankmesh.values.Application.Ticket;
 import java.math.BigDecimal;
-import java.math.BigInteger;
-import java.net.URI;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.LocalTime;
-import java.time.MonthDay;
-import java.time.OffsetDateTime;
-import java.time.OffsetTime;
-import java.time.Period;
-import java.time.Year;
-import java.time.YearMonth;
-import java.time.ZoneId;
 import java.time.ZonedDateTime;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.BitSet;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.Date;
-import java.util.EnumMap;
 import java.util.EnumSet;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
-import java.util.Queue;
 import java.util.Set;
 import java.util.Stack;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import scala.Option;
-import scala.Tuple2;
-import scala.Tuple3;
-import scala.collection.immutable.Nil$;
-import scala.collection.immutable.Range;
-import scala.concurrent.duration.FiniteDuration;
-import scala.math.BigInt;
-import scala.util.Left;
-import scala.util.Right;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OrdinaryValuesTest {
   record Point(int x, long y) implements MeshSerializable {}
 
   record Box<T>(T content) implements MeshSerializable {}
 
-  record Letter(char letter) implements MeshSerializable {}
-
   record Unmarked(String text) {}
 
-  enum Colour {
+  enum Colour implements MeshSerializable {
     RED,
     GREEN {
       @Override
@@ -110,6 +61,8 @@ class OrdinaryValuesTest {
   sealed interface Result<T> {}
 
   record Ok<T>(T value) implements Result<T> {}
+
+  record Problem<T>(String type) implements Result<T> {}
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
   @JsonSubTypes(@JsonSubTypes.Type(Cat.class))
@@ -131,28 +84,22 @@ class OrdinaryValuesTest {
 
   /** The declared types tell the classes, so they need no marker. */
   record Declared(
-      Set<Unmarked> keys,
-      Collection<Unmarked> values,
-      Collection<Long> set,
-      List<Set<Unmarked>> nested,
-      Map<Unmarked, Box<Unmarked>> map,
+      Set<Unmarked> set,
+      Map<Long, Box<Unmarked>> map,
       Optional<Unmarked> present,
       Optional<Long> missing,
-      Result<Unmarked> result,
+      List<Result<Long>> results,
       EnumSet<Colour> colours,
-      scala.collection.immutable.List<Unmarked> nil,
-      scala.collection.immutable.Map<Long, Unmarked> scalaMap)
+      ZonedDateTime time,
+      BigDecimal amount,
+      scala.collection.immutable.List<Unmarked> scalaList)
       implements MeshSerializable {}
 
-  static Stream<Object> valuesThatKeepTheirClass() {
+  static Stream<Object> values() {
     return Stream.of(
         true,
         (byte) -1,
         'x',
-        '\ud83d',
-        "a\ud83db",
-        "\ude00\ud83d",
-        new Letter('\ud83d'),
         (short) 2,
         3,
         4L,
@@ -163,35 +110,10 @@ class OrdinaryValuesTest {
         -0.0,
         "",
         "gr\u00fc\u00df \ud83d\ude00",
-        new BigDecimal("1.50"),
-        BigInteger.TEN.pow(5000),
-        new UUID(1, 2),
-        Instant.ofEpochSecond(1, 2),
-        Duration.ofNanos(3),
-        ZoneId.of("Europe/Paris"),
-        OffsetDateTime.parse("2026-01-02T03:04:05+06:00"),
-        ZonedDateTime.parse("2026-01-02T03:04:05+01:00[Europe/Paris]"),
-        OptionalLong.of(1),
-        OptionalInt.empty(),
-        OptionalDouble.of(Double.NaN),
-        URI.create("akka://mesh"),
-        new Date(1),
-        LocalDate.of(2026, 1, 2),
-        LocalDateTime.of(2026, 1, 2, 3, 4, 5, 6),
-        LocalTime.NOON,
-        OffsetTime.parse("03:04+05:00"),
-        MonthDay.of(1, 2),
-        Year.of(2026),
-        YearMonth.of(2026, 1),
-        Period.ofDays(1),
-        BigInt.apply(BigInteger.TEN.pow(30)),
-        scala.math.BigDecimal.exact("1.50"),
-        FiniteDuration.fromNanos(1),
+        Signal.values()[0],
         Colour.RED,
         Colour.GREEN,
         new Point(1, 2),
-        new Box<>(null),
-        new Ticket("bound by the application"),
         new boolean[] {true, false},
         new byte[] {-1, 0},
         new char[] {'a', '\ud800'},
@@ -199,84 +121,22 @@ class OrdinaryValuesTest {
         new int[] {Integer.MIN_VALUE, 2},
         new long[] {Long.MAX_VALUE},
         new float[] {1.5f},
-        new double[0],
-        new double[][] {{1}, null, {2, 3}},
-        new String[] {"a", null},
-        new Long[] {1L},
-        new Point[] {new Point(1, 2)},
-        new Object[] {1, 1L, null, 1L, "a"},
-        new ArrayList<>(Arrays.asList(1L, null, 2L, 3, 4.0, 5f)),
-        new LinkedList<>(List.of(1L)),
-        new HashSet<>(Set.of(1L, 1)),
-        new LinkedHashSet<>(List.of(2L, 1L)),
-        new TreeSet<>(Set.of(1L, 2L)),
-        new HashMap<>(Map.of(1L, "long", 1, "int", new Point(1, 2), "point")),
-        new LinkedHashMap<>(Map.of(Colour.RED, 1L)),
-        new TreeMap<>(Map.of(1.5, 'c')),
-        new ConcurrentHashMap<>(Map.of("a", 1L)),
-        Optional.empty(),
-        Optional.of(Optional.empty()),
-        Optional.of(List.of(1L)),
-        Nil$.MODULE$,
-        asScala(List.of(1L, 2L)).toList(),
-        asScala(List.of(new Point(1, 2))).toVector(),
-        asScala(List.of(1L, 2L)).toSet(),
-        asScala(List.of(1.5f)).toBuffer(),
-        scalaMap(1L, Option.apply(2L)),
-        Option.empty(),
-        new Left<>(1L),
-        new Right<>(2f),
-        new Tuple3<>(1L, "b", new Point(1, 2)));
+        new double[0]);
   }
+
+  record Any(@JsonTypeInfo(use = JsonTypeInfo.Id.CLASS) Object content)
+      implements MeshSerializable {}
 
   @ParameterizedTest(name = "VA-2: {0}")
-  @MethodSource("valuesThatKeepTheirClass")
-  void arrivesUnchangedAloneInARecordAndInAList(Object value) {
-    List<Object> arrived =
-        List.of(
-            CODEC.decode(CODEC.encode(value), value.getClass()),
-            sent(new Box<>(value)).content(),
-            sent(List.of(value, value)).get(1));
-
-    assertThat(arrived).allSatisfy(each -> assertThat(each).isEqualTo(value).hasSameClassAs(value));
-  }
-
-  static Stream<Object> valuesThatKeepTheirInterface() {
-    return Stream.of(
-        List.of(),
-        List.of("a"),
-        List.of(new Point(1, 2), new Point(3, 4)),
-        Arrays.asList(1L, 2L).subList(0, 1),
-        Set.of(1L),
-        EnumSet.of(Colour.RED),
-        new HashMap<>(Map.of(1L, 2L)).keySet(),
-        Map.of(List.of(1L), Set.of(2.0)),
-        new EnumMap<>(Map.of(Colour.RED, 1L)),
-        Map.entry("a", 1L),
-        new Range.Exclusive(0, 3, 1));
-  }
-
-  @ParameterizedTest(name = "VA-2: {0}")
-  @MethodSource("valuesThatKeepTheirInterface")
-  void arrivesAsAnEqualCollection(Object value) {
-    assertThat(sent(value)).isEqualTo(value);
-    assertThat(sent(new Box<>(value))).isEqualTo(new Box<>(value));
+  @MethodSource("values")
+  void arrivesUnchangedAloneAndInAFieldWithTypeInformation(Object value) {
+    assertThat(List.of(sent(value), sent(new Any(value)).content()))
+        .allSatisfy(each -> assertThat(each).isEqualTo(value).hasSameClassAs(value));
   }
 
   @Test
-  void aReplyTypeMayBeAnInterfaceOrAPrimitive() {
-    List<?> arrays = CODEC.decode(CODEC.encode(List.of(new double[] {1})), List.class);
-
-    assertThat(arrays.toArray()).isEqualTo(new Object[] {new double[] {1}});
+  void aReplyTypeMayBeAPrimitive() {
     assertThat(CODEC.decode(CODEC.encode(1L), long.class)).isEqualTo(1L);
-  }
-
-  @Test
-  void collectionsKeepTheirOrder() {
-    Set<Long> set = new LinkedHashSet<>(List.of(3L, 1L, 2L));
-
-    assertThat(sent(Collections.unmodifiableSet(set))).containsExactly(3L, 1L, 2L);
-    assertThat(sent(new ArrayDeque<>(set))).containsExactly(3L, 1L, 2L);
   }
 
   @Test
@@ -296,26 +156,19 @@ class OrdinaryValuesTest {
   @DisplayName("VA-2: the declared types of fields and their elements need no marker")
   void declaredTypesNeedNoMarker() {
     Unmarked one = new Unmarked("one");
-    Map<Unmarked, Unmarked> map = new HashMap<>(Map.of(one, one));
     Declared declared =
         new Declared(
-            map.keySet(),
-            map.values(),
-            Set.of(1L),
-            List.of(map.keySet()),
-            Map.of(one, new Box<>(one)),
+            Set.of(one),
+            Map.of(1L, new Box<>(one)),
             Optional.of(one),
-            null,
-            new Ok<>(one),
-            EnumSet.noneOf(Colour.class),
-            scala.collection.immutable.List$.MODULE$.empty(),
-            scalaMap(1L, one));
+            Optional.empty(),
+            List.of(new Ok<>(1L), new Problem<>("Ok")),
+            EnumSet.of(Colour.GREEN),
+            ZonedDateTime.parse("2026-01-02T03:04:05+01:00[Europe/Paris]"),
+            new BigDecimal("1.50"),
+            asScala(List.of(one)).toList());
 
-    Declared arrived = sent(declared);
-
-    assertThat(arrived).usingRecursiveComparison().ignoringFields("values").isEqualTo(declared);
-    assertThat(arrived.values()).containsExactly(one);
-    assertThat(arrived.set()).isEqualTo(Set.of(1L));
+    assertThat(sent(declared)).isEqualTo(declared);
   }
 
   record OfTheMesh(
@@ -335,7 +188,6 @@ class OrdinaryValuesTest {
 
     assertThat(sent(value)).isEqualTo(value);
     assertThat(sent(ref)).isEqualTo(ref);
-    assertThat(sent(List.of(ref))).containsExactly(ref);
   }
 
   record Text(@JsonValue String text) {}
@@ -353,75 +205,25 @@ class OrdinaryValuesTest {
     assertThat(sent(value)).usingRecursiveComparison().isEqualTo(value);
   }
 
-  record ByColour(EnumMap<Colour, Number> numbers, EnumMap<Colour, List<Object>> lists)
-      implements MeshSerializable {}
+  record Floats(float[] weights) implements MeshSerializable {}
 
-  @Test
-  @DisplayName("VA-2: the elements of an EnumMap keep their types")
-  void anEnumMapKeepsItsElements() {
-    ByColour full =
-        new ByColour(
-            new EnumMap<>(Map.of(Colour.GREEN, 1L)),
-            new EnumMap<>(Map.of(Colour.RED, List.of(new Point(1, 2)))));
-    ByColour empty = new ByColour(new EnumMap<>(Colour.class), null);
+  record Doubles(double[] weights) implements MeshSerializable {}
 
-    assertThat(sent(full)).isEqualTo(full);
-    assertThat(sent(empty)).isEqualTo(empty);
-  }
+  record Bytes(byte[] weights) implements MeshSerializable {}
 
-  static final class Profile implements MeshSerializable {
-    private String nick;
-    private List<Object> tags;
-    private int age;
+  @ParameterizedTest(name = "VA-2: an array of {0} elements is never read as another type")
+  @ValueSource(ints = {4, 100_000})
+  void anArrayOfAnotherTypeIsAnErrorThatNamesTheField(int length) {
+    Payload floats = CODEC.encode(new Floats(new float[length]));
+    Payload doubles = CODEC.encode(new Doubles(new double[length]));
+    Payload bytes = CODEC.encode(new Bytes(new byte[length]));
 
-    public Optional<String> getNick() {
-      return Optional.ofNullable(nick);
-    }
-
-    public Optional<List<Object>> getTags() {
-      return Optional.ofNullable(tags);
-    }
-
-    public Number getAge() {
-      return age;
-    }
-  }
-
-  @Test
-  @DisplayName("VA-2: a getter may have another type than its field")
-  void aGetterMayHaveAnotherTypeThanItsField() {
-    Profile profile = new Profile();
-    profile.nick = "nick";
-    profile.tags = List.of("a", 1L);
-    profile.age = 7;
-
-    assertThat(sent(profile)).usingRecursiveComparison().isEqualTo(profile);
-    assertThat(sent(new Profile()).getNick()).isEmpty();
-  }
-
-  static final class Rejected extends RuntimeException implements MeshSerializable {
-    private static final long serialVersionUID = 1L;
-    private long code;
-
-    Rejected(String message) {
-      super(message);
-    }
-  }
-
-  record Failed(Exception failure) implements MeshSerializable {}
-
-  @Test
-  @DisplayName("VA-2: an exception with the marker keeps its message, fields, cause and stack")
-  void aMarkedExceptionArrives() {
-    Rejected failure = new Rejected("why");
-    failure.code = 7;
-    failure.initCause(new Rejected("cause"));
-
-    Rejected arrived = (Rejected) sent(new Failed(failure)).failure();
-
-    assertThat(arrived).hasMessage("why").hasCause(failure.getCause());
-    assertThat(arrived.code).isEqualTo(7);
-    assertThat(arrived.getStackTrace()).hasSameSizeAs(failure.getStackTrace());
+    assertThatThrownBy(() -> CODEC.decode(renamed(floats, doubles), Doubles.class))
+        .hasMessageContaining("field weights: written as float[], but declared as double[]");
+    assertThatThrownBy(() -> CODEC.decode(renamed(floats, bytes), Bytes.class))
+        .hasMessageContaining("field weights: written as float[], but declared as byte[]");
+    assertThatThrownBy(() -> CODEC.decode(renamed(bytes, floats), Floats.class))
+        .hasMessageContaining("field weights: written as byte[], but declared as float[]");
   }
 
   record Before(String text) implements MeshSerializable {}
@@ -443,66 +245,40 @@ class OrdinaryValuesTest {
     return new Payload(payload.serializerId(), other.manifest(), payload.bytes());
   }
 
-  static final class NoCreator implements MeshSerializable {
-    NoCreator(int a, int b) {}
+  record Numbers(Map<String, List<Number>> byName) implements MeshSerializable {}
 
-    NoCreator(String a, String b) {}
+  record Failed(Exception failure) implements MeshSerializable {}
+
+  record Task(Runnable code) implements MeshSerializable {}
+
+  record Chain(List<Chain> next) implements MeshSerializable {}
+
+  sealed interface Twins {
+    record Same() implements Twins {}
   }
 
-  record Typed(Number number, Runnable task, AtomicReference<Object> reference, Unfinished base)
-      implements MeshSerializable {}
+  record Same() implements Twins {}
 
-  record OfTheJdk(
-      BitSet bits, Path path, Queue<Long> queue, CopyOnWriteArrayList<List<Number>> lists)
-      implements MeshSerializable {}
-
-  static class Tagged extends ArrayList<Long> {
-    private static final long serialVersionUID = 1L;
-    public String tag;
-  }
-
-  static final class Bag extends Tagged implements MeshSerializable {
-    private static final long serialVersionUID = 1L;
-  }
-
-  static class Unfinished {}
-
-  static final class Finished extends Unfinished {}
+  record Ambiguous(Twins twin) implements MeshSerializable {}
 
   static Stream<Arguments> unsupported() {
-    Runnable lambda = () -> {};
-    List<Object> cycle = new ArrayList<>();
-    cycle.add(cycle);
-    String noSerializer = " has no serializer; implement io.rankmesh.actor.MeshSerializable";
-    String sendContent = " has no serializer; send its content";
-    String sendText = "Exception has no serializer; send its text";
-    Rejected suppressing = new Rejected("why");
-    suppressing.addSuppressed(new Rejected("other"));
+    Chain cycle = new Chain(new ArrayList<>());
+    cycle.next().add(cycle);
+    String wrap = " has no serializer; send it in a field of a record";
     return Stream.of(
-        Arguments.of(new OfTheJdk(new BitSet(), null, null, null), "BitSet" + sendContent),
-        Arguments.of(new OfTheJdk(null, Path.of("a"), null, null), "Path" + sendContent),
-        Arguments.of(new OfTheJdk(null, null, new ConcurrentLinkedQueue<>(), null), "ArrayDeque"),
-        Arguments.of(new OfTheJdk(null, null, null, new CopyOnWriteArrayList<>()), "their types"),
-        Arguments.of(new Bag(), "Bag would lose its field tag"),
-        Arguments.of(new Box<>(new Tagged()), "Tagged would lose its field tag"),
-        Arguments.of(new Failed(new Exception()), sendText),
-        Arguments.of(new Failed(new IllegalStateException()), sendText),
-        Arguments.of(new IllegalStateException(), sendText),
-        Arguments.of(suppressing, "suppressed exceptions"),
-        Arguments.of(List.of(new Unmarked("")), "Unmarked" + noSerializer),
-        Arguments.of(new Box<>(new Unmarked("")), "Unmarked" + noSerializer),
-        Arguments.of(new Unmarked[0], "Unmarked[]" + noSerializer),
-        Arguments.of(new Object(), "java.lang.Object" + sendContent),
-        Arguments.of(new StringBuilder(), "StringBuilder" + sendContent),
-        Arguments.of(new Typed(new AtomicLong(), null, null, null), "AtomicLong" + sendContent),
-        Arguments.of(new Typed(null, lambda, null, null), "a lambda of type java.lang.Runnable"),
-        Arguments.of(Path.of("a"), "send its content as a string"),
-        Arguments.of(new Typed(null, null, new AtomicReference<>(1L), null), "lose their types"),
-        Arguments.of(new Typed(null, null, null, new Finished()), "Finished" + noSerializer),
-        Arguments.of(new NoCreator(1, 2), "make it a record"),
-        Arguments.of(new TreeSet<Long>(Comparator.reverseOrder()), "comparator of a java.util"),
-        Arguments.of(new ConcurrentLinkedQueue<>(), "copy it to an ArrayDeque"),
-        Arguments.of(new Box<>(cycle), "nest"));
+        Arguments.of(
+            new Unmarked(""), "has no serializer; implement io.rankmesh.actor.MeshSerializable"),
+        Arguments.of(new ArrayList<>(), "ArrayList" + wrap),
+        Arguments.of(new double[0][], "double[][]" + wrap),
+        Arguments.of(Thread.State.NEW, "State" + wrap),
+        Arguments.of(new IllegalStateException(), "has no serializer; send its text"),
+        Arguments.of(new Box<>(1L), "the field content of"),
+        Arguments.of(new Numbers(Map.of()), "the field byName of"),
+        Arguments.of(new Failed(new IllegalStateException()), "would lose its class"),
+        Arguments.of(new Ambiguous(new Same()), "the same simple name"),
+        Arguments.of("a\ud83db", "surrogate"),
+        Arguments.of(new Task(() -> {}), "contains a lambda"),
+        Arguments.of(cycle, "nest"));
   }
 
   @ParameterizedTest(name = "VA-2: {1}")
@@ -530,16 +306,12 @@ class OrdinaryValuesTest {
   record Price(Money money, Duration validity) implements MeshSerializable {}
 
   @Test
-  @DisplayName("Jackson modules on the class path are used, and broken ones are reported")
-  void usesTheModulesOnTheClassPath() {
+  @DisplayName("the Jackson modules in Akka's settings are used")
+  void usesTheConfiguredModules() {
     Price price = sent(new Price(new Money(1, 50), Duration.ofDays(1)));
 
     assertThat(price.money().cents).isEqualTo(150);
     assertThat(price.validity()).isEqualTo(Duration.ofDays(1));
-    assertThat(Application.warnings())
-        .satisfiesExactly(
-            missing -> assertThat(missing).contains("com.example.MissingModule"),
-            broken -> assertThat(broken).contains("IncompatibleModule", "addMagic", "Jackson 2."));
   }
 
   @Test
@@ -557,9 +329,5 @@ class OrdinaryValuesTest {
             Application.someone());
 
     assertThat(sent(spawn)).isEqualTo(spawn);
-  }
-
-  private static <K, V> scala.collection.immutable.Map<K, V> scalaMap(K key, V value) {
-    return scala.collection.immutable.Map$.MODULE$.from(asScala(List.of(new Tuple2<>(key, value))));
   }
 }

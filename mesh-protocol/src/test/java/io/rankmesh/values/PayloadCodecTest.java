@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.actor.ValueCodec;
+import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.Waiting;
 import java.io.Serializable;
 import java.lang.ref.WeakReference;
@@ -53,18 +52,6 @@ class PayloadCodecTest {
     assertThat(codec.decode(payload, Object.class)).isEqualTo(greeting);
     assertThat(payload.serializerId()).isEqualTo(MESH_CBOR);
     assertThat(payload.manifest()).isEqualTo(Greeting.class.getName());
-  }
-
-  @Test
-  void convertsAValueWithAttachmentsToBytesAndRefusesTruncatedOnes() {
-    ValueCodec values = ValueCodec.of(Application.SYSTEM);
-    List<Object> value = List.of("x".repeat(100_000), new Farewell("y".repeat(100_000)));
-
-    byte[] bytes = values.serialize(value);
-
-    assertThat(values.deserialize(bytes, Object.class)).isEqualTo(value);
-    assertThatThrownBy(() -> values.deserialize(Arrays.copyOf(bytes, 1000), Object.class))
-        .hasMessageContaining("the 1000 bytes are not a serialized value");
   }
 
   /** No other test may read this type, because only the first read builds a deserializer. */

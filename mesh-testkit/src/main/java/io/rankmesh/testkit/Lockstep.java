@@ -72,6 +72,14 @@ final class Lockstep {
     return Patterns.ask(Adapter.toClassic(actor), new Identify(0), timeout).toCompletableFuture();
   }
 
+  /**
+   * Makes each message of the calling thread wait until it and its consequences are handled. A
+   * later message can then not overtake it on a shorter path.
+   */
+  void keepOrderOfThisThread() {
+    thread.waitsForActors.set(true);
+  }
+
   /** Waits until the actors have handled all messages, including those to each other. */
   void awaitIdle() {
     thread.awaitIdle();
@@ -83,11 +91,12 @@ final class Lockstep {
       throw new IllegalArgumentException("amount must be >= 0, was " + amount);
     }
     awaitIdle();
-    thread.isPassingTime.set(true);
+    boolean waited = thread.waitsForActors.get();
+    thread.waitsForActors.set(true);
     try {
       ManualTime.get(kit.system()).timePasses(amount);
     } finally {
-      thread.isPassingTime.remove();
+      thread.waitsForActors.set(waited);
     }
     awaitIdle();
   }
@@ -108,7 +117,7 @@ final class Lockstep {
   }
 
   private final class SingleThread extends ThreadPoolExecutor {
-    private final ThreadLocal<Boolean> isPassingTime = ThreadLocal.withInitial(() -> false);
+    private final ThreadLocal<Boolean> waitsForActors = ThreadLocal.withInitial(() -> false);
 
     SingleThread(ThreadFactory threads) {
       super(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
@@ -118,7 +127,7 @@ final class Lockstep {
     @Override
     public void execute(Runnable mailbox) {
       super.execute(mailbox);
-      if (isPassingTime.get()) {
+      if (waitsForActors.get()) {
         awaitIdle();
       }
     }

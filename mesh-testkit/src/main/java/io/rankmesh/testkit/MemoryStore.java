@@ -2,8 +2,8 @@ package io.rankmesh.testkit;
 
 import akka.Done;
 import io.rankmesh.internal.controlplane.WorldStore;
+import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.Map;

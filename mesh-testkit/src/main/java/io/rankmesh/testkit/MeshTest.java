@@ -36,8 +36,8 @@ public @interface MeshTest {
 
   /**
    * Settings, one per element, such as {@code "mesh.system.world-eviction-timeout = 1s"}. They
-   * override the {@code application.conf} on the class path, and also apply to ranks with their own
-   * JVM.
+   * override the {@code application.conf} on the class path, but not system properties, and also
+   * apply to ranks with their own JVM.
    */
   String[] settings() default {};
 }

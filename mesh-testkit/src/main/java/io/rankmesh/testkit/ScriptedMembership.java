@@ -4,7 +4,7 @@ import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.internal.controlplane.Membership;
 import io.rankmesh.internal.controlplane.MembershipEvent;
-import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,12 +51,16 @@ class ScriptedMembership implements Membership {
     return Optional.ofNullable(hosts.get(address)).map(MembershipEvent.HostUp::node);
   }
 
-  synchronized void publish(MembershipEvent event) {
+  void publish(MembershipEvent event) {
+    record(event);
+    subscriber.join().tell(event); // may wait for the actor, which needs the lock
+  }
+
+  private synchronized void record(MembershipEvent event) {
     if (event instanceof MembershipEvent.HostUp up) {
       hosts.put(up.node().address(), up);
     } else if (event instanceof MembershipEvent.NodeRemoved removed) {
       hosts.remove(removed.node().address());
     }
-    subscriber.join().tell(event);
   }
 }

@@ -16,8 +16,8 @@ import io.rankmesh.actor.ActorType;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
-import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Shape;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,7 +33,7 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * A mesh for tests, with fault injection. The control plane and the hosts run in this JVM. The
  * specification of a world decides where its ranks run: in this JVM, which is fast, or each in its
- * own ({@link WorldSpec#jvm}), as in production. JUnit tests obtain a mesh through {@link
+ * own ({@link WorldSpec#withJvmProcs}), as in production. JUnit tests obtain a mesh through {@link
  * MeshTest}.
  *
  * <table>
@@ -121,8 +121,8 @@ public final class TestMesh implements AutoCloseable {
     Shape parsed = Shape.parse(shape);
     return world(
         WorldSpec.named("test" + worlds.incrementAndGet())
-            .shape(parsed)
-            .procsPerHost(parsed.size()));
+            .withShape(parsed)
+            .withProcsPerHost(parsed.size()));
   }
 
   /**

@@ -3,18 +3,20 @@ package io.rankmesh.testkit;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.ActorRuntime;
-import io.rankmesh.actor.CastPoint;
-import io.rankmesh.actor.Channel;
-import io.rankmesh.actor.PeerProgress;
+import io.rankmesh.actor.ActorRuntime.PeerProgress;
 import io.rankmesh.actor.Ports;
+import io.rankmesh.actor.Ports.CastPoint;
+import io.rankmesh.actor.Ports.Channel;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.internal.code.ProgramFiles;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -150,6 +152,11 @@ public final class TestRank {
     @Override
     public void reportCheckpoint(String checkpoint) {
       checkpoints.add(checkpoint);
+    }
+
+    @Override
+    public Path file(String name) {
+      return ProgramFiles.find(context.actor().owner(), Map.of(), name);
     }
   }
 

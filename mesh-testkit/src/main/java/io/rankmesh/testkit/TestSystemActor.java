@@ -10,28 +10,28 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.internal.controlplane.ControlPlaneSetup;
 import io.rankmesh.internal.controlplane.MembershipEvent;
-import io.rankmesh.internal.controlplane.SystemActor;
 import io.rankmesh.internal.controlplane.SystemSettings;
 import io.rankmesh.internal.controlplane.WorldStore;
 import io.rankmesh.internal.link.LinkTransport;
-import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
 import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.SpawnProcReply;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.system.JoinReply;
-import io.rankmesh.protocol.system.ProcLifecycle;
-import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.UpsertWorldReply;
+import io.rankmesh.protocol.system.SystemMessage.JoinReply;
+import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
-import io.rankmesh.topology.Incarnation;
+import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
+import io.rankmesh.protocol.system.WorldRequest.Recovery;
+import io.rankmesh.system.SystemActor;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcAddress;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
+import io.rankmesh.topology.ProcId.ProcStart;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldUid;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -87,6 +87,8 @@ public final class TestSystemActor {
             onFailure);
     this.ref = lockstep.spawn(SystemActor.create(setup));
     lockstep.await(membership.whenSubscribed());
+    lockstep.awaitIdle();
+    lockstep.keepOrderOfThisThread();
   }
 
   /**

@@ -11,6 +11,7 @@ import io.rankmesh.MemberReplacement;
 import io.rankmesh.Ownership;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.actor.Ports.Channel;
 import io.rankmesh.testkit.TestMesh;
 import java.time.Duration;
 import java.util.HashMap;
@@ -57,11 +58,12 @@ class ChannelLifecycleTest {
   @DisplayName("a killed process is named as the cause; a later channel reaches the next")
   void aKilledProcessReturnsMessagesWithItsSignal() {
     try (TestMesh mesh = TestMesh.start()) {
-      World world = mesh.world(twoSlots("slot=2").jvm().respawn());
-      ActorMesh<Command> members =
-          get(world.spawn("m", TYPE, new Params(), Ownership.restartOnFailure()));
+      World world = mesh.world(twoSlots("slot=2").withJvmProcs().withRespawn());
       CompletableFuture<MemberReplacement> replaced = new CompletableFuture<>();
-      members.onReplaced(replaced::complete);
+      Ownership ownership =
+          Ownership.restartOnFailure().withReplacementListener(replaced::complete);
+      ActorMesh<Command> members = get(world.spawn("m", TYPE, new Params(), ownership));
+
       CompletableFuture<String> waiting = send(members, 0, "unopened", 1);
       assertThat(get(send(members, 0, "initial", 1))).isEqualTo("delivered");
 
@@ -80,14 +82,14 @@ class ChannelLifecycleTest {
   @DisplayName("a planned stop returns the messages of a channel, and is named as the cause")
   void aPlannedStopReturnsMessages() {
     try (TestMesh mesh = TestMesh.start()) {
-      World world = mesh.world(twoSlots("slot=2").jvm().gracePeriod(Duration.ofHours(1)));
-      ActorMesh<Command> members =
-          get(world.spawn("m", TYPE, new Params(), Ownership.restartOnFailure()));
+      World world =
+          mesh.world(twoSlots("slot=2").withJvmProcs().withGracePeriod(Duration.ofHours(1)));
+      CompletableFuture<MemberReplacement> replaced = new CompletableFuture<>();
+      Ownership ownership =
+          Ownership.restartOnFailure().withReplacementListener(replaced::complete);
+      ActorMesh<Command> members = get(world.spawn("m", TYPE, new Params(), ownership));
       CompletableFuture<String> waiting = send(members, 0, "unopened", 1);
       assertThat(get(send(members, 0, "initial", 1))).isEqualTo("delivered");
-
-      CompletableFuture<MemberReplacement> replaced = new CompletableFuture<>();
-      members.onReplaced(replaced::complete);
 
       get(world.at(1).restart());
 
@@ -115,7 +117,7 @@ class ChannelLifecycleTest {
   }
 
   private static WorldSpec twoSlots(String shape) {
-    return WorldSpec.named("w").shape(shape).procsPerHost(2);
+    return WorldSpec.named("w").withShape(shape).withProcsPerHost(2);
   }
 
   private static CompletableFuture<String> send(

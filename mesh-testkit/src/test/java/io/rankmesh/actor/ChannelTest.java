@@ -12,6 +12,7 @@ import io.rankmesh.Ownership;
 import io.rankmesh.World;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.actor.Ports.Channel;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.TestMesh;
 import io.rankmesh.topology.ActorId;
@@ -70,13 +71,13 @@ class ChannelTest {
 
   @BeforeAll
   static void start() {
-    mesh = TestMesh.start(2, "mesh.link.advanced.destination-queue = 200", TYPE);
+    mesh = TestMesh.start(2, "mesh.link.advanced.queue = 200", TYPE);
     world =
         mesh.world(
             WorldSpec.named("w")
-                .shape("host=2,slot=2")
-                .procsPerHost(2)
-                .respawn(100, Duration.ofMinutes(1)));
+                .withShape("host=2,slot=2")
+                .withProcsPerHost(2)
+                .withRespawn(100, Duration.ofMinutes(1)));
   }
 
   @ParameterizedTest
@@ -104,7 +105,7 @@ class ChannelTest {
     List<String> sent = IntStream.range(0, 200).mapToObj(String::valueOf).toList();
     List<CompletableFuture<Done>> outcomes =
         sent.stream().map(text -> channel.deliver(peer, text)).toList();
-    assertThat(reason(channel.deliver(peer, "more"))).contains("destination-queue");
+    assertThat(reason(channel.deliver(peer, "more"))).contains("mesh.link.advanced.queue");
     channel.close();
     awaitArrival(peer);
     assertThat(outcomes).noneMatch(CompletableFuture::isDone);
@@ -273,6 +274,6 @@ class ChannelTest {
   private static String reason(CompletableFuture<Done> outcome) {
     Throwable failure = get(outcome.handle((done, thrown) -> thrown));
     assertThat(failure).isInstanceOf(UndeliverableException.class);
-    return ((UndeliverableException) failure).returned().get(0).reason().toString();
+    return ((UndeliverableException) failure).returned().get(0).cause().toString();
   }
 }

@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.SpawnProc;
 import io.rankmesh.protocol.proc.ResourceMessage;
+import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.TestKits;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,6 +59,22 @@ class FixturesTest {
     agent.controlPlane().receiveSeveralMessages(6); // a Join at 0, 0.25, 0.75, 1.75, 3.75, 7.75 s
     Probes.expectEmpty(host, agent.controlPlane());
     KIT.stop(agent.ref());
+  }
+
+  @Test
+  void aCallDoesNotOvertakeAnEarlierMessage() {
+    TestSystemActor system = TestSystemActor.spawn(KIT);
+    TestProbe<SystemSnapshot> caller = KIT.createTestProbe();
+    TestProbe<HostMessage> host = system.hostUp("a");
+    system.createWorld("train", "gpu=1", 1);
+    system.startProcs("a", host.expectMessageClass(SpawnProc.class));
+    for (int i = 0; i < 100; i++) {
+      system.ref().tell(new SystemMessage.Snapshot(SnapshotFilter.all(), caller.ref()));
+      system.hostUnreachable("a");
+      assertThat(caller.receiveMessage().worlds().get(0).status())
+          .isEqualTo(new WorldStatus.Live());
+      system.hostReachable("a");
+    }
   }
 
   @Test

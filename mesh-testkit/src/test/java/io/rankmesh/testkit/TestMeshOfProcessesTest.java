@@ -12,6 +12,6 @@ class TestMeshOfProcessesTest extends TestMeshTest {
 
   @Override
   WorldSpec spec(String name) {
-    return super.spec(name).jvm();
+    return super.spec(name).withJvmProcs();
   }
 }

@@ -27,7 +27,7 @@ class TestMeshTest {
   }
 
   WorldSpec spec(String name) {
-    return WorldSpec.named(name).shape("host=2,slot=1");
+    return WorldSpec.named(name).withShape("host=2,slot=1");
   }
 
   @Test
@@ -48,11 +48,13 @@ class TestMeshTest {
 
   @Test
   void aKilledRankIsReplaced() {
-    World world = mesh.world(spec("killed").respawn());
-    ActorMesh<Add> tallies =
-        Waiting.get(world.spawn("tally", Tally.TYPE, new Params(0), Ownership.restartOnFailure()));
+    World world = mesh.world(spec("killed").withRespawn());
     CompletableFuture<Integer> replaced = new CompletableFuture<>();
-    tallies.onReplaced(again -> replaced.complete(again.rank()));
+    Ownership ownership =
+        Ownership.restartOnFailure()
+            .withReplacementListener(again -> replaced.complete(again.rank()));
+    ActorMesh<Add> tallies =
+        Waiting.get(world.spawn("tally", Tally.TYPE, new Params(0), ownership));
 
     mesh.kill(world, 1);
 
@@ -109,7 +111,7 @@ class TestMeshTest {
     return tallies
         .at(rank)
         .ask(Long.class, replyTo -> new Add(0, replyTo))
-        .within(Waiting.LIMIT)
+        .withTimeout(Waiting.LIMIT)
         .one();
   }
 }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.rankmesh.actor.CastPoint;
-import io.rankmesh.actor.Channel;
-import io.rankmesh.actor.PeerProgress;
+import io.rankmesh.actor.ActorRuntime.PeerProgress;
+import io.rankmesh.actor.Ports.CastPoint;
+import io.rankmesh.actor.Ports.Channel;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.topology.ActorId;
 import java.util.ArrayList;

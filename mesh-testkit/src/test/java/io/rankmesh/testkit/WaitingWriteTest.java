@@ -10,18 +10,18 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.Membership.Presence;
 import io.rankmesh.internal.controlplane.MembershipEvent;
+import io.rankmesh.internal.protocol.Unavailable;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.system.Recovery;
-import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.Unavailable;
-import io.rankmesh.protocol.system.UpsertWorldReply;
-import io.rankmesh.protocol.system.WorldSupervisionReply;
+import io.rankmesh.protocol.system.SystemMessage.StopReply;
+import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
+import io.rankmesh.protocol.system.SystemMessage.WorldSupervisionReply;
+import io.rankmesh.protocol.system.WorldRequest.Recovery;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
@@ -120,7 +120,7 @@ class WaitingWriteTest {
   }
 
   @Test
-  @DisplayName("SA-19: the health of procs is told only when it is stored")
+  @DisplayName("SA-19: a query shows the health of a proc only after it is stored")
   void supervisionWaitsForTheWrite() {
     CompletableFuture<Void> saved = plane.store.hold();
     requestEval();

@@ -24,8 +24,8 @@ abstract class Benchmark implements Callable<Integer> {
   @Option(names = "--shape", description = "Shape of the world.")
   private String shape = "host=2,slot=2";
 
-  @Option(names = "--local", description = "Run the ranks inside the JVMs of their hosts.")
-  private boolean local;
+  @Option(names = "--procs-per-jvm", description = "Number of ranks of a host that share a JVM.")
+  private int procsPerJvm = 64;
 
   @Option(names = "--class", description = "Size of the problem: ${COMPLETION-CANDIDATES}.")
   private ProblemClass problemClass = ProblemClass.S;
@@ -50,9 +50,9 @@ abstract class Benchmark implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    WorldSpec spec = WorldSpec.named("nas").shape(shape).stopWithCreator();
+    WorldSpec spec = WorldSpec.named("nas").withShape(shape).withStopOnCreatorExit();
     try (Mesh mesh = Mesh.connect()) {
-      World world = mesh.createWorld(local ? spec.local() : spec.jvm()).join();
+      World world = mesh.createWorld(spec.withSharedJvms(procsPerJvm)).join();
       long start = System.nanoTime();
       List<Result> results = run(Compute.on(world), problemClass);
       double seconds = (System.nanoTime() - start) / 1e9;

@@ -45,12 +45,17 @@ public final class Training implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    WorldSpec spec = WorldSpec.named("train").shape(shape).jvm().respawn().stopWithCreator();
+    WorldSpec spec =
+        WorldSpec.named("train")
+            .withShape(shape)
+            .withJvmProcs()
+            .withRespawn()
+            .withStopOnCreatorExit();
     Trainer trainer = new Trainer(steps, Optional.ofNullable(killAt));
     try (Mesh mesh = Mesh.connect()) {
       mesh.stop(spec.id()).join(); // a killed run may have left its world behind
       World world = mesh.createWorld(spec).join();
-      Outcome outcome = Compute.on(world).checkpoints(directory).run(trainer).join().get(0);
+      Outcome outcome = Compute.on(world).withCheckpoints(directory).run(trainer).join().get(0);
       world.stop().join();
       report(outcome, world.shape().size());
       return ExitCode.OK;

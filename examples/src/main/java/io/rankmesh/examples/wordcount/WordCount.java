@@ -44,11 +44,17 @@ public final class WordCount implements Callable<Integer> {
   @Option(names = "--shape", description = "Shape of the world.")
   private String shape = "host=2,slot=2";
 
-  @Option(names = "--local", description = "Run the ranks inside the JVMs of their hosts.")
-  private boolean local;
+  @Option(names = "--procs", description = "Where the ranks run: ${COMPLETION-CANDIDATES}.")
+  private Procs procs = Procs.shared;
 
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
+
+  private enum Procs {
+    local,
+    shared,
+    jvm
+  }
 
   /** The result, as printed with {@code --json}. */
   record Result(
@@ -81,10 +87,16 @@ public final class WordCount implements Callable<Integer> {
       System.err.println(path + ": no such file or directory");
       return ExitCode.USAGE;
     }
-    WorldSpec spec = WorldSpec.named("wordcount").shape(shape);
+    WorldSpec local = WorldSpec.named("wordcount").withShape(shape);
+    WorldSpec spec =
+        switch (procs) {
+          case local -> local;
+          case shared -> local.withSharedJvms();
+          case jvm -> local.withJvmProcs();
+        };
     try (Mesh mesh = Mesh.connect()) {
       long start = System.nanoTime();
-      World world = mesh.createWorld(local ? spec.local() : spec.jvm("-Xmx1g")).join();
+      World world = mesh.createWorld(spec).join();
       System.err.println(world + " is live");
       Result result = count(world, path.toRealPath(), start);
       world.stop().join();
@@ -101,7 +113,12 @@ public final class WordCount implements Callable<Integer> {
     ActorMesh<Command> counters =
         world.spawn("counter", WordCounter.TYPE, new Params(root.toUri())).join();
     ValueMesh<Share> shares =
-        counters.ask(Share.class, Count::new).within(COUNT_TIMEOUT).gather().join().valuesOrThrow();
+        counters
+            .ask(Share.class, Count::new)
+            .withTimeout(COUNT_TIMEOUT)
+            .gather()
+            .join()
+            .valuesOrThrow();
     WordCounts counts = merge(shares);
     long end = System.nanoTime();
     Shape shape = world.shape();

@@ -12,10 +12,12 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -29,6 +31,9 @@ import java.util.stream.IntStream;
 final class WordCounter {
   static final ActorType<Command, Params> TYPE =
       ActorType.of("word-counter", Command.class, Params.class, WordCounter::create);
+
+  /** Directories of Git and of Maven's output. */
+  private static final List<String> SKIPPED = List.of(".git", "target");
 
   private static final int BUFFER_BYTES = 256 * 1024;
 
@@ -99,8 +104,18 @@ final class WordCounter {
         new SimpleFileVisitor<>() {
           @Override
           public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
-            boolean isGit = directory.endsWith(".git") && !directory.equals(root);
-            return isGit ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+            boolean isSkipped =
+                SKIPPED.stream().anyMatch(directory::endsWith) && !directory.equals(root);
+            return isSkipped ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFileFailed(Path file, IOException failure)
+              throws IOException {
+            if (failure instanceof NoSuchFileException && !file.equals(root)) {
+              return FileVisitResult.CONTINUE; // deleted since its directory was listed
+            }
+            throw failure;
           }
 
           @Override
@@ -128,7 +143,13 @@ final class WordCounter {
     }
     boolean isStart = open.isEmpty();
     if (isStart) {
-      open = Optional.of(Files.newInputStream(files.element()));
+      try {
+        open = Optional.of(Files.newInputStream(files.element()));
+      } catch (NoSuchFileException deleted) {
+        files.remove();
+        self.tell(new ReadNext(replyTo));
+        return Behaviors.same();
+      }
     }
     int length = open.get().readNBytes(buffer, 0, buffer.length);
     if (isStart && !files.element().equals(root) && isBinary(length)) {

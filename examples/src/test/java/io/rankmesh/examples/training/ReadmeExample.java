@@ -11,7 +11,7 @@ final class ReadmeExample {
   private ReadmeExample() {}
 
   static double train(World world, Path directory) {
-    return Compute.on(world).checkpoints(directory).run(rank -> descend(rank)).join().get(0);
+    return Compute.on(world).withCheckpoints(directory).run(rank -> descend(rank)).join().get(0);
   }
 
   static double descend(RankContext rank) {

@@ -44,7 +44,7 @@ class TrainingTest {
   }
 
   private Outcome train(World world, String checkpoints, int steps) {
-    Compute compute = Compute.on(world).checkpoints(directory.resolve(checkpoints));
+    Compute compute = Compute.on(world).withCheckpoints(directory.resolve(checkpoints));
     return Waiting.get(compute.run(new Trainer(steps, Optional.empty()))).get(0);
   }
 

@@ -26,8 +26,9 @@ public final class RunProcesses {
   /** A process of the run. */
   public record Member(long pid, String commandLine, Map<String, String> environment) {
     boolean isProc(ProcId proc) {
-      return proc.toString().equals(environment.get(ProcEnvironment.PROC_ID))
-          && commandLine.contains("ProcMain");
+      return commandLine.contains("ProcMain")
+          && environment.containsKey(ProcEnvironment.PROC_ID)
+          && ProcEnvironment.from(environment).procsOfJvm(environment).contains(proc);
     }
 
     private long start() {

@@ -33,8 +33,10 @@ final class Casting {
 
   /** Casts to the current incarnation of this world from now on. */
   synchronized void to(World world) {
-    ActorMesh<Message> mesh = world.actors(Recorder.NAME, Message.class);
-    mesh.onReturned(back -> log.add(Recorder.returned(back)));
+    ActorMesh<Message> mesh =
+        world
+            .actors(Recorder.NAME, Message.class)
+            .withReturnHandler(back -> log.add(Recorder.returned(back)));
     flows.put(world.id().name(), new Flow(world.id().name(), mesh, self + "/" + ++orders));
   }
 
@@ -76,7 +78,7 @@ final class Casting {
       int rank = ThreadLocalRandom.current().nextInt(mesh.size());
       mesh
           .ask(Answer.class, replyTo -> new Question(note, rank, replyBytes, replyTo))
-          .within(ASK_TIMEOUT)
+          .withTimeout(ASK_TIMEOUT)
           .stream((from, reply) -> recordReply(id(from, number), reply));
     }
 

@@ -58,8 +58,8 @@ public final class ClientMain {
             Behaviors.empty(),
             NodeConfig.SYSTEM_NAME,
             NodeConfig.withRoles(MeshRoles.CLIENT)
-                .address(arguments[0], Integer.parseInt(arguments[1]))
-                .seeds(seeds)
+                .withAddress(arguments[0], Integer.parseInt(arguments[1]))
+                .withSeeds(seeds)
                 .load());
     system.getWhenTerminated().thenRun(() -> Runtime.getRuntime().halt(1));
     try {

@@ -39,7 +39,7 @@ final class LargeWorlds implements Activity {
     int bytes = Environment.MAX_ARGUMENT_BYTES - new Random().nextInt(100, 10_000);
     String incompressible = Base64.getEncoder().encodeToString(Blob.random(bytes / 4 * 3).bytes());
     CompletableFuture<?> request =
-        mesh.requestWorld(WorldSpec.named(world).program("true", incompressible));
+        mesh.requestWorld(WorldSpec.named(world).withProgram("true", incompressible));
     Population.await("request of world " + world, request, PATIENCE_S);
     if (!request.isDone()) {
       FactLog.ofThisProcess().add(new Fact.GaveUp("world " + world, "neither created nor refused"));

@@ -13,10 +13,10 @@ record NameReuse(Mesh mesh) implements Activity {
 
   private static final WorldSpec SPEC =
       WorldSpec.named(Worlds.REUSED.name())
-          .program("python3", "-c", RecorderProgram.SOURCE)
-          .respawn()
-          .gracePeriod(Duration.ofSeconds(1))
-          .within(Duration.ofSeconds(15));
+          .withProgram("python3", "-c", RecorderProgram.SOURCE)
+          .withRespawn()
+          .withGracePeriod(Duration.ofSeconds(1))
+          .withTimeout(Duration.ofSeconds(15));
 
   @Override
   public void round() throws InterruptedException {

@@ -167,8 +167,8 @@ final class Recorder {
     ProcId destination = undeliverable.destination().owner().owner();
     return new Fact.Returned(
         new MessageId(note.sender(), destination.toString(), note.number()),
-        undeliverable.reason().isCertain(),
-        undeliverable.reason().toString());
+        undeliverable.isCertain(),
+        undeliverable.cause().toString());
   }
 
   private Behavior<Message> onStop() {

@@ -42,8 +42,8 @@ record StaleHandles(Mesh mesh) implements Activity {
   public void round() throws InterruptedException {
     WorldSpec spec =
         WorldSpec.named("stale-" + UUID.randomUUID().toString().substring(0, 8))
-            .importance(WorldSpec.Importance.OPTIONAL)
-            .respawn();
+            .withImportance(WorldSpec.Importance.OPTIONAL)
+            .withRespawn();
     World stale = mesh.createWorld(spec).join();
     if (new Random().nextBoolean()) {
       stale.actors(WITNESS, Visit.class); // this handle is told that its world stops
@@ -66,8 +66,7 @@ record StaleHandles(Mesh mesh) implements Activity {
     for (String name : List.of("first", "second")) {
       Population.await("stale spawn", stale.spawn(name, TYPE, new Params(successorStart)));
     }
-    ActorMesh<Visit> witness = stale.actors(WITNESS, Visit.class);
-    witness.onReturned(expected -> {});
+    ActorMesh<Visit> witness = stale.actors(WITNESS, Visit.class).withReturnHandler(expected -> {});
     Population.await("stale cast", witness.deliver(new Visit()));
     Population.await("stale stop", stale.stop());
     boolean isGone = mesh.snapshot(SnapshotFilter.world(stale.id())).join().worlds().isEmpty();

@@ -64,11 +64,11 @@ public final class Training implements Activity {
 
   @Override
   public void round() throws InterruptedException {
-    WorldSpec spec = Worlds.restarting("training").shape("host=" + RANKS).procsPerHost(1);
+    WorldSpec spec = Worlds.restarting("training").withShape("host=" + RANKS).withProcsPerHost(1);
     mesh.stop(spec.id()).join();
     World world = mesh.createWorld(spec).join();
     String job = InstanceId.of("job");
-    var result = Compute.on(world).checkpoints(checkpoints).run(rank -> train(rank, job));
+    var result = Compute.on(world).withCheckpoints(checkpoints).run(rank -> train(rank, job));
     isRunning = true;
     while (!result.isDone()) {
       Thread.sleep(STEP_MS);

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** The worlds of a run. */
 public final class Worlds {
-  /** A world with a process for each rank. */
+  /** A world on two hosts. Ranks 0 and 1 share a JVM, and the others have one each. */
   public static final WorldId RING = new WorldId("ring");
 
   /** The number of ranks in {@link #RING}. */
@@ -45,19 +45,24 @@ public final class Worlds {
   static Map<WorldId, WorldSpec> specs() {
     return Map.of(
         RING,
-        restarting(RING.name()).shape("host=2,slot=2").jvm("-Xmx384m", "-XX:TieredStopAtLevel=1"),
+        restarting(RING.name())
+            .withShape("host=2,slot=2")
+            .withSharedJvms(3, "-Xmx384m", "-XX:TieredStopAtLevel=1"),
         GRID,
-        restarting(GRID.name()).shape("row=2,column=4").procsPerHost(GRID_SIZE).local(),
+        restarting(GRID.name())
+            .withShape("row=2,column=4")
+            .withProcsPerHost(GRID_SIZE)
+            .withLocalProcs(),
         LOOP,
         restarting(LOOP.name())
-            .shape("host=" + LOOP_SIZE)
-            .procsPerHost(1)
-            .program("python3", "-c", RecorderProgram.SOURCE));
+            .withShape("host=" + LOOP_SIZE)
+            .withProcsPerHost(1)
+            .withProgram("python3", "-c", RecorderProgram.SOURCE));
   }
 
   /** Returns a specification whose lost ranks are always restarted. */
   static WorldSpec restarting(String name) {
-    return WorldSpec.named(name).respawn(RESTARTS, WINDOW);
+    return WorldSpec.named(name).withRespawn(RESTARTS, WINDOW);
   }
 
   /** Returns the world, if it exists. */

@@ -23,7 +23,7 @@ class DemoIT {
   @TempDir Path directory;
 
   @Test
-  void countsOddFilesOnFourProcessesAndLeavesNone() throws Exception {
+  void countsOddFilesOnTwoHostsAndLeavesNone() throws Exception {
     OddCorpus corpus = OddCorpus.in(directory);
     int ranks = 4;
 
@@ -52,7 +52,7 @@ class DemoIT {
       assertThat(rows.get(rank).group(1)).isEqualTo(Integer.toString(rank));
       assertThat(rows.get(rank).group(2)).isEqualTo("wordcount[" + rank + "]");
     }
-    assertThat(rows).extracting(row -> row.group(3)).doesNotHaveDuplicates();
+    assertThat(rows.stream().map(row -> row.group(3)).distinct()).as("one JVM per host").hasSize(2);
     assertThat(rows.stream().mapToLong(row -> Long.parseLong(row.group(4))).sum())
         .isEqualTo(corpus.files());
     assertThat(rows.stream().mapToLong(row -> Long.parseLong(row.group(5))).sum())

@@ -85,7 +85,7 @@ class DownCommandTest {
   }
 
   private String start(String role) {
-    NodeConfig config = NodeConfig.withRoles(role).address("127.0.0.1", ReservedPorts.next());
+    NodeConfig config = NodeConfig.withRoles(role).withAddress("127.0.0.1", ReservedPorts.next());
     ActorSystem<Void> node =
         ActorSystem.create(Behaviors.empty(), NodeConfig.SYSTEM_NAME, config.over(SETTINGS));
     nodes.add(node);

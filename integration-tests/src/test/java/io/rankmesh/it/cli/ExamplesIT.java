@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of examples/README.md. Each rank is a process. */
+/** The commands of examples/README.md. The ranks run in JVMs of their own. */
 @Tag("ecosystem")
 class ExamplesIT {
   @TempDir private Path directory;

@@ -33,20 +33,25 @@ class LanguagesIT {
   @TempDir private Path directory;
 
   @Test
-  @DisplayName("VA-2: Kotlin's data classes need no Jackson module, and other classes use it")
+  @DisplayName("VA-2: Kotlin's data classes arrive unchanged, with Jackson's module for Kotlin")
   void kotlinValuesArriveUnchanged() throws IOException {
     Path app = directory.resolve("app.jar");
     compile(
         "org.jetbrains.kotlin.cli.jvm.K2JVMCompiler",
         List.of("-no-stdlib", "-no-reflect", "-jvm-target", "17", "-d", app.toString()),
         "Values.kt");
+    String module = "com.fasterxml.jackson.module.kotlin.KotlinModule";
+    Files.writeString(settings(), "akka.serialization.jackson.jackson-modules += " + module);
+    jar("uf", app.toString(), "-C", directory.toString(), "application.conf");
 
-    String alone = run(app, "languages.ValuesKt", "kotlin-stdlib");
-    String withModule =
-        run(app, "languages.ValuesKt", "kotlin-stdlib", "kotlin-reflect", "jackson-module-kotlin");
-
-    assertThat(alone).contains(UNCHANGED, "add com.fasterxml.jackson.module:jackson-module-kotlin");
-    assertThat(withModule).contains(UNCHANGED, "plain class: 2");
+    assertThat(
+            run(
+                app,
+                "languages.ValuesKt",
+                "kotlin-stdlib",
+                "kotlin-reflect",
+                "jackson-module-kotlin"))
+        .contains(UNCHANGED);
   }
 
   @Test
@@ -54,6 +59,7 @@ class LanguagesIT {
   void scalaValuesArriveUnchanged() throws IOException {
     Path app = directory.resolve("app.jar");
     compile("scala.tools.nsc.Main", List.of("-d", app.toString()), "Values.scala");
+    Files.createFile(settings());
 
     assertThat(run(app, "languages.Values")).contains(UNCHANGED);
   }
@@ -69,6 +75,16 @@ class LanguagesIT {
     try (Program program = Program.start(directory, Map.of(), command)) {
       assertThat(program.awaitExit()).as(() -> program.stderr().text()).isZero();
     }
+  }
+
+  /** The driver needs it as an option, because the tests replace its application.conf. */
+  private Path settings() {
+    return directory.resolve("application.conf");
+  }
+
+  private static void jar(String... arguments) {
+    ToolProvider jar = ToolProvider.findFirst("jar").orElseThrow();
+    assertThat(jar.run(System.out, System.err, arguments)).isZero();
   }
 
   private static String jars(Path directory) throws IOException {
@@ -90,11 +106,17 @@ class LanguagesIT {
       manifest.append("\n  ").append(library).append(".jar");
     }
     Path file = Files.writeString(home.resolve("manifest"), manifest.append('\n'));
-    ToolProvider jar = ToolProvider.findFirst("jar").orElseThrow();
-    assertThat(jar.run(System.out, System.err, "ufm", app.toString(), file.toString())).isZero();
-
+    jar("ufm", app.toString(), file.toString());
     try (Program program =
-        Program.mesh("run", "--seed", MESH.seed(), "--main", main, app.toString())) {
+        Program.mesh(
+            "run",
+            "--seed",
+            MESH.seed(),
+            "--config",
+            settings().toString(),
+            "--main",
+            main,
+            app.toString())) {
       assertThat(program.awaitExit()).as(() -> program.stderr().text()).isZero();
       return program.stdout().text();
     }

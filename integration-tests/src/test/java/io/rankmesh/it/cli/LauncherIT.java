@@ -14,6 +14,8 @@ import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,6 +44,33 @@ class LauncherIT {
     try (Program upgraded = sandbox.run("version")) {
       assertThat(upgraded.awaitExit()).isZero();
       assertThat(upgraded.stderr().text()).contains("creating a class data archive");
+    }
+  }
+
+  /** As with asdf, jenv, mise, or /usr/bin/java of macOS. */
+  @Test
+  void usesTheJavaOnThePathEvenIfThatIsAShim() throws Exception {
+    Sandbox sandbox = Sandbox.distribution(directory);
+    sandbox.archived();
+    sandbox.java("shims", "17.0.99", "echo shim");
+    sandbox.java("old/bin", "11.0.2", "echo old");
+
+    for (String javaHome : List.of("", directory.resolve("old").toString())) {
+      try (Program program = sandbox.runWith(Map.of("JAVA_HOME", javaHome), "version")) {
+        assertThat(program.awaitExit()).isZero();
+        assertThat(program.stdout().lines()).containsExactly("shim");
+      }
+    }
+  }
+
+  @Test
+  void namesTheVersionOfAJavaThatIsTooOld() throws Exception {
+    Sandbox sandbox = Sandbox.distribution(directory);
+    sandbox.java("shims", "1.8.0_402", "echo shim");
+
+    try (Program program = sandbox.runWith(Map.of("JAVA_HOME", ""), "version")) {
+      assertThat(program.awaitExit()).isEqualTo(1);
+      assertThat(program.stderr().text()).contains("Java 17 or later", "the PATH has 1.8.0");
     }
   }
 
@@ -201,6 +230,7 @@ class LauncherIT {
   }
 
   @ParameterizedTest
+  @EnabledOnOs(OS.LINUX)
   @CsvSource({"C, C.UTF-8", "xx_XX.UTF-8, C.UTF-8", "C.UTF-8, C.UTF-8"})
   void usesUtf8WithoutAUsableLocale(String locale, String used) throws Exception {
     Sandbox sandbox = Sandbox.distribution(directory);

@@ -97,7 +97,11 @@ class RunIT {
         otherMachine, "mesh.code.cache-directory = \"" + directory.resolve("cache") + '"');
     try (RunningMesh mesh = new RunningMesh()) {
       try (Client sender = Client.of(mesh.seed())) {
-        sender.world(WorldSpec.named("hello").jvm().respawn().code(directory.resolve("classes")));
+        sender.world(
+            WorldSpec.named("hello")
+                .withJvmProcs()
+                .withRespawn()
+                .withCode(directory.resolve("classes")));
       }
       try (Program spare =
           Program.mesh("host", "--seed", mesh.seed(), "--config", otherMachine.toString())) {

@@ -50,7 +50,6 @@ final class Sandbox {
     this.script = this.home.resolve(script);
     this.dist = this.home.resolve(dist);
     java(JAVA);
-    Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"" + VERSION + "\"\n");
   }
 
   /** Creates a checkout that was never built. It runs {@code ./mesh}. */
@@ -82,11 +81,18 @@ final class Sandbox {
   }
 
   void java(String script) throws IOException {
-    program(home.resolve("jdk/bin/java"), script);
+    java("jdk/bin", VERSION, script);
+  }
+
+  /** Creates a {@code java} in a directory. The directory {@code shims} is first on the PATH. */
+  void java(String directory, String version, String script) throws IOException {
+    String header =
+        "[ \"$1\" != -fullversion ] || exec echo 'openjdk full version \"%s+7-LTS\"' >&2\n";
+    program(home.resolve(directory).resolve("java"), header.formatted(version) + script);
   }
 
   void maven(String script) throws IOException {
-    program(home.resolve("maven/mvn"), script);
+    program(home.resolve("shims/mvn"), script);
   }
 
   /** Creates a source file with this modification time. */
@@ -146,9 +152,9 @@ final class Sandbox {
     command.addAll(List.of(arguments));
     Map<String, String> environment = new HashMap<>(variables);
     environment.putIfAbsent("XDG_CACHE_HOME", home.resolve(".cache").toString());
-    environment.put("JAVA_HOME", home.resolve("jdk").toString());
+    environment.putIfAbsent("JAVA_HOME", home.resolve("jdk").toString());
     environment.put("HOME", home.toString());
-    environment.put("PATH", home.resolve("maven") + ":" + System.getenv("PATH"));
+    environment.put("PATH", home.resolve("shims") + ":" + System.getenv("PATH"));
     environment.put("LAUNCHER", Distribution.launcher().toString());
     return Program.start(home, environment, command);
   }

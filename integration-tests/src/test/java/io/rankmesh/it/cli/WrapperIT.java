@@ -24,18 +24,32 @@ class WrapperIT {
   @Test
   @Tag("ecosystem")
   void createsTestsAndRunsAProjectFromANewCheckout() throws Exception {
-    String commands =
+    shell(
         """
         mkdir rankmesh
         tar -C "$CHECKOUT" --exclude=target --exclude=.git -c . | tar -C rankmesh -x
         cp -r "$INSTALLED" repository
         rm -rf repository/io/rankmesh
-        cd rankmesh
-        ./mesh new my-app
-        cd my-app
-        mvn -B test
-        ../mesh run --port=0 . 1
-        """;
+        """);
+
+    shell("cd rankmesh; ./mesh new my-app");
+
+    shell("cd rankmesh; ./mesh new --actor my-actor");
+
+    for (String project : List.of("my-app", "my-actor")) {
+      assertThat(shell("cd rankmesh/" + project + "; mvn -B test"))
+          .anyMatch(line -> line.startsWith("[INFO] Tests run: ") && line.contains("Failures: 0"));
+    }
+    assertThat(shell("cd rankmesh/my-app; ../mesh run --port=0 ."))
+        .anyMatch(line -> line.startsWith("pi is about 3.14159"));
+    assertThat(shell("cd rankmesh/my-actor; ../mesh run --port=0 . 1"))
+        .last()
+        .asString()
+        .startsWith("round 1: 4 of 4 ranks");
+  }
+
+  /** Runs commands that must succeed, with a Maven repository of their own. Returns the output. */
+  private List<String> shell(String commands) {
     Map<String, String> environment =
         Map.of(
             "CHECKOUT", Distribution.wrapper().getParent().toString(),
@@ -45,12 +59,8 @@ class WrapperIT {
 
     try (Program shell = Program.start(directory, environment, List.of("sh", "-ec", commands))) {
       assertThat(shell.awaitExit()).isZero();
-      assertThat(shell.stdout().lines())
-          .anyMatch(line -> line.startsWith("[INFO] Tests run: ") && line.contains("Failures: 0"))
-          .last()
-          .asString()
-          .startsWith("round 1: 4 of 4 ranks");
       assertThat(shell.left()).isEmpty();
+      return shell.stdout().lines();
     }
   }
 

@@ -29,7 +29,14 @@ import org.junit.jupiter.api.Test;
 
 /** What {@code mesh stacks} shows when rank 2 does not enter a collective. */
 @Tag("faults")
-@MeshTest(hosts = 2, settings = "mesh.client.inspect-timeout = 2s")
+@MeshTest(
+    hosts = 2,
+    settings = {
+      "mesh.client.inspect-timeout = 5s",
+      // The suspended rank must outlast any number of inspections.
+      "akka.cluster.failure-detector.acceptable-heartbeat-pause = 1h",
+      "mesh.link.delivery-timeout = 1h"
+    })
 class HangingJobIT {
   private static final ActorType<Start, String> PEER =
       ActorType.of("peer", Start.class, String.class, HangingJobIT::peer);
@@ -50,7 +57,7 @@ class HangingJobIT {
   }
 
   private static WorldSpec world(String name) {
-    return WorldSpec.named(name).shape("host=2,slot=2");
+    return WorldSpec.named(name).withShape("host=2,slot=2");
   }
 
   private static World startJob(WorldSpec spec) {
@@ -59,10 +66,10 @@ class HangingJobIT {
     return world;
   }
 
-  private static void train(RankContext rank) {
+  private static void train(RankContext rank) throws InterruptedException {
     for (int step = 1; step <= 17; step++) {
       if (step == 17 && rank.index() == CULPRIT) {
-        Waiting.await(new CountDownLatch(1));
+        new CountDownLatch(1).await();
       }
       rank.allReduce(new float[1000], Op.SUM);
     }
@@ -127,7 +134,7 @@ class HangingJobIT {
   @Test
   @DisplayName("a JVM rank that has not entered is named, even when it is suspended")
   void namesAJvmRank() {
-    World world = startJob(world("jvm").jvm());
+    World world = startJob(world("jvm").withJvmProcs());
     Waiting.untilAsserted(() -> assertRankTwoHoldsUp("jvm"));
 
     mesh.pause(world, CULPRIT);

@@ -187,8 +187,9 @@ class MisbehavingActorsIT {
   }
 
   private void create(String procs) {
-    WorldSpec spec = WorldSpec.named("w").shape("slot=2").procsPerHost(2);
-    world = client.world(procs.equals("jvm") ? spec.jvm("-Xmx64m") : spec.local());
+    WorldSpec spec = WorldSpec.named("w").withShape("slot=2").withProcsPerHost(2);
+    world =
+        client.world(procs.equals("jvm") ? spec.withJvmProcs("-Xmx64m") : spec.withLocalProcs());
     good = spawn("good", Misbehaving.GOOD);
   }
 
@@ -207,7 +208,8 @@ class MisbehavingActorsIT {
   }
 
   private static Gathered<Pong> ping(ActorMesh<Order> actors) {
-    return Waiting.get("answers", actors.ask(Pong.class, Ping::new).within(Waiting.LIMIT).gather());
+    return Waiting.get(
+        "answers", actors.ask(Pong.class, Ping::new).withTimeout(Waiting.LIMIT).gather());
   }
 
   private static void assertPsShows(String... texts) {

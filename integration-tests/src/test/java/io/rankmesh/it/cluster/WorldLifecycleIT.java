@@ -85,7 +85,7 @@ class WorldLifecycleIT {
   }
 
   private static World create(String name) {
-    return client.world(WorldSpec.named(name).shape("slot=2").jvm());
+    return client.world(WorldSpec.named(name).withShape("slot=2").withJvmProcs());
   }
 
   private static List<ProcessHandle> processes(World world) {

@@ -6,6 +6,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.Gathered;
 import io.rankmesh.Mesh;
+import io.rankmesh.OwnedActorMesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.actor.ActorType;
@@ -42,7 +43,7 @@ public final class GreetingProgram {
   }
 
   /** Spawns a greeter on each rank. */
-  public static CompletableFuture<ActorMesh<Greet>> spawn(World world) {
+  public static CompletableFuture<OwnedActorMesh<Greet>> spawn(World world) {
     return world.spawn("greeter", TYPE, new Params(Optional.of("Hi"), Duration.ofSeconds(1)));
   }
 
@@ -54,8 +55,9 @@ public final class GreetingProgram {
    */
   public static void main(String[] args) throws InterruptedException {
     try (Mesh mesh = Mesh.connect()) {
-      WorldSpec spec = WorldSpec.named("hello").shape("host=2,slot=1");
-      World world = mesh.createWorld(List.of(args).contains("--jvm") ? spec.jvm() : spec).join();
+      WorldSpec spec = WorldSpec.named("hello").withShape("host=2,slot=1");
+      World world =
+          mesh.createWorld(List.of(args).contains("--jvm") ? spec.withJvmProcs() : spec).join();
       ActorMesh<Greet> greeters = spawn(world).join();
       Gathered<Greeting> greetings =
           greeters.ask(Greeting.class, replyTo -> new Greet("Ann", replyTo)).gather().join();

@@ -47,7 +47,8 @@ public final class DebuggedProgram {
 
   public static void main(String[] args) {
     try (Mesh mesh = Mesh.connect()) {
-      World world = mesh.createWorld(WorldSpec.named("train").shape("slot=2").jvm()).join();
+      World world =
+          mesh.createWorld(WorldSpec.named("train").withShape("slot=2").withJvmProcs()).join();
       ActorMesh<Get> sources = world.spawn("source", TYPE, new Params(21)).join();
       System.out.println("ask: " + total(sources));
       System.out.println(

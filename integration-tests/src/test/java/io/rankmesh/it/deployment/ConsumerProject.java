@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -21,7 +23,19 @@ import java.util.stream.Stream;
  */
 public final class ConsumerProject {
   private static final String VERSION = System.getProperty("mesh.version");
-  private static final Path CHECKOUT = Path.of(System.getProperty("mesh.checkout"));
+  private static final String SOURCES = "integration-tests/src/test/java/io/rankmesh/it/consumer";
+  private static final List<String> MODULES =
+      List.of(
+          ".",
+          "mesh-bom",
+          "mesh-protocol",
+          "mesh-agent",
+          "mesh-system",
+          "mesh-cluster",
+          "mesh-compute");
+  private static final Pattern MODULE = Pattern.compile("<module>(.*)</module>");
+  private static final Pattern OWN_ARTIFACT =
+      Pattern.compile("^  <artifactId>(.*)</artifactId>", Pattern.MULTILINE);
 
   /** All projects share the libraries that Maven copies, because that takes most of the time. */
   private static final Path LOCAL_REPOSITORY =
@@ -55,38 +69,57 @@ public final class ConsumerProject {
       """
       <project>
         <modelVersion>4.0.0</modelVersion>
-        %s
         <groupId>com.example</groupId>
         <artifactId>consumer</artifactId>
         <version>1</version>
         %s
+        <properties><maven.compiler.release>17</maven.compiler.release></properties>
+        <build><plugins>
+          <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
+          <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
+          <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version></plugin>
+          <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.0</version></plugin>
+          %s
+        </plugins></build>
       </project>
       """;
 
   private final Path directory;
 
   /**
-   * Creates a project.
+   * Creates a project with the programs of {@code io.rankmesh.it.consumer}.
    *
-   * @param parent the {@code parent} element of its POM, or nothing
-   * @param rest the other elements of its POM; {@code @VERSION@} is the version of the mesh
+   * @param checkout a built checkout
+   * @param dependencies the elements of the POM that declare its parent and its dependencies
    */
-  ConsumerProject(Path directory, String parent, String rest) throws IOException {
-    this.directory = directory;
+  ConsumerProject(Path checkout, Path directory, String dependencies, String... plugins)
+      throws IOException {
+    this(checkout, directory);
     Files.writeString(
-        directory.resolve("pom.xml"), POM.formatted(parent, rest.replace("@VERSION@", VERSION)));
+        directory.resolve("pom.xml"), POM.formatted(dependencies, String.join("", plugins)));
+    for (String source : List.of("embedding/EmbeddingProgram.java", "GreetingProgram.java")) {
+      copy(
+          checkout.resolve(SOURCES).resolve(source),
+          directory.resolve("src/main/java").resolve(source));
+    }
+  }
+
+  /** Copies a project of a built checkout, such as {@code examples/shop}. */
+  static ConsumerProject copyOf(Path checkout, String project, Path directory) throws IOException {
+    Path source = checkout.resolve(project);
+    try (Stream<Path> files = Files.walk(source.resolve("src"))) {
+      Stream.concat(files.filter(Files::isRegularFile), Stream.of(source.resolve("pom.xml")))
+          .forEach(file -> copy(file, directory.resolve(source.relativize(file).toString())));
+    }
+    return new ConsumerProject(checkout, directory);
+  }
+
+  private ConsumerProject(Path checkout, Path directory) throws IOException {
+    this.directory = directory;
     forgetPublished();
     Path published = directory.resolve("published");
-    publish(published, "rankmesh", CHECKOUT);
-    for (String module :
-        List.of(
-            "mesh-bom",
-            "mesh-protocol",
-            "mesh-agent",
-            "mesh-system",
-            "mesh-cluster",
-            "mesh-testkit")) {
-      publish(published, module, CHECKOUT.resolve(module));
+    for (String module : MODULES) {
+      publish(published, checkout.resolve(module));
     }
     Path installed = Path.of(System.getProperty("mesh.repository"));
     Files.writeString(
@@ -113,7 +146,8 @@ public final class ConsumerProject {
   }
 
   /** Adds the POM of a module and its jar, if it has one, to a repository. */
-  private static void publish(Path repository, String artifact, Path module) throws IOException {
+  private static void publish(Path repository, Path module) throws IOException {
+    String artifact = artifact(module);
     Path target = repository.resolve("io/rankmesh").resolve(artifact).resolve(VERSION);
     Files.createDirectories(target);
     String name = artifact + "-" + VERSION;
@@ -124,37 +158,86 @@ public final class ConsumerProject {
     }
   }
 
-  /** Runs a program that was compiled with this build on the class path of the project. */
-  Program run(Class<?> main) throws IOException {
-    Path classes = directory.resolve("classes");
-    copyPackage(main, classes);
-    String classPath = classes + File.pathSeparator + classPath();
-    String java = Distribution.javaHome().resolve("bin/java").toString();
-    List<String> command = new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1"));
+  /** Returns the artifact ids of a checkout's parent POM and modules. */
+  static List<String> artifacts(Path checkout) throws IOException {
+    List<String> artifacts = new ArrayList<>(List.of(artifact(checkout)));
+    Matcher modules = MODULE.matcher(Files.readString(checkout.resolve("pom.xml")));
+    while (modules.find()) {
+      artifacts.add(artifact(checkout.resolve(modules.group(1))));
+    }
+    return artifacts;
+  }
+
+  private static String artifact(Path module) throws IOException {
+    String pom = Files.readString(module.resolve("pom.xml"));
+    return OWN_ARTIFACT.matcher(pom).results().findFirst().orElseThrow().group(1);
+  }
+
+  /** Generates the Pekko edition of a checkout, and builds the libraries that a project needs. */
+  static void buildPekkoEdition(Path checkout, Path edition) {
+    await(
+        Program.start(
+            checkout,
+            Map.of(),
+            List.of(java(), "scripts/PekkoEdition.java", ".", edition.toString())));
+    maven(
+        edition,
+        "-Dmaven.repo.local=" + System.getProperty("mesh.repository"),
+        "-DskipTests",
+        "-pl",
+        "mesh-compute",
+        "-am",
+        "package");
+  }
+
+  /** Builds the project, and returns the file names of its dependencies. */
+  List<String> build() throws IOException {
+    maven(
+        directory,
+        "-gs",
+        "settings.xml",
+        "-Dmaven.repo.local=" + LOCAL_REPOSITORY,
+        "package",
+        "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy-dependencies");
+    try (Stream<Path> jars = Files.list(directory.resolve("target/dependency"))) {
+      return jars.map(jar -> jar.getFileName().toString()).toList();
+    }
+  }
+
+  Program run(String mainClass, String... options) {
+    String classPath = "target/classes" + File.pathSeparator + "target/dependency/*";
+    return start(
+        Stream.concat(Stream.of(options), Stream.of("-cp", classPath, mainClass))
+            .toArray(String[]::new));
+  }
+
+  Program runJar() {
+    return start("-jar", "target/consumer-1.jar");
+  }
+
+  private Program start(String... arguments) {
+    List<String> command = new ArrayList<>(List.of(java(), "-XX:TieredStopAtLevel=1"));
     command.addAll(Distribution.timeouts());
-    command.addAll(List.of("-cp", classPath, main.getName()));
+    command.addAll(List.of(arguments));
     return Program.start(directory, Map.of(), command);
   }
 
-  /** Returns the class path that Maven resolves for tests of the project. */
-  String classPath() throws IOException {
-    Path result = directory.resolve("class-path");
-    maven(
-        "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath",
-        "-Dmdep.outputFile=" + result);
-    return Files.readString(result);
+  private static String java() {
+    return Distribution.javaHome().resolve("bin/java").toString();
   }
 
-  /** Runs Maven in the directory of the project. */
-  private void maven(String... arguments) {
+  private static void maven(Path directory, String... arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("mesh.maven"), "bin/mvn").toString());
-    command.addAll(List.of("-B", "-gs", "settings.xml"));
-    command.add("-Dmaven.repo.local=" + LOCAL_REPOSITORY);
+    command.add("-B");
     command.addAll(List.of(arguments));
-    Map<String, String> jdk = Map.of("JAVA_HOME", Distribution.javaHome().toString());
-    try (Program program = Program.start(directory, jdk, command)) {
-      assertThat(program.awaitExit()).isZero();
+    await(
+        Program.start(directory, Map.of("JAVA_HOME", Distribution.javaHome().toString()), command));
+  }
+
+  private static void await(Program started) {
+    try (Program program = started) {
+      assertThat(program.awaitExit()).as(program::toString).isZero();
     }
   }
 
@@ -163,7 +246,9 @@ public final class ConsumerProject {
     Path source = Path.of(System.getProperty("mesh.testClasses"));
     Path directory = source.resolve(main.getPackageName().replace('.', '/'));
     try (Stream<Path> files = Files.list(directory)) {
-      files.forEach(file -> copy(file, classes.resolve(source.relativize(file).toString())));
+      files
+          .filter(Files::isRegularFile)
+          .forEach(file -> copy(file, classes.resolve(source.relativize(file).toString())));
     }
   }
 

@@ -2,109 +2,186 @@ package io.rankmesh.it.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.it.consumer.GreetingProgram;
+import io.rankmesh.it.consumer.embedding.EmbeddingProgram;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.testing.Documentation;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Projects outside this build that depend on mesh-cluster, with and without other libraries. */
+/** Applications outside this build that add the mesh as docs/how-to/embed.md describes. */
 @Tag("ecosystem")
 class DependencyIT {
-  private static final String MESH = dependency("io.rankmesh", "mesh-cluster", "@VERSION@");
-  private static final String TESTKIT =
-      dependency("com.typesafe.akka", "akka-actor-testkit-typed_2.13", "2.8.5");
+  private static final Path CHECKOUT = Path.of(System.getProperty("mesh.checkout"));
+  private static final String MAIN = EmbeddingProgram.class.getName();
+  private static final String LOGBACK = dependency("ch.qos.logback", "logback-classic", "1.2.11");
 
+  private static final String BOOT_PARENT =
+      """
+      <parent>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-starter-parent</artifactId>
+        <version>4.2.0</version>
+      </parent>
+      """;
+
+  private static final String BOOT_PLUGIN =
+      """
+      <plugin>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-maven-plugin</artifactId>
+        <configuration><mainClass>%s</mainClass></configuration>
+      </plugin>
+      """
+          .formatted(MAIN);
+
+  private static final String SHADE_PLUGIN =
+      """
+      <plugin>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>3.6.0</version>
+        <executions><execution>
+          <goals><goal>shade</goal></goals>
+          <configuration><transformers>
+            <transformer implementation="%1$s.AppendingTransformer">
+              <resource>reference.conf</resource>
+            </transformer>
+            <transformer implementation="%1$s.ServicesResourceTransformer"/>
+            <transformer implementation="%1$s.ManifestResourceTransformer">
+              <mainClass>%2$s</mainClass>
+            </transformer>
+          </transformers></configuration>
+        </execution></executions>
+      </plugin>
+      """
+          .formatted("org.apache.maven.plugins.shade.resource", MAIN);
+
+  @TempDir static Path edition;
   @TempDir Path directory;
 
-  @Test
-  void aProjectNeedsNoOtherDependencyAndGetsNoUnusedOne() throws Exception {
-    assertThat(runs("", dependencies(MESH)).classPath())
-        .contains("/at/yawk/lz4/")
-        .doesNotContain("lz4-java-1.8", "/org/lmdbjava/", "/com/github/jnr/", "/org/ow2/asm/");
+  @ParameterizedTest(name = "Akka {0}")
+  @ValueSource(strings = {"2.6.21", "2.8.5", "2.8.8"})
+  @DisplayName("SY-11: an application keeps its Akka and its logging")
+  void runsOnTheAkkaOfTheApplication(String akka) throws Exception {
+    ConsumerProject project =
+        new ConsumerProject(CHECKOUT, directory, documented(CHECKOUT, akka, "2.13", LOGBACK));
+
+    List<String> jars = project.build();
+
+    assertThat(jars)
+        .filteredOn(jar -> jar.startsWith("akka-"))
+        .isNotEmpty()
+        .allMatch(jar -> jar.endsWith("-" + akka + ".jar"));
+    assertThat(jars).anyMatch(jar -> jar.startsWith("slf4j-api-1.7."));
+    assertThat(jars).noneMatch(jar -> jar.startsWith("lz4-java-1.8."));
+    succeeds(project.run(MAIN));
+  }
+
+  @ParameterizedTest(name = "Pekko {0} for Scala {1}")
+  @CsvSource({"1.7.0, 2.13", "1.1.3, 3"})
+  void runsOnPekko(String pekko, String scala) throws Exception {
+    buildEdition();
+    String logback = dependency("ch.qos.logback", "logback-classic", "1.5.18");
+    String pom = withJackson("2.22.1", documented(edition, pekko, scala, logback));
+    ConsumerProject project = new ConsumerProject(edition, directory, pom);
+
+    assertThat(project.build())
+        .filteredOn(jar -> jar.matches("(akka|pekko)-.*"))
+        .isNotEmpty()
+        .allMatch(
+            jar -> jar.startsWith("pekko-") && jar.endsWith("_%s-%s.jar".formatted(scala, pekko)));
+    succeeds(project.run(MAIN));
   }
 
   @Test
-  void akkasTestkitCanPrecedeTheMesh() throws Exception {
-    runs("", dependencies(TESTKIT + MESH));
+  void theEditionsShareNoArtifact() throws Exception {
+    buildEdition();
+    assertThat(ConsumerProject.artifacts(edition))
+        .hasSameSizeAs(ConsumerProject.artifacts(CHECKOUT))
+        .doesNotContainAnyElementsOf(ConsumerProject.artifacts(CHECKOUT));
+  }
+
+  private static void buildEdition() {
+    if (!Files.exists(edition.resolve("pom.xml"))) {
+      ConsumerProject.buildPekkoEdition(CHECKOUT, edition);
+    }
   }
 
   @Test
-  void aProjectCanUseOlderVersionsOfJacksonAndSlf4j() throws Exception {
-    String slf4j = dependency("com.typesafe.akka", "akka-slf4j_2.13", "2.8.5");
-    runs("", bom("com.fasterxml.jackson", "jackson-bom", "2.18.2") + dependencies(slf4j + MESH));
+  void runsFromASpringBootJar() throws Exception {
+    String starter = dependency("org.springframework.boot", "spring-boot-starter", "4.2.0");
+    String pom = BOOT_PARENT + documented(CHECKOUT, "2.8.5", "2.13", starter);
+    ConsumerProject project = new ConsumerProject(CHECKOUT, directory, pom, BOOT_PLUGIN);
+
+    project.build();
+
+    succeeds(project.runJar());
   }
 
   @Test
-  void aProjectWithAJacksonThatIsTooOldLearnsHowToReplaceIt() throws Exception {
-    String old = dependency("com.typesafe.akka", "akka-serialization-jackson_2.13", "2.8.5");
-    ConsumerProject project = new ConsumerProject(directory, "", dependencies(old + MESH));
-    try (Program program = project.run(GreetingProgram.class)) {
+  void runsFromAShadedJarWithTheOldestJackson() throws Exception {
+    String pom = withJackson("2.18.2", documented(CHECKOUT, "2.8.5", "2.13", LOGBACK));
+    ConsumerProject project = new ConsumerProject(CHECKOUT, directory, pom, SHADE_PLUGIN);
+
+    assertThat(project.build()).contains("jackson-databind-2.18.2.jar");
+    succeeds(project.runJar());
+  }
+
+  @Test
+  void anApplicationWithAJacksonThatIsTooOldLearnsHowToReplaceIt() throws Exception {
+    String pom = withJackson("2.13.5", documented(CHECKOUT, "2.8.5", "2.13", LOGBACK));
+    ConsumerProject project = new ConsumerProject(CHECKOUT, directory, pom);
+    project.build();
+
+    try (Program program = project.run(MAIN)) {
       assertThat(program.awaitExit()).isNotZero();
       assertThat(program.stderr().text())
           .contains("Rankmesh needs Jackson 2.18 or later, found 2.13.5; import", "mesh-bom");
     }
   }
 
-  @Test
-  void theMeshRunsInASpringBootProject() throws Exception {
-    String parent =
-        """
-        <parent>
-          <groupId>org.springframework.boot</groupId>
-          <artifactId>spring-boot-starter-parent</artifactId>
-          <version>4.2.0</version>
-        </parent>
-        """;
-    String starter =
-        """
-        <dependency>
-          <groupId>org.springframework.boot</groupId>
-          <artifactId>spring-boot-starter</artifactId>
-        </dependency>
-        """;
-    runs(parent, dependencies(starter + MESH));
-  }
-
-  @Test
-  void meshBomSetsTheVersionsAsDocumented() throws Exception {
-    String documented = Documentation.blocks("docs/how-to/embed.md", "xml").get(0);
-    String withoutVersion = TESTKIT.replaceAll("<version>[^<]*</version>", "");
-    int end = documented.lastIndexOf("</dependencies>");
-    runs("", documented.substring(0, end) + withoutVersion + documented.substring(end));
-  }
-
-  @Test
-  void meshBomReplacesTheLz4OfAkkasSerializer() throws Exception {
-    String serializer = dependency("com.typesafe.akka", "akka-serialization-jackson_2.13", "2.8.5");
-    String pom = bom("io.rankmesh", "mesh-bom", "@VERSION@") + dependencies(serializer + MESH);
-    assertThat(classPath(pom)).contains("/at/yawk/lz4/").doesNotContain("lz4-java-1.8");
-  }
-
-  private String classPath(String pom) throws Exception {
-    return new ConsumerProject(directory, "", pom).classPath();
-  }
-
-  private ConsumerProject runs(String parent, String rest) throws Exception {
-    ConsumerProject project = new ConsumerProject(directory, parent, rest);
-    try (Program program = project.run(GreetingProgram.class)) {
+  private static void succeeds(Program started) {
+    try (Program program = started) {
       assertThat(program.awaitExit()).isZero();
-      assertThat(program.stdout().lines()).contains("Hi Ann from 0", "Hi Ann from 1");
+      String log = program.stdout().text() + program.stderr().text();
+      assertThat(log)
+          .contains("local: Hi Ann from 1, sums [3, 3]", "jvm: Hi Ann from 1, sums [3, 3]");
+      assertThat(log.lines()).filteredOn(DependencyIT::isNoise).isEmpty();
     }
-    return project;
   }
 
-  private static String dependencies(String all) {
-    return "<dependencies>" + all + "</dependencies>";
+  /**
+   * Akka itself warns of late heartbeats on a busy machine, of any peer that has exited 3 s before
+   * the shutdown, and in 2.8.8 of a missing licence key.
+   */
+  private static boolean isNoise(String line) {
+    return line.matches(".*(WARN|ERROR|rankmesh.*dead letters).*")
+        && !line.matches(".*(heartbeat|after shutdown.*StopQuarantinedSignal|Dev use only).*");
   }
 
-  private static String bom(String group, String artifact, String version) {
-    String imported =
-        dependency(group, artifact, version)
+  /** Returns the documented elements of a POM, with {@code mesh-compute} and a logging library. */
+  private static String documented(Path checkout, String akka, String scala, String logging) {
+    return Documentation.blocks(checkout.resolve("docs/how-to/embed.md").toString(), "xml")
+        .get(0)
+        .replaceAll("\\$\\{(akka|pekko)\\.version}", akka)
+        .replace("${scala.binary.version}", scala)
+        .replace("mesh-cluster", "mesh-compute")
+        .replaceFirst("</dependencies>\\s*$", logging + "</dependencies>");
+  }
+
+  /** The first BOM of a POM takes precedence. */
+  private static String withJackson(String version, String pom) {
+    String bom =
+        dependency("com.fasterxml.jackson", "jackson-bom", version)
             .replace("</version>", "</version><type>pom</type><scope>import</scope>");
-    return "<dependencyManagement>" + dependencies(imported) + "</dependencyManagement>";
+    return pom.replaceFirst("<dependencies>", "<dependencies>" + bom);
   }
 
   private static String dependency(String group, String artifact, String version) {

@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.Mesh;
 import io.rankmesh.World;
+import io.rankmesh.WorldSpec;
 import io.rankmesh.it.RunningMesh;
-import io.rankmesh.it.consumer.Shop;
 import io.rankmesh.it.program.Distribution;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
@@ -31,8 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The instructions of docs/how-to/embed.md: a mesh joins the cluster of an application, {@code
- * shop}.
+ * The instructions of docs/how-to/embed.md: separate nodes join the cluster of an application,
+ * {@code shop}.
  */
 @Tag("ecosystem")
 class EmbeddingIT {
@@ -54,7 +55,7 @@ class EmbeddingIT {
         jmx.enabled = off
       }
       """
-          + BLOCKS.get(1);
+          + BLOCKS.get(2);
 
   @TempDir Path directory;
 
@@ -71,16 +72,14 @@ class EmbeddingIT {
   @Test
   @DisplayName("a rolling update adds a mesh to an application with Akka's resolver")
   void addsAMeshByARollingUpdate() throws IOException {
-    Documentation.assertJavaIsPartOf(
-        PAGE, Path.of("src/test/java/io/rankmesh/it/consumer/Shop.java"));
     assertThat(BLOCKS).noneMatch(block -> block.contains("io.rankmesh"));
     Program old = oldNode("");
     String seed = address(old);
     old.stdout().awaitLine("singleton runs");
 
     Program misconfigured = meshNode("host", seed, "");
-    Program control = meshNode("system", seed, BLOCKS.get(1));
-    Program host = meshNode("host", seed, BLOCKS.get(1) + "\nmesh.proc.cluster-member = on");
+    Program control = meshNode("system", seed, BLOCKS.get(2));
+    Program host = meshNode("host", seed, BLOCKS.get(2) + "\nmesh.proc.cluster-member = on");
     assertThat(misconfigured.awaitExit()).isEqualTo(1);
     assertThat(misconfigured.stderr().text())
         .contains("keep-majority.role is \"\" here, but \"shop\"", "--config");
@@ -88,7 +87,8 @@ class EmbeddingIT {
     Program rolledBack = oldNode(seeds(address(control)));
     CompletableFuture<Void> singleton = new CompletableFuture<>();
     ActorSystem<Void> updated = updatedNode(seed, () -> singleton.complete(null));
-    World world = Waiting.get(Shop.start(updated));
+    WorldSpec spec = WorldSpec.named("prices").withShape("host=1,slot=2").withJvmProcs();
+    World world = Waiting.get(Mesh.get(updated).createWorld(spec));
     assertThat(world.procs()).hasSize(2);
     address(rolledBack);
     assertThat(singleton).isNotDone();

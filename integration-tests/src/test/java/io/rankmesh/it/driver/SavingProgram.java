@@ -49,7 +49,7 @@ public final class SavingProgram {
   public static void main(String[] args) throws InterruptedException {
     Mesh mesh = Mesh.connect();
     ActorMesh<Save> savers =
-        mesh.createWorld(WorldSpec.named("state").jvm())
+        mesh.createWorld(WorldSpec.named("state").withJvmProcs())
             .thenCompose(world -> world.spawn("saver", TYPE, new Params()))
             .join();
     Runnable save =

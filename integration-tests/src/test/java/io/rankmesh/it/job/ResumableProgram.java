@@ -20,13 +20,14 @@ public final class ResumableProgram {
   public static void main(String[] args) {
     String directory = args[0];
     try (Mesh mesh = Mesh.connect()) {
-      WorldSpec spec = WorldSpec.named("train").shape("host=2,slot=1").jvm().respawn();
+      WorldSpec spec =
+          WorldSpec.named("train").withShape("host=2,slot=1").withJvmProcs().withRespawn();
       mesh.stop(spec.id()).join(); // a killed run may have left its world behind
       World world = mesh.createWorld(spec).join();
 
       ValueMesh<Model> models =
           Compute.on(world)
-              .checkpoints(Path.of(directory))
+              .withCheckpoints(Path.of(directory))
               .run(
                   rank -> {
                     Model model = rank.restore(Model.class).orElse(new Model(0, 0));

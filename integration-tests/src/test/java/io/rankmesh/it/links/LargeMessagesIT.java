@@ -8,7 +8,7 @@ import io.rankmesh.ActorMesh;
 import io.rankmesh.Ask;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.admin.LinkStats;
+import io.rankmesh.admin.MeshLinks.LinkStats;
 import io.rankmesh.chaos.workload.Blob;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.it.Client;
@@ -49,7 +49,8 @@ class LargeMessagesIT {
   static void start() {
     mesh = RunningMesh.withTestTypes();
     client = Client.of(mesh.seed());
-    world = client.world(WorldSpec.named("large").shape("slot=2").jvm("-Xmx" + 600 * MB));
+    world =
+        client.world(WorldSpec.named("large").withShape("slot=2").withJvmProcs("-Xmx" + 600 * MB));
   }
 
   @AfterAll

@@ -1,7 +1,7 @@
 package io.rankmesh.it.links;
 
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.Overflow;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.Overflow;
 
 /** The outcomes of a message in a trial. */
 enum Outcome {
@@ -18,10 +18,10 @@ enum Outcome {
   /** The message was returned and may have been delivered. */
   UNKNOWN;
 
-  static Outcome of(UndeliverableReason reason) {
+  static Outcome of(FailureCause reason) {
     if (reason instanceof Overflow) {
       return OVERFLOW;
     }
-    return reason.isCertain() ? NOT_DELIVERED : UNKNOWN;
+    return reason instanceof FailureCause.Unknown ? UNKNOWN : NOT_DELIVERED;
   }
 }

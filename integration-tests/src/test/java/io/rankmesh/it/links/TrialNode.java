@@ -8,28 +8,28 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.admin.LinkStats;
+import io.rankmesh.admin.MeshLinks.LinkStats;
+import io.rankmesh.agent.ProcAgent;
 import io.rankmesh.chaos.workload.Blob;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcMode;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
-import io.rankmesh.internal.proc.agent.ProcAgent;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
-import io.rankmesh.protocol.host.ClusterNode;
-import io.rankmesh.protocol.proc.ConfigureReply;
+import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.internal.time.WallClock;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Configure;
+import io.rankmesh.protocol.proc.MeshAgentMessage.ConfigureReply;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.time.AwakeClock;
-import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Rank;
 import io.rankmesh.topology.WorldId;
 import java.nio.charset.StandardCharsets;
@@ -69,7 +69,7 @@ final class TrialNode {
             Behaviors.empty(),
             NodeConfig.SYSTEM_NAME,
             NodeConfig.detached()
-                .address(hostAndPort[0], Integer.parseInt(hostAndPort[1]))
+                .withAddress(hostAndPort[0], Integer.parseInt(hostAndPort[1]))
                 .over(
                     ConfigFactory.parseString("akka.loglevel = WARNING")
                         .withFallback(ConfigFactory.defaultApplication())));
@@ -170,7 +170,7 @@ final class TrialNode {
         Behaviors.receiveMessage(
             back -> {
               Number number = (Number) back.message();
-              book.write(number.value(), Outcome.of(back.reason()));
+              book.write(number.value(), Outcome.of(back.cause()));
               return Behaviors.same();
             }),
         "returns",

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Marker;
 
-/** Runs a jar that has a logback.xml, and contains an old SLF4J. */
+/** Runs a jar that has a logback.xml and contains an old SLF4J, and classes without the file. */
 @Tag("ecosystem")
 class LoggingIT {
   private static final String LOGBACK_XML =
@@ -74,6 +74,21 @@ class LoggingIT {
       assertThat(run.awaitExit()).isZero();
       assertThat(withoutProgress(run))
           .containsExactlyInAnyOrder("<app> in driver", "jvm[0] | <app> in jvm");
+    }
+  }
+
+  @Test
+  @DisplayName("SY-14: without the file, INFO events of the application are shown, and no others")
+  void showsInfoByDefault() throws IOException {
+    Path classes = directory.resolve("plain");
+    ConsumerProject.copyPackage(LoggingProgram.class, classes);
+
+    try (Program run = Program.mesh("run", "--port=0", classes.toString(), "local", "jvm")) {
+      assertThat(run.awaitExit()).isZero();
+      assertThat(run.stderr().lines())
+          .filteredOn(line -> line.matches(".* (INFO|DEBUG) .*") && !line.contains("not live yet"))
+          .map(line -> line.substring(line.lastIndexOf(" in ") + 1))
+          .containsExactlyInAnyOrder("in driver", "in local", "in jvm");
     }
   }
 

@@ -38,7 +38,7 @@ public final class LoggingProgram {
       log("driver");
       for (String kind : args) {
         WorldSpec spec = WorldSpec.named(kind);
-        World world = mesh.createWorld(kind.equals("jvm") ? spec.jvm() : spec).join();
+        World world = mesh.createWorld(kind.equals("jvm") ? spec.withJvmProcs() : spec).join();
         Compute.on(world).run(rank -> log(kind)).join();
       }
     }
@@ -46,6 +46,7 @@ public final class LoggingProgram {
 
   private static boolean log(String where) {
     LoggerFactory.getLogger("app").debug("in {}", where);
+    LoggerFactory.getLogger("app.silenced").info("in {}", where);
     LoggerFactory.getLogger("app.silenced").error("in {}", where);
     return true;
   }

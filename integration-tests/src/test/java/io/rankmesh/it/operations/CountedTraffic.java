@@ -3,7 +3,7 @@ package io.rankmesh.it.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.rankmesh.ActorMesh;
+import io.rankmesh.OwnedActorMesh;
 import io.rankmesh.Ownership;
 import io.rankmesh.Reply;
 import io.rankmesh.World;
@@ -58,7 +58,7 @@ public final class CountedTraffic implements AutoCloseable {
   private final AtomicInteger openAsks = new AtomicInteger();
   private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
   private final ScheduledFuture<?> traffic;
-  private final ActorMesh<Command> mesh;
+  private final OwnedActorMesh<Command> mesh;
   private volatile long sent;
   private long casts;
 
@@ -69,10 +69,13 @@ public final class CountedTraffic implements AutoCloseable {
     this.self = InstanceId.of("driver-" + world.id());
     log.add(new Fact.Started(self, "", 0, 0));
     Counter.Params params = new Counter.Params(run.toAbsolutePath().toString());
-    this.mesh = Waiting.get(world.spawn(NAME, Counter.TYPE, params, ownership));
-    mesh.onFailure(
-        failure -> log.add(new Fact.Failure(failure.actor().owner().toString(), failure.cause())));
-    mesh.onReturned(this::onReturned);
+    Ownership logged =
+        ownership.withFailureListener(
+            failure ->
+                log.add(new Fact.Failure(failure.actor().owner().toString(), failure.message())));
+    this.mesh =
+        Waiting.get(world.spawn(NAME, Counter.TYPE, params, logged))
+            .withReturnHandler(this::onReturned);
     traffic = clock.scheduleAtFixedRate(this::next, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
   }
 
@@ -124,7 +127,7 @@ public final class CountedTraffic implements AutoCloseable {
   private void onReturned(Undeliverable back) {
     if (back.message() instanceof Count count) {
       MessageId id = id(back.destination().owner().owner().rank().value(), count.number());
-      log.add(new Fact.Returned(id, back.reason().isCertain(), back.reason().toString()));
+      log.add(new Fact.Returned(id, back.isCertain(), back.cause().toString()));
     }
   }
 

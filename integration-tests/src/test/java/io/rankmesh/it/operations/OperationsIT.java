@@ -49,16 +49,16 @@ class OperationsIT {
     Ownership ownership = Ownership.restartOnFailure(limit, window);
     WorldSpec jvm =
         WorldSpec.named("jvm")
-            .shape(Rounds.ROW + "=2")
-            .procsPerHost(2)
-            .jvm()
-            .respawn(limit, window);
+            .withShape(Rounds.ROW + "=3")
+            .withProcsPerHost(3)
+            .withSharedJvms(2) // the last rank has its own
+            .withRespawn(limit, window);
     WorldSpec local =
         WorldSpec.named("local")
-            .shape(Rounds.ROW + "=2,column=2")
-            .procsPerHost(4)
-            .local()
-            .respawn(limit, window);
+            .withShape(Rounds.ROW + "=2,column=2")
+            .withProcsPerHost(4)
+            .withLocalProcs()
+            .withRespawn(limit, window);
 
     try (Nodes nodes = new Nodes(kills ? 3 : 1, run)) {
       nodes.start();

@@ -49,10 +49,11 @@ public final class AskingProgram {
   public static void main(String[] args) throws IOException {
     try (Mesh mesh = Mesh.connect()) {
       ActorMesh<Command> waiters =
-          mesh.createWorld(WorldSpec.named("paused").shape("host=2,slot=1").jvm().respawn())
+          mesh.createWorld(
+                  WorldSpec.named("paused").withShape("host=2,slot=1").withJvmProcs().withRespawn())
               .thenCompose(world -> world.spawn("waiter", TYPE, new Params()))
               .join();
-      var replies = waiters.ask(Integer.class, Wait::new).within(TIMEOUT).gather();
+      var replies = waiters.ask(Integer.class, Wait::new).withTimeout(TIMEOUT).gather();
       System.in.read();
       waiters.cast(new Continue());
       System.out.println("replies: " + replies.join().valuesOrThrow().size());

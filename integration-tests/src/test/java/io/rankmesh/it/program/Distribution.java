@@ -11,7 +11,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The packaged programs, and the commands that run them with the JVM of the tests. */
 public final class Distribution {
@@ -68,14 +67,15 @@ public final class Distribution {
         : List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
   }
 
-  /** Returns the JVM options that give a program the timeouts of this JVM. */
+  /**
+   * Returns the JVM options that give a program the timeouts of this JVM. Two settings are
+   * repeated, because the commands have defaults that override the file.
+   */
   public static List<String> timeouts() {
-    return Stream.of(
-            "config.file",
-            "mesh.client.inspect-timeout",
-            "mesh.client.advanced.subscription-renewal")
-        .map(name -> "-D" + name + "=" + System.getProperty(name))
-        .toList();
+    return List.of(
+        "-Dconfig.file=" + System.getProperty("config.file"),
+        "-Dmesh.client.inspect-timeout=1m",
+        "-Dmesh.client.advanced.subscription-renewal=10s");
   }
 
   /** Like {@link #mesh}, with the test classes added to the class path. */

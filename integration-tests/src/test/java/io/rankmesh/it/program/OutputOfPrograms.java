@@ -2,7 +2,6 @@ package io.rankmesh.it.program;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -17,6 +16,7 @@ public final class OutputOfPrograms
         TestExecutionExceptionHandler,
         LifecycleMethodExecutionExceptionHandler {
   private static final int LINES = 300;
+  private static final int LINES_IN_SUMMARY = 6;
   private static final List<Program> PROGRAMS = new CopyOnWriteArrayList<>();
 
   /** Output in place of a stack trace. */
@@ -67,7 +67,9 @@ public final class OutputOfPrograms
     throw withOutput(failure);
   }
 
-  private static Throwable withOutput(Throwable failure) {
+  private static Throwable withOutput(Throwable cause) {
+    Throwable failure = cause instanceof AssertionError ? withLastErrors(cause) : cause;
+
     PROGRAMS.stream()
         .flatMap(
             program -> Stream.of(program.stdout(), program.stderr()).map(end -> of(program, end)))
@@ -75,10 +77,23 @@ public final class OutputOfPrograms
     return failure;
   }
 
+  /** Maven's summary of a failure shows only its message. */
+  private static Throwable withLastErrors(Throwable failure) {
+    if (PROGRAMS.isEmpty()) {
+      return failure;
+    }
+    Program last = PROGRAMS.get(PROGRAMS.size() - 1);
+    String errors = last(last.stderr().lines(), LINES_IN_SUMMARY);
+    return new AssertionError(failure.getMessage() + "\nstderr ends with:\n" + errors, failure);
+  }
+
+  private static String last(List<String> lines, int count) {
+    return String.join("\n", lines.subList(Math.max(0, lines.size() - count), lines.size()));
+  }
+
   private static Printed of(Program program, Output output) {
     List<String> lines = output.lines();
-    String last =
-        lines.stream().skip(Math.max(0, lines.size() - LINES)).collect(Collectors.joining("\n"));
+    String last = last(lines, LINES);
     return new Printed(output.name() + " (" + program + "), " + lines.size() + " lines:\n" + last);
   }
 }

@@ -6,6 +6,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.Gathered;
 import io.rankmesh.Mesh;
+import io.rankmesh.OwnedActorMesh;
 import io.rankmesh.Ownership;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
@@ -28,7 +29,7 @@ public final class Service {
 
   public static void main(String[] args) {
     try (Mesh mesh = Mesh.connect()) {
-      WorldSpec spec = WorldSpec.named("service").shape("slot=2").jvm().respawn();
+      WorldSpec spec = WorldSpec.named("service").withShape("slot=2").withJvmProcs().withRespawn();
       World world = mesh.getOrCreateWorld(spec).join();
 
       ActorMesh<Message> previous = world.actors("tally", Message.class);
@@ -36,7 +37,7 @@ public final class Service {
       previous.stop().join();
 
       Ownership ownership = Ownership.restartOnFailure().withLease(Duration.ofMinutes(10));
-      ActorMesh<Message> tallies = world.spawn("tally", TYPE, new Params(), ownership).join();
+      OwnedActorMesh<Message> tallies = world.spawn("tally", TYPE, new Params(), ownership).join();
       serve(tallies);
     }
   }
@@ -45,7 +46,7 @@ public final class Service {
     System.out.println("previous: " + count(previous));
   }
 
-  private static void serve(ActorMesh<Message> tallies) {
+  private static void serve(OwnedActorMesh<Message> tallies) {
     System.out.println("totals: " + count(tallies));
     tallies.whenFailed().join();
   }

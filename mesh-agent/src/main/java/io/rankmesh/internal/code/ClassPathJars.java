@@ -1,6 +1,6 @@
 package io.rankmesh.internal.code;
 
-import io.rankmesh.admin.CodeJar;
+import io.rankmesh.admin.Environment.CodeJar;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.FileVisitOption;

@@ -3,21 +3,14 @@ package io.rankmesh.internal.code;
 import akka.actor.ActorSystem;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import com.typesafe.config.Config;
-import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
-import java.io.File;
+import io.rankmesh.admin.Environment.CodeJar;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Decides whether a host runs code that the creator of a world has chosen: a program, JVM options
- * or shipped jars. Each of them can run any command as the host's user.
+ * Decides whether a host runs code that the creator of a world has chosen: a program, JVM options,
+ * environment variables, or shipped jars or files. Each can run any command as the host's user.
  *
  * <p>A message does not prove who sent it, so the decision depends on who can connect to the host.
  * A loopback address offers no protection, because all users of the machine can connect to it.
@@ -27,42 +20,28 @@ public final class CodePolicy {
 
   private CodePolicy() {}
 
-  /** The hashes of the jars and directories on the class path of this JVM. */
-  private static final class OwnCode {
-    static final Set<String> HASHES = hashes();
-
-    private static Set<String> hashes() {
-      List<Path> classPath =
-          Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-              .map(Path::of)
-              .filter(Files::exists)
-              .toList();
-      try (ClassPathJars own = ClassPathJars.of(ManifestClassPath.expand(classPath))) {
-        return own.jars().stream().map(CodeJar::sha256).collect(Collectors.toSet());
-      } catch (IOException e) {
-        return Set.of(); // the host then refuses all code
-      }
-    }
-  }
-
   /**
    * Returns why a host refuses to start procs in this environment; empty if it accepts. Reads files
    * if the environment has shipped code, so call this method on a thread that may block in that
    * case.
+   *
+   * @param own the host's own code, which it always accepts
    */
-  public static Optional<String> refusal(ActorSystem.Settings host, Environment environment) {
-    return restriction(host)
-        .flatMap(
-            why ->
-                foreignCode(environment)
-                    .map(what -> "the host refuses " + what + ", because " + why));
+  public static Optional<String> refusal(
+      ActorSystem.Settings host, ApplicationClassPath own, Environment environment)
+      throws IOException {
+    Optional<String> why = restriction(host);
+    return why.isEmpty()
+        ? why
+        : foreignCode(own, environment)
+            .map(what -> "the host refuses " + what + ", because " + why.get());
   }
 
-  /** Returns why the host runs only its own code, with the remedy. */
-  private static Optional<String> restriction(ActorSystem.Settings host) {
+  /** Returns why a node runs only its own code, with the remedy. */
+  public static Optional<String> restriction(ActorSystem.Settings host) {
     String accept = host.config().getString(SETTING);
     String remedy =
-        "set " + SETTING + " = on if everyone who can connect to the host may run commands on it";
+        "set " + SETTING + " = on if everyone who can connect to the node may run commands on it";
     return switch (accept) {
       case "on", "true" -> Optional.empty();
       case "off", "false" -> Optional.of(SETTING + " is off; " + remedy);
@@ -75,7 +54,8 @@ public final class CodePolicy {
   }
 
   /** Names the part of an environment that is not the host's own code. */
-  private static Optional<String> foreignCode(Environment environment) {
+  private static Optional<String> foreignCode(ApplicationClassPath own, Environment environment)
+      throws IOException {
     if (environment instanceof Environment.Local) {
       return Optional.empty();
     }
@@ -88,10 +68,18 @@ public final class CodePolicy {
     if (jvm.debuggedRank().isPresent()) {
       return Optional.of("debuggers");
     }
-    return jvm.code().stream()
-        .filter(jar -> !OwnCode.HASHES.contains(jar.sha256()))
-        .findFirst()
-        .map(jar -> "shipped code (" + jar.name() + ")");
+    if (!jvm.variables().isEmpty()) {
+      return Optional.of("environment variables");
+    }
+    if (!jvm.files().isEmpty()) {
+      return Optional.of("shipped files");
+    }
+    for (CodeJar jar : jvm.classPath()) {
+      if (!own.contains(jar)) {
+        return Optional.of("shipped code (" + jar.name() + ")");
+      }
+    }
+    return Optional.empty();
   }
 
   private static boolean trustsAllCallers(ActorSystem.Settings host) {

@@ -2,7 +2,7 @@ package io.rankmesh.internal.code;
 
 import com.typesafe.config.Config;
 import io.rankmesh.internal.os.PrivateDirectory;
-import io.rankmesh.protocol.settings.Settings;
+import io.rankmesh.internal.settings.Settings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.code;
 
-import io.rankmesh.admin.CodeJar;
+import io.rankmesh.admin.Environment.CodeJar;
 import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.Closeable;
 import java.io.FileInputStream;

@@ -1,9 +1,9 @@
 package io.rankmesh.internal.code;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.admin.CodeJar;
-import io.rankmesh.protocol.code.CodeMessage;
-import io.rankmesh.protocol.code.CodeMessage.Piece;
+import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.internal.protocol.CodeMessage;
+import io.rankmesh.internal.protocol.CodeMessage.Piece;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,7 +1,8 @@
 package io.rankmesh.internal.code;
 
-import io.rankmesh.admin.CodeJar;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.ProcStart;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,12 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * The working directories of programs that run with files of their world. Each start of a program
- * has its own copies, which it may change.
+ * The directories in which processes get the files of their world. A program runs in its directory.
+ * Each start of a process has its own copies, which it may change.
  *
  * <p>The directories are inside the {@link ContentStore} of the node. If the node crashes, the next
  * one deletes them.
@@ -23,7 +26,29 @@ public final class ProgramFiles {
   /** Prefix of the directory names. */
   static final String PREFIX = "run-";
 
+  /** Environment variable with the directory of a JVM proc; empty if it has no files. */
+  public static final String DIRECTORY = "MESH_FILES";
+
   private ProgramFiles() {}
+
+  /**
+   * Returns a file of a proc.
+   *
+   * @param variables the environment variables of its JVM
+   * @throws IllegalArgumentException if it has no such file
+   */
+  public static Path find(ProcId proc, Map<String, String> variables, String name) {
+    String directory = variables.getOrDefault(DIRECTORY, "");
+    String[] listed = new File(directory).list();
+    List<String> names =
+        directory.isEmpty() || listed == null ? List.of() : Stream.of(listed).sorted().toList();
+    if (!names.contains(name)) {
+      throw new IllegalArgumentException(
+          "%s has no file named %s; its files are %s. Ship one to JVM procs with withFile(..) of the WorldSpec, or with `mesh run --file PATH`"
+              .formatted(proc, name, names));
+    }
+    return Path.of(directory, name);
+  }
 
   /**
    * Copies files to a new directory. Their owner may execute them.
@@ -77,7 +102,7 @@ public final class ProgramFiles {
   }
 
   /**
-   * Deletes the directory of a program that has exited.
+   * Deletes the directory of a process that has exited.
    *
    * @param stored the content of its files
    */

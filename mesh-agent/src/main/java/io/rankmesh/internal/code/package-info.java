@@ -3,6 +3,7 @@
  * there to hosts.
  *
  * <p>{@link io.rankmesh.internal.code.ContentStore} keeps jars on the disk of a node. {@link
- * io.rankmesh.internal.code.CodeAgent} downloads them from other nodes and serves them.
+ * io.rankmesh.internal.code.CodeAgent} downloads them from other nodes and serves them. {@link
+ * io.rankmesh.internal.code.ApplicationClassPath} is the code that a host already has.
  */
 package io.rankmesh.internal.code;

@@ -5,26 +5,28 @@ import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
-import io.rankmesh.admin.CodeJar;
-import io.rankmesh.admin.DebugTarget;
+import com.typesafe.config.Config;
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.Environment.CodeJar;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
+import io.rankmesh.agent.ProcAgent;
+import io.rankmesh.internal.code.ApplicationClassPath;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodePolicy;
+import io.rankmesh.internal.code.CodeSettings;
 import io.rankmesh.internal.code.ProgramFiles;
-import io.rankmesh.internal.host.HostAgent.ChildExited;
-import io.rankmesh.internal.host.HostAgent.ChildLaunched;
-import io.rankmesh.internal.host.HostAgent.Command;
+import io.rankmesh.internal.host.Command.ChildExited;
+import io.rankmesh.internal.host.Command.ChildLaunched;
 import io.rankmesh.internal.host.RunningChild.LocalChild;
 import io.rankmesh.internal.host.RunningChild.ProcessChild;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
 import io.rankmesh.internal.host.output.OutputStore;
+import io.rankmesh.internal.os.Platform;
 import io.rankmesh.internal.os.Signals;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
-import io.rankmesh.internal.proc.agent.ProcAgent;
 import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.internal.process.LeaseTerm;
 import io.rankmesh.internal.process.ProcLauncher;
@@ -34,19 +36,21 @@ import io.rankmesh.internal.process.environment.ProcConfig;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
 import io.rankmesh.internal.process.environment.ProgramEnvironment;
 import io.rankmesh.internal.process.output.ProcessOutput;
+import io.rankmesh.internal.settings.DebugTarget;
 import io.rankmesh.internal.shell.CommandException;
 import io.rankmesh.internal.shell.NativeText;
+import io.rankmesh.internal.shell.NestedJars;
 import io.rankmesh.internal.shell.UserEnvironment;
+import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.HostReport.ProcLoading;
 import io.rankmesh.protocol.system.HostReport.ProcWarning;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.time.WallClock;
-import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcStart;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,6 +66,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 
 /**
  * Starts the procs of a host, as agents in its own JVM or as processes. The host's agent receives
@@ -78,10 +83,12 @@ final class ChildLauncher {
   private final ProcLauncher processes;
   private final ProgramLauncher programs;
   private final ProcConfig config;
+  private final ApplicationClassPath ownCode;
   private final LeasedProcs leased;
   private final OutputStore outputs;
   private final StartLimiter starts;
   private final Executor blocking;
+  private final boolean isOnLoopback;
 
   /**
    * @param controlPlane the {@link ControlPlaneBatcher}
@@ -101,9 +108,15 @@ final class ChildLauncher {
     this.processes =
         new ProcLauncher(setup.settings().outputTimeout(), setup.settings().stderrTailLines());
     String address = AddressFromURIString.parse(setup.node()).host().get();
+    this.isOnLoopback = address.matches("localhost|127\\..*|\\[::1]");
     this.programs = new ProgramLauncher(processes, address, blocking);
     this.starts = new StartLimiter(setup.settings().concurrentStarts());
-    this.config = new ProcConfig(context.getSystem().settings().config());
+    Config settings = context.getSystem().settings().config();
+    this.config = new ProcConfig(settings);
+    this.ownCode =
+        new ApplicationClassPath(
+            context.getSystem().dynamicAccess().classLoader(),
+            new NestedJars(CodeSettings.from(settings).cache()));
   }
 
   /**
@@ -163,7 +176,7 @@ final class ChildLauncher {
             ProcAgent.create(procSetup, epoch, mayRun),
             proc.agentName(),
             ProcSettings.AGENT_DISPATCHER);
-    context.watchWith(agent, new HostAgent.AgentTerminated(proc));
+    context.watchWith(agent, new Command.AgentTerminated(proc));
     return agent;
   }
 
@@ -183,13 +196,25 @@ final class ChildLauncher {
         Optional.of(agent));
   }
 
+  /** Returns whether all hosts of the mesh must be on this machine. */
+  boolean isOnLoopback() {
+    return isOnLoopback;
+  }
+
   ProgramLauncher programs() {
     return programs;
   }
 
-  /** Starts a process. */
-  ProcessChild startProcess(Launch launch, int localRank) {
+  /**
+   * Starts the process of one proc, or the JVM that several share.
+   *
+   * @param localRank of the first proc
+   * @param jvms number of JVMs on this machine
+   */
+  ProcessChild startProcess(List<Launch> launches, int localRank, int jvms) {
+    Launch launch = launches.get(0);
     ProcessOutput output = outputs.begin(launch);
+    launches.stream().skip(1).forEach(other -> output.addOutputOf(outputs.begin(other)));
     ProcStart proc = launch.proc();
     CompletableFuture<List<Path>> code =
         authorize(launch)
@@ -200,7 +225,7 @@ final class ChildLauncher {
                         .thenCompose(now -> admission(launch))
                         .thenApply(now -> jars));
     CompletableFuture<ChildProcess> launched =
-        code.thenApplyAsync(jars -> launchNow(launch, jars, localRank, output), blocking);
+        code.thenApplyAsync(jars -> launchNow(launches, jars, localRank, jvms, output), blocking);
     launched.whenComplete(
         (process, failure) -> {
           if (failure != null) {
@@ -208,7 +233,7 @@ final class ChildLauncher {
           }
         });
     CompletableFuture<ProcExit> exit = launched.thenCompose(process -> exitOf(proc, process));
-    if (launch.environment() instanceof Exec program && !program.files().isEmpty()) {
+    if (!launch.environment().files().isEmpty()) {
       exit =
           exit.whenCompleteAsync(
               (exited, failure) -> code.thenAccept(files -> ProgramFiles.delete(proc, files)),
@@ -272,12 +297,22 @@ final class ChildLauncher {
 
   /** Fails unless the host may run the proc. */
   private CompletableFuture<Void> authorize(Launch launch) {
+    if (Platform.IS_WINDOWS) {
+      return CompletableFuture.failedFuture(
+          new IOException(
+              "a host on Windows can't run JVM procs or programs; use local procs, or a host on"
+                  + " Linux, macOS or WSL"));
+    }
     ActorSystem.Settings host = context.getSystem().classicSystem().settings();
     return CompletableFuture.runAsync(
         () -> {
-          Optional<String> refusal = CodePolicy.refusal(host, launch.environment());
-          if (refusal.isPresent()) {
-            throw new CompletionException(new IOException(refusal.get()));
+          try {
+            Optional<String> refusal = CodePolicy.refusal(host, ownCode, launch.environment());
+            if (refusal.isPresent()) {
+              throw new IOException(refusal.get());
+            }
+          } catch (IOException e) {
+            throw new CompletionException(e);
           }
         },
         launch.environment().code().isEmpty() ? Runnable::run : blocking);
@@ -299,17 +334,25 @@ final class ChildLauncher {
 
   /** Launches a process. Blocks while it reads and writes files. */
   private ChildProcess launchNow(
-      Launch launch, List<Path> jars, int localRank, ProcessOutput output) {
+      List<Launch> launches, List<Path> jars, int localRank, int jvms, ProcessOutput output) {
+    Launch launch = launches.get(0);
     ProcId proc = launch.proc().proc();
     Optional<LeaseTerm> term = leased.term(launch.proc());
     Map<String, String> variables = new HashMap<>();
     List<String> command = new ArrayList<>();
+    List<CodeJar> files = launch.environment().files();
+    int firstFile = jars.size() - files.size();
     try {
+      Optional<String> copies =
+          files.isEmpty()
+              ? Optional.empty()
+              : Optional.of(
+                  ProgramFiles.copy(launch.proc(), files, jars.subList(firstFile, jars.size()))
+                      .toAbsolutePath()
+                      .toString());
       if (launch.environment() instanceof Exec program) {
         Optional<String> directory =
-            program.files().isEmpty()
-                ? program.directory().map(NativeText::fromPortable)
-                : Optional.of(ProgramFiles.copy(launch.proc(), program.files(), jars).toString());
+            copies.or(() -> program.directory().map(NativeText::fromPortable));
         Optional<ProgramEnvironment> group =
             launch
                 .group()
@@ -318,7 +361,12 @@ final class ChildLauncher {
             proc, program, directory, group, identity(launch, localRank), output, term);
       }
       if (launch.environment() instanceof Environment.Jvm world) {
-        command = jvm(world, jars, variables);
+
+        command = jvm(world, jars.subList(0, firstFile), jvms, variables);
+        variables.put(
+            ProcEnvironment.JVM_RANKS,
+            ProcEnvironment.text(launches.stream().map(each -> each.proc().proc())));
+        variables.put(ProgramFiles.DIRECTORY, copies.orElse(""));
       }
       if (launch.isDebugged()) {
         command.add(1, DebugTarget.JVM_OPTION);
@@ -331,13 +379,25 @@ final class ChildLauncher {
   }
 
   /** Returns the command line of a JVM, and adds the variables that it needs. */
-  private List<String> jvm(Environment.Jvm world, List<Path> jars, Map<String, String> variables)
+  private List<String> jvm(
+      Environment.Jvm world, List<Path> jars, int jvms, Map<String, String> variables)
       throws IOException {
-    JvmCommand jvm = setup.settings().jvmCommand(setup.procMain());
+    // The jars come last, so that the class data archive of the host still fits.
+    List<Path> classPath = Stream.concat(ownCode.files().stream(), jars.stream()).toList();
+    JvmCommand jvm = setup.settings().jvmCommand(classPath, setup.procMain());
+    variables.putAll(JvmCommand.withoutAgents(UserEnvironment.variables()));
     variables.putAll(UserEnvironment.forJvms());
+    world
+        .variables()
+        .forEach(
+            (name, value) ->
+                variables.put(NativeText.fromPortable(name), NativeText.fromPortable(value)));
     variables.put(ProcConfig.FILE, config.file().toString());
+    variables.put(ProcConfig.HAS_CODE, Boolean.toString(!jars.isEmpty()));
     variables.putAll(Signals.FREE_USR2);
-    return new ArrayList<>(jvm.with(jars).command(world.options()));
+    return new ArrayList<>(
+        jvm.sizedFor(jvms, Runtime.getRuntime().availableProcessors())
+            .command(world.options(), variables));
   }
 
   private ClusterNode host() {

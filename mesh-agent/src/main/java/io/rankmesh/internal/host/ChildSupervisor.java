@@ -2,16 +2,15 @@ package io.rankmesh.internal.host;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
-import io.rankmesh.admin.ChildState;
 import io.rankmesh.admin.Environment.Exec;
+import io.rankmesh.admin.Inspection.ChildState;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
-import io.rankmesh.admin.ProcTermination.Step;
-import io.rankmesh.internal.host.HostAgent.ChildExited;
-import io.rankmesh.internal.host.HostAgent.ChildLaunched;
-import io.rankmesh.internal.host.HostAgent.Command;
-import io.rankmesh.internal.host.HostAgent.JoinTimeout;
-import io.rankmesh.internal.host.HostAgent.ProgramReady;
+import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
+import io.rankmesh.internal.host.Command.ChildExited;
+import io.rankmesh.internal.host.Command.ChildLaunched;
+import io.rankmesh.internal.host.Command.JoinTimeout;
+import io.rankmesh.internal.host.Command.ProgramReady;
 import io.rankmesh.internal.host.RunningChild.LocalChild;
 import io.rankmesh.internal.host.RunningChild.ProcessChild;
 import io.rankmesh.internal.host.RunningChild.WaitingChild;
@@ -27,24 +26,28 @@ import io.rankmesh.internal.host.core.StoppedWorld;
 import io.rankmesh.internal.host.output.OutputStore;
 import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.internal.process.LeaseTerm;
-import io.rankmesh.protocol.Ack;
-import io.rankmesh.protocol.Refusal;
+import io.rankmesh.internal.time.Timers;
+import io.rankmesh.protocol.ProtocolMessage.Ack;
+import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostMessage.InputWritten;
 import io.rankmesh.protocol.host.HostMessage.ProcReady;
+import io.rankmesh.protocol.host.HostMessage.ProcStarts;
 import io.rankmesh.protocol.host.HostMessage.SpawnProc;
+import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
 import io.rankmesh.protocol.host.HostMessage.StopProcs;
 import io.rankmesh.protocol.host.HostMessage.TerminateProcs;
 import io.rankmesh.protocol.host.HostMessage.WriteInput;
-import io.rankmesh.protocol.host.SpawnProcReply;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
-import io.rankmesh.protocol.time.Timers;
-import io.rankmesh.topology.Incarnation;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.protocol.system.HostReport.ProcsExited;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,9 +58,10 @@ import java.util.concurrent.CompletableFuture;
  * again if the control plane resends its SpawnProc.
  *
  * <p>{@link SpawnPlanner} decides which procs start, {@link ChildLauncher} starts them, and {@link
- * ProcStopper} stops them.
+ * ProcStopper} stops them. Procs that share a JVM start, stop and exit together. The first of them
+ * stands for the process: it has the code, the lease and the heartbeats, and its exit is theirs.
  */
-final class ChildSupervisor {
+public final class ChildSupervisor {
   /** Clean exits of this and higher ranks are logged at DEBUG, to keep the log short. */
   private static final int LOGGED = 100;
 
@@ -79,7 +83,7 @@ final class ChildSupervisor {
   /**
    * @param controlPlane the {@link ControlPlaneBatcher}
    */
-  ChildSupervisor(
+  public ChildSupervisor(
       ActorContext<Command> context,
       Timers<Command> timers,
       HostSetup setup,
@@ -99,7 +103,8 @@ final class ChildSupervisor {
     this.rejoins = rejoins;
     this.leased = new LeasedProcs(timers, setup, controlPlane.narrow(), this::kill);
     this.launcher = new ChildLauncher(context, setup, controlPlane.narrow(), leased, output);
-    this.monitor = new ProcMonitor(timers, setup.detection(), controlPlane.narrow(), this::kill);
+    this.monitor =
+        new ProcMonitor(timers, setup.detection(), controlPlane.narrow(), table, this::kill);
     this.stopper =
         new ProcStopper(
             timers, setup.settings().exitTimeout(), table, rejoins, monitor, running::get);
@@ -110,7 +115,7 @@ final class ChildSupervisor {
    * exiting: the control plane then starts the procs elsewhere, as soon as the host has left the
    * cluster.
    */
-  void spawn(SpawnProc spawn) {
+  public void spawn(SpawnProc spawn) {
     if (lifecycle.isExiting()) {
       return;
     }
@@ -122,16 +127,26 @@ final class ChildSupervisor {
     }
     spawn.replyTo().tell(new SpawnProcReply.Starting(world));
     SpawnPlanner.Plan plan = planner.spawn(Launch.of(spawn), setup.now());
-    plan.start().forEach(this::start);
+    start(plan.start());
     plan.replace().forEach(this::replace);
     for (SpawnPlanner.Running again : plan.running()) {
       reportStart(again.proc(), again.pid());
       monitor.reportAgain(again.proc());
     }
-    plan.exited().forEach(this::report);
+    report(plan.exited());
   }
 
-  private void start(Launch launch) {
+  private void start(List<Launch> begun) {
+    if (begun.isEmpty()) {
+      return;
+    }
+    List<List<Launch>> processes = table.divide(begun);
+    int jvms = table.countJvms(begun.get(0), launcher.isOnLoopback());
+    processes.forEach(launches -> startTogether(launches, jvms));
+  }
+
+  private void startTogether(List<Launch> launches, int jvms) {
+    Launch launch = launches.get(0);
     ProcStart proc = launch.proc();
     if (launch.isLeased()) {
       leased.add(proc);
@@ -145,7 +160,8 @@ final class ChildSupervisor {
       }
     } else {
       int localRank = table.find(proc.proc()).orElseThrow().localRank();
-      running.put(proc, launcher.startProcess(launch, localRank));
+      ProcessChild process = launcher.startProcess(launches, localRank, jvms);
+      launches.forEach(each -> running.put(each.proc(), process));
     }
   }
 
@@ -173,7 +189,7 @@ final class ChildSupervisor {
         });
   }
 
-  void checkLease() {
+  public void checkLease() {
     leased.check();
   }
 
@@ -187,13 +203,16 @@ final class ChildSupervisor {
     stopper.stop(older, "a newer start replaces it");
   }
 
-  void onLaunched(ChildLaunched launched) {
+  public void onLaunched(ChildLaunched launched) {
     ProcStart proc = launched.proc();
     if (running.get(proc) instanceof ProcessChild process) {
       context.pipeToSelf(process.exit(), (exit, failure) -> new ChildExited(proc, exit));
     }
-    reportStart(proc, launched.pid());
-    if (table.launched(proc, launched.pid()).orElse(ChildState.STOPPING) == ChildState.STOPPING) {
+    for (ProcStart each : table.sharing(proc)) {
+      reportStart(each, launched.pid());
+      table.launched(each, launched.pid());
+    }
+    if (table.running(proc).filter(child -> child.state() != ChildState.STOPPING).isEmpty()) {
       return;
     }
     Launch launch = table.launch(proc);
@@ -215,7 +234,7 @@ final class ChildSupervisor {
   }
 
   /** Starts the agent of a program, which joins the control plane. */
-  void onProgramReady(ProcStart proc) {
+  public void onProgramReady(ProcStart proc) {
     if (isRunning(proc) && running.get(proc) instanceof ProcessChild program) {
       ProcessChild ready = launcher.startAgent(proc, program, rejoins.newest());
       running.put(proc, ready);
@@ -223,11 +242,11 @@ final class ChildSupervisor {
     }
   }
 
-  ProcStopper stopper() {
+  public ProcStopper stopper() {
     return stopper;
   }
 
-  ProcMonitor monitor() {
+  public ProcMonitor monitor() {
     return monitor;
   }
 
@@ -236,7 +255,7 @@ final class ChildSupervisor {
     return running.get(proc) instanceof ProcessChild child ? child.process() : Optional.empty();
   }
 
-  void writeInput(WriteInput write) {
+  public void writeInput(WriteInput write) {
     if (running.get(write.proc()) instanceof ProcessChild child
         && table.launch(write.proc()).isProgram()) {
       child.input().write(write);
@@ -246,7 +265,7 @@ final class ChildSupervisor {
   }
 
   /** Returns the stops that this completes. */
-  List<StopDone> onAgentTerminated(ProcStart proc) {
+  public List<StopDone> onAgentTerminated(ProcStart proc) {
     if (!lifecycle.agentTerminated(proc)) {
       stopper.stop(proc, "its agent has stopped");
       return List.of();
@@ -260,7 +279,7 @@ final class ChildSupervisor {
   }
 
   /** Handles the proc's message that it has joined the mesh. */
-  void onReady(ProcReady ready) {
+  public void onReady(ProcReady ready) {
     if (table.joined(ready.proc())) {
       timers.cancel(new JoinTimeout(ready.proc()));
       launcher.releasePermit(ready.proc());
@@ -271,7 +290,7 @@ final class ChildSupervisor {
   }
 
   /** The loss is reported when the proc has exited, because its rank may then start elsewhere. */
-  void onJoinTimeout(JoinTimeout timeout) {
+  public void onJoinTimeout(JoinTimeout timeout) {
     ProcStart proc = timeout.proc();
     Outcome outcome = new Outcome.NeverJoined(setup.settings().procStartTimeout());
     List<String> stderr = process(proc).map(ChildProcess::stderrTail).orElse(List.of());
@@ -282,32 +301,48 @@ final class ChildSupervisor {
   }
 
   /** Stops procs on request. Reports those that have already exited, or have not been started. */
-  void terminate(TerminateProcs end) {
+  public void terminate(TerminateProcs end) {
     String reason = "its rank is being restarted, or was given up";
+    List<Exited> exited = new ArrayList<>();
     for (ProcStart proc : end.procs().stream().toList()) {
-      planner.cancel(proc).ifPresentOrElse(this::report, () -> stopper.handOver(proc, reason));
+      planner.cancel(proc).ifPresentOrElse(exited::add, () -> stopper.handOver(proc, reason));
     }
+    report(exited);
     end.replyTo().tell(new Ack());
   }
 
   /** Cancels the waiting starts of the world, or all of them if {@code world} is empty. */
   void cancelWaiting(Optional<StoppedWorld> world) {
-    planner.stop(world).forEach(this::report);
+    report(planner.stop(world));
   }
 
   /**
-   * Handles the exit of a proc, and begins the start that was waiting for it. Returns the stops
-   * that this completes.
+   * Handles the exit of a process or a LOCAL proc, and begins the starts that were waiting for it.
+   * Returns the stops that this completes.
    */
-  List<StopDone> onExited(ProcStart proc, ProcExit seen) {
-    ProcExit exit = monitor.exited(proc, leased.exited(proc, seen));
-    return table
-        .exited(proc, stopper.exited(proc, exit))
-        .map(effect -> onExited(proc, exit, effect))
-        .orElse(List.of());
+  public List<StopDone> onExited(ProcStart first, ProcExit seen) {
+    ProcExit exit = monitor.exited(first, leased.exited(first, seen));
+    List<Exited> reports = new ArrayList<>();
+    List<StopDone> stops = new ArrayList<>();
+    for (ProcStart proc : table.sharing(first)) {
+      ProcExit own = stopper.exited(proc, exit);
+      ExitEffect effect =
+          table.exited(proc, reports.isEmpty() ? own : reports.get(0).exit()).orElseThrow();
+      forget(proc, exit, effect);
+      reports.add(new Exited(proc, effect.report()));
+      stops.addAll(effect.stops());
+    }
+    report(reports);
+    if (!lifecycle.isExiting()) {
+      start(
+          reports.stream()
+              .flatMap(exited -> planner.exited(exited.proc().proc(), setup.now()).stream())
+              .toList());
+    }
+    return stops;
   }
 
-  private List<StopDone> onExited(ProcStart proc, ProcExit exit, ExitEffect effect) {
+  private void forget(ProcStart proc, ProcExit exit, ExitEffect effect) {
     timers.cancel(new JoinTimeout(proc));
     launcher.releasePermit(proc);
     if (running.remove(proc) instanceof ProcessChild process) {
@@ -317,18 +352,13 @@ final class ChildSupervisor {
     rejoins.onExited(proc);
     effect.forgotten().ifPresent(output::forget);
     logExit(proc, effect.report());
-    report(new Exited(proc, effect.report()));
-    if (!lifecycle.isExiting()) {
-      planner.exited(proc.proc(), setup.now()).ifPresent(this::start);
-    }
-    return effect.stops();
   }
 
   /**
    * Sends a stop request to each running proc whose agent is in this JVM. An agent replies that it
    * ignores the request if the request is meant for another start of the proc.
    */
-  void stopLocal(StopProcs stop) {
+  public void stopLocal(StopProcs stop) {
     for (ProcStart proc : stop.procs().stream().toList()) {
       Incarnation meant = new Incarnation(proc.start(), setup.incarnation().nodeUid());
       ProcMessage request =
@@ -341,7 +371,7 @@ final class ChildSupervisor {
   }
 
   /** Kills all processes because the host is shutting down. LOCAL procs stop with its agent. */
-  void close() {
+  public void close() {
     launcher.close(running.values());
     leased.close();
   }
@@ -350,8 +380,20 @@ final class ChildSupervisor {
     controlPlane.tell(new ProcStarted(proc.proc(), proc.start(), setup.node(), pid));
   }
 
-  private void report(Exited exited) {
-    controlPlane.tell(new ProcExited(exited.proc().proc(), exited.proc().start(), exited.exit()));
+  /** Reports the procs of a JVM in one message, so that they are also restarted together. */
+  private void report(List<Exited> exited) {
+    Map<ProcExit, List<ProcStart>> alike = new LinkedHashMap<>();
+    exited.forEach(
+        one -> alike.computeIfAbsent(one.exit(), first -> new ArrayList<>()).add(one.proc()));
+    alike.forEach((exit, procs) -> ProcStarts.of(procs).forEach(some -> report(some, exit)));
+  }
+
+  private void report(ProcStarts procs, ProcExit exit) {
+    ProcStart first = procs.stream().findFirst().orElseThrow();
+    controlPlane.tell(
+        procs.size() == 1
+            ? new ProcExited(first.proc(), first.start(), exit)
+            : new ProcsExited(procs, exit));
   }
 
   private void logExit(ProcStart proc, ProcExit exit) {

@@ -6,20 +6,20 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.internal.proc.EpochGuard;
-import io.rankmesh.protocol.Ack;
+import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.Refusal;
-import io.rankmesh.protocol.proc.ProcStopResult;
+import io.rankmesh.protocol.ProtocolMessage.Ack;
+import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
 import io.rankmesh.protocol.system.HostReport;
-import io.rankmesh.protocol.system.JoinLocalReply;
-import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.protocol.system.SystemMessage.JoinLocal;
-import io.rankmesh.protocol.time.Timers;
-import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.protocol.system.SystemMessage.JoinLocalReply;
+import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.ProcAddress;
+import io.rankmesh.topology.ProcId.ProcStart;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,7 +36,7 @@ import java.util.Optional;
  * results of LOCAL procs, replies from the control plane, {@link TakenOver} and {@link
  * AfterReports}.
  */
-final class ControlPlaneBatcher {
+public final class ControlPlaneBatcher {
   static final Duration PAUSE = Duration.ofMillis(20);
 
   /** Maximum time to wait for acknowledgements from the control plane. */
@@ -56,7 +56,7 @@ final class ControlPlaneBatcher {
   private int sentAtOnce;
 
   /** Another control plane has taken over. */
-  record TakenOver(Epoch epoch) {}
+  public record TakenOver(Epoch epoch) {}
 
   /**
    * Runs the task, on this actor's thread, after the control plane has acknowledged all stopped
@@ -89,7 +89,7 @@ final class ControlPlaneBatcher {
    *
    * @param hostAgent the parent of the agents of LOCAL procs
    */
-  static Behavior<Object> create(HostSetup setup, ActorRef<?> hostAgent) {
+  public static Behavior<Object> create(HostSetup setup, ActorRef<?> hostAgent) {
     return Behaviors.setup(
         context ->
             Timers.withTimers(
@@ -101,6 +101,7 @@ final class ControlPlaneBatcher {
         .onMessage(Join.class, this::onJoin)
         .onMessage(HostReport.ProcStarted.class, this::onProcStarted)
         .onMessage(HostReport.ProcExited.class, this::onProcExited)
+        .onMessage(HostReport.ProcsExited.class, this::onProcsExited)
         .onMessage(SystemMessage.class, this::forward)
         .onMessage(ProcStopResult.class, this::collect)
         .onMessage(AfterReports.class, this::onAfterReports)
@@ -127,6 +128,13 @@ final class ControlPlaneBatcher {
   private Behavior<Object> onProcExited(HostReport.ProcExited exited) {
     forget(exited.proc(), exited.start());
     return collect(exited);
+  }
+
+  private Behavior<Object> onProcsExited(HostReport.ProcsExited exited) {
+    exited.procs().stream().forEach(proc -> forget(proc.proc(), proc.start()));
+    send();
+    sendUntilAcknowledged(exited);
+    return Behaviors.same();
   }
 
   /**

@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import io.rankmesh.internal.host.output.OutputSettings;
 import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.internal.process.environment.JvmCommand;
-import io.rankmesh.protocol.settings.Settings;
+import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.topology.Labels;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,9 +65,10 @@ public record HostSettings(
     return configured == 0 ? Runtime.getRuntime().availableProcessors() : configured;
   }
 
-  /** Returns the command that runs {@code mainClass} as a proc on this JVM's class path. */
-  JvmCommand jvmCommand(String mainClass) {
+  /** Returns the command that runs {@code mainClass} as a proc. */
+  JvmCommand jvmCommand(List<Path> classPath, String mainClass) {
     // If the file is missing, JDK 17 does not use its own default archive either.
-    return JvmCommand.ofThisJvm(mainClass, jvmOptions, sharedArchive.filter(Files::isRegularFile));
+    return JvmCommand.ofThisJvm(
+        classPath, mainClass, jvmOptions, sharedArchive.filter(Files::isRegularFile));
   }
 }

@@ -8,7 +8,7 @@ import io.rankmesh.internal.process.output.OutputSink;
 import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.HostId;
-import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.ProcId.Incarnation;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -46,7 +46,7 @@ public record HostSetup(
     ProcSettings procSettings,
     InstantSource clock,
     Consumer<Extent> onTerminated) {
-  Instant now() {
+  public Instant now() {
     return clock.instant();
   }
 }

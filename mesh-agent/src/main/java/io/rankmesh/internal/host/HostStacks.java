@@ -3,9 +3,9 @@ package io.rankmesh.internal.host;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
-import io.rankmesh.admin.Activity;
-import io.rankmesh.admin.RankActivity;
 import io.rankmesh.admin.WorldStacks;
+import io.rankmesh.admin.WorldStacks.Activity;
+import io.rankmesh.admin.WorldStacks.RankActivity;
 import io.rankmesh.internal.host.core.Child;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.link.LinkTransport;
@@ -14,10 +14,10 @@ import io.rankmesh.internal.proc.inspection.StackReader;
 import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.internal.process.output.ProcessOutput;
 import io.rankmesh.internal.process.python.PythonSampler;
+import io.rankmesh.internal.stacks.StackAnalysis;
 import io.rankmesh.protocol.host.HostMessage.ReadStacks;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.stacks.StackAnalysis;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param executor threads that user code cannot block
  */
-record HostStacks(
+public record HostStacks(
     ChildTable table,
     ChildSupervisor children,
     RejoinCoordinator rejoins,
@@ -52,19 +53,19 @@ record HostStacks(
   /**
    * A process on this host.
    *
+   * @param ranks those of its ranks that were requested
    * @param pid process ID; 0 before the start
    * @param agent the agent of a JVM proc that has joined
    * @param output the output of a program
    */
   private record HostProcess(
-      int rank, long pid, Optional<ActorRef<ProcMessage>> agent, Optional<ProcessOutput> output) {
-    RankSet ranks() {
-      return RankSet.range(rank, rank + 1);
-    }
-  }
+      RankSet ranks,
+      long pid,
+      Optional<ActorRef<ProcMessage>> agent,
+      Optional<ProcessOutput> output) {}
 
   /** Replies when all processes have replied or have run out of time. */
-  void read(ReadStacks request) {
+  public void read(ReadStacks request) {
     List<Child> procs = table.select(request.world(), request.ranks());
     RankSet local = RankSet.of(procs.stream().filter(this::isLocal).map(Child::rank).toList());
     List<CompletableFuture<WorldStacks>> parts = new ArrayList<>();
@@ -76,7 +77,8 @@ record HostStacks(
     }
     procs.stream()
         .filter(child -> !isLocal(child))
-        .forEach(child -> parts.add(read(request, process(child))));
+        .collect(Collectors.groupingBy(Child::sharing))
+        .forEach((all, requested) -> parts.add(read(request, process(requested))));
     CompletableFuture.allOf(parts.toArray(new CompletableFuture<?>[0]))
         .thenRun(
             () -> {
@@ -91,10 +93,11 @@ record HostStacks(
     return child.launch().isInsideHost() && rejoins.agent(child.proc()).isPresent();
   }
 
-  private HostProcess process(Child child) {
+  private HostProcess process(List<Child> requested) {
+    Child child = requested.get(0);
     boolean isProgram = child.launch().isProgram();
     return new HostProcess(
-        child.rank(),
+        RankSet.of(requested.stream().mapToInt(Child::rank)),
         child.pid(),
         rejoins.agent(child.proc()).filter(any -> !isProgram),
         children.process(child.proc()).filter(any -> isProgram).map(ChildProcess::output));
@@ -121,7 +124,7 @@ record HostStacks(
     }
     return AskPattern.<ProcMessage, WorldStacks>ask(
             process.agent().get(),
-            IntrospectMessage.Stacks::new,
+            replyTo -> new IntrospectMessage.Stacks(process.ranks(), replyTo),
             request.timeout(),
             system.scheduler())
         .toCompletableFuture()

@@ -3,17 +3,16 @@ package io.rankmesh.internal.host;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
-import io.rankmesh.internal.host.HostAgent.Command;
-import io.rankmesh.internal.host.HostAgent.OutputRead;
-import io.rankmesh.internal.host.HostAgent.StopReplySent;
+import io.rankmesh.internal.host.Command.OutputRead;
+import io.rankmesh.internal.host.Command.StopReplySent;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.core.ChildTable.StopDone;
 import io.rankmesh.internal.host.core.HostLifecycle;
 import io.rankmesh.internal.host.core.StoppedWorld;
 import io.rankmesh.internal.host.output.OutputStore;
 import io.rankmesh.internal.link.LinkTransport;
-import io.rankmesh.protocol.ControlTransport;
-import io.rankmesh.protocol.host.HostStopResult;
+import io.rankmesh.internal.protocol.ControlTransport;
+import io.rankmesh.protocol.host.HostMessage.HostStopResult;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +25,7 @@ import java.util.concurrent.CompletionStage;
  * Stops all procs of a world or of the host, and notifies those who wait for that: the control
  * plane, or the shutdown of the host's process.
  */
-final class HostStops {
+public final class HostStops {
   private final ActorContext<Command> context;
   private final HostSetup setup;
   private final ChildTable table;
@@ -40,7 +39,7 @@ final class HostStops {
   /**
    * @param controlPlane the {@link ControlPlaneBatcher}
    */
-  HostStops(
+  public HostStops(
       ActorContext<Command> context,
       HostSetup setup,
       ChildTable table,
@@ -58,11 +57,10 @@ final class HostStops {
   }
 
   /** Stops the procs of the world, or all procs if {@code world} is empty. */
-  void stop(
+  public void stop(
       Optional<StoppedWorld> world,
       Optional<Duration> gracePeriod,
       ActorRef<HostStopResult> caller) {
-
     children.cancelWaiting(world);
     long stop = table.stop(world);
     callers.put(stop, caller);
@@ -70,24 +68,24 @@ final class HostStops {
     table.complete().forEach(this::reply);
   }
 
-  /** Stops all procs because the host's own process exits. */
-  void shutDown() {
+  /** Stops all procs because the host's own process exits, and kills them after the limit. */
+  public void shutDown(Duration limit) {
     lifecycle.processExiting();
     if (!table.isEmpty()) {
       String text = "shutting down; waiting for its procs to stop within their grace periods";
       context.getLog().info("host on {}: {}", setup.node(), text);
     }
-    table.procs().forEach(proc -> children.stopper().stopWithHost(proc, setup.node()));
+    table.procs().forEach(proc -> children.stopper().stopWithHost(proc, setup.node(), limit));
     completeShutdown();
   }
 
   /** Completes when no proc is left after {@link #shutDown}, or when the agent has stopped. */
-  CompletionStage<Done> whenShutDown() {
+  public CompletionStage<Done> whenShutDown() {
     return shutDown;
   }
 
   /** Takes the stops that the exit of a proc has completed. */
-  void onExited(List<StopDone> completed) {
+  public void onExited(List<StopDone> completed) {
     completed.forEach(this::reply);
     completeShutdown();
   }
@@ -107,7 +105,7 @@ final class HostStops {
   }
 
   /** Ends the host if its stop was requested and no other stop is in progress. */
-  void onReplySent(StopReplySent sent) {
+  public void onReplySent(StopReplySent sent) {
     callers.remove(sent.stop());
     if (lifecycle.requestedStop().isPresent() && callers.isEmpty()) {
       context.pipeToSelf(output.whenRead(), (read, failure) -> new OutputRead());
@@ -124,7 +122,7 @@ final class HostStops {
   }
 
   /** Called when the host's agent has stopped. */
-  void close() {
+  public void close() {
     lifecycle.stopped();
     completeShutdown();
     shutDown.complete(Done.getInstance());

@@ -2,14 +2,14 @@ package io.rankmesh.internal.host;
 
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcExit;
-import io.rankmesh.internal.host.HostAgent.Command;
-import io.rankmesh.internal.host.HostAgent.NextHeartbeat;
+import io.rankmesh.internal.host.Command.NextHeartbeat;
+import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.core.Heartbeats;
 import io.rankmesh.internal.process.ChildProcess;
+import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.system.HostReport.ProcResponsiveness;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.time.Timers;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.ProcStart;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -21,10 +21,11 @@ import java.util.function.Consumer;
  * requests a heartbeat from each process. A proc that does not reply is reported as unreachable,
  * and killed if it stays unresponsive.
  */
-final class ProcMonitor {
+public final class ProcMonitor {
   private final Timers<Command> timers;
   private final FailureDetection detection;
   private final ActorRef<SystemMessage> controlPlane;
+  private final ChildTable table;
   private final Consumer<ProcStart> kill;
   private final Heartbeats heartbeats;
   private final Map<ProcStart, ChildProcess> procs = new HashMap<>();
@@ -37,10 +38,12 @@ final class ProcMonitor {
       Timers<Command> timers,
       FailureDetection detection,
       ActorRef<SystemMessage> controlPlane,
+      ChildTable table,
       Consumer<ProcStart> kill) {
     this.timers = timers;
     this.detection = detection;
     this.controlPlane = controlPlane;
+    this.table = table;
     this.kill = kill;
     long interval = detection.interval().toNanos();
     this.heartbeats =
@@ -71,13 +74,13 @@ final class ProcMonitor {
     heartbeats.remove(proc);
   }
 
-  void onHeartbeat(ProcStart proc) {
+  public void onHeartbeat(ProcStart proc) {
     if (heartbeats.received(proc)) {
       report(proc, true);
     }
   }
 
-  void beat() {
+  public void beat() {
     Heartbeats.Silent silent = heartbeats.next();
     silent.unreachable().forEach(proc -> report(proc, false));
     for (ProcStart proc : silent.lost()) {
@@ -96,7 +99,9 @@ final class ProcMonitor {
   }
 
   private void report(ProcStart proc, boolean isResponsive) {
-    controlPlane.tell(new ProcResponsiveness(proc.proc(), proc.start(), isResponsive));
+    for (ProcStart each : table.sharing(proc)) {
+      controlPlane.tell(new ProcResponsiveness(each.proc(), each.start(), isResponsive));
+    }
   }
 
   /** Stops monitoring a proc. Returns its exit, with the reason if the proc was unresponsive. */

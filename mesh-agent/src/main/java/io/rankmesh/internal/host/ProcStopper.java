@@ -3,24 +3,25 @@ package io.rankmesh.internal.host;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
-import io.rankmesh.admin.ProcTermination.Step;
-import io.rankmesh.internal.host.HostAgent.Command;
-import io.rankmesh.internal.host.HostAgent.KillDue;
-import io.rankmesh.internal.host.HostAgent.StopDue;
+import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
+import io.rankmesh.agent.ProcAgent;
+import io.rankmesh.internal.host.Command.KillDue;
+import io.rankmesh.internal.host.Command.StopDue;
 import io.rankmesh.internal.host.RunningChild.LocalChild;
 import io.rankmesh.internal.host.RunningChild.ProcessChild;
 import io.rankmesh.internal.host.core.ChildTable;
-import io.rankmesh.internal.proc.agent.ProcAgent;
 import io.rankmesh.internal.process.ChildProcess;
+import io.rankmesh.internal.time.Timers;
+import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
-import io.rankmesh.protocol.time.Timers;
-import io.rankmesh.protocol.time.WallClock;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.ProcStart;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -33,9 +34,10 @@ import java.util.function.UnaryOperator;
  * with SIGTERM. Stops that overlap or are repeated can only shorten the grace period.
  *
  * <p>Every stop completes, because no process survives SIGKILL, and a LOCAL proc that cannot be
- * stopped is abandoned. Calls for a proc that has exited have no effect.
+ * stopped is abandoned. The procs of a JVM stop together. Calls for a proc that has exited have no
+ * effect.
  */
-final class ProcStopper {
+public final class ProcStopper {
   private final Timers<Command> timers;
   private final Duration exitTimeout;
   private final ChildTable table;
@@ -84,13 +86,23 @@ final class ProcStopper {
     stop(proc, Kind.OTHER, reason);
   }
 
-  /** Stops a proc because its host, on the given node, shuts down. */
-  void stopWithHost(ProcStart proc, String node) {
-    if (table.running(proc).isPresent() && !stops.containsKey(proc)) {
+  /**
+   * Stops a proc because its host, on the given node, shuts down.
+   *
+   * @param limit time after which the proc is killed, even if its grace period is longer
+   */
+  void stopWithHost(ProcStart proc, String node, Duration limit) {
+    if (table.running(proc).isEmpty()) {
+      return;
+    }
+    if (!stops.containsKey(proc)) {
       Instant now = WallClock.now();
       causes.put(proc, exit -> exit.withHostShutDown(node, now));
-      stop(proc, "its host is shutting down");
+      Duration gracePeriod = Collections.min(List.of(table.launch(proc).gracePeriod(), limit));
+      begin(proc, new Stop(gracePeriod, Kind.OTHER));
+      notifyProc(proc, "its host is shutting down");
     }
+    killAfter(proc, limit);
   }
 
   /** Stops a proc like {@link #stop}, but lets its actors finish their mailboxes first. */
@@ -99,9 +111,14 @@ final class ProcStopper {
   }
 
   private void stop(ProcStart proc, Kind kind, String reason) {
-    if (table.running(proc).isPresent() && !stops.containsKey(proc)) {
-      begin(proc, new Stop(table.launch(proc).gracePeriod(), kind));
-      notifyProc(proc, reason);
+    if (stops.containsKey(proc)) {
+      return;
+    }
+    for (ProcStart each : table.sharing(proc)) {
+      if (!stops.containsKey(each)) {
+        begin(each, new Stop(table.launch(each).gracePeriod(), kind));
+        notifyProc(each, reason);
+      }
     }
   }
 
@@ -166,7 +183,7 @@ final class ProcStopper {
     }
   }
 
-  void onStopDue(StopDue due) {
+  public void onStopDue(StopDue due) {
     notifyProc(due.proc(), "its world is being stopped");
   }
 
@@ -187,10 +204,10 @@ final class ProcStopper {
 
   /** Kills a proc now. A LOCAL proc is abandoned if one of its actors ignores the interrupt. */
   void kill(ProcStart proc) {
-    if (!table.stoppingBy(proc, Step.KILLED)) {
+    if (table.running(proc).isEmpty()) {
       return;
     }
-    stops.putIfAbsent(proc, new Stop(Duration.ZERO, Kind.OTHER));
+    markKilled(proc);
     if (children.apply(proc) instanceof LocalChild local) {
       ProcAgent.kill(local.agent());
       killAfter(proc, exitTimeout);
@@ -199,9 +216,16 @@ final class ProcStopper {
     }
   }
 
-  void onKillDue(KillDue deadline) {
-    table.stoppingBy(deadline.proc(), Step.KILLED);
+  public void onKillDue(KillDue deadline) {
+    markKilled(deadline.proc());
     children.apply(deadline.proc()).kill();
+  }
+
+  private void markKilled(ProcStart proc) {
+    for (ProcStart each : table.sharing(proc)) {
+      table.stoppingBy(each, Step.KILLED);
+      stops.putIfAbsent(each, new Stop(Duration.ZERO, Kind.OTHER));
+    }
   }
 
   /** Forgets a proc. Returns its exit, which is not clean for a program that was preempted. */

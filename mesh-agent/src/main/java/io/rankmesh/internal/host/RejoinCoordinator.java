@@ -1,13 +1,12 @@
 package io.rankmesh.internal.host;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.internal.host.HostAgent.Command;
-import io.rankmesh.internal.host.HostAgent.NotifyAgain;
+import io.rankmesh.internal.host.Command.NotifyAgain;
 import io.rankmesh.internal.proc.ProcSettings;
+import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.time.Timers;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.ProcStart;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +17,7 @@ import java.util.Optional;
  * Notifies the procs of a host when another control plane has taken over, so that they join the new
  * one. Repeats the notification until each proc has rejoined.
  */
-final class RejoinCoordinator {
+public final class RejoinCoordinator {
   private final Timers<Command> timers;
   private final ProcSettings settings;
   private final Map<ProcStart, Joined> joined = new HashMap<>();
@@ -27,7 +26,7 @@ final class RejoinCoordinator {
   /** The agent of a running proc, and the epoch of the control plane that the proc has joined. */
   private record Joined(ActorRef<ProcMessage> agent, Epoch epoch) {}
 
-  RejoinCoordinator(Timers<Command> timers, ProcSettings settings) {
+  public RejoinCoordinator(Timers<Command> timers, ProcSettings settings) {
     this.timers = timers;
     this.settings = settings;
   }
@@ -59,12 +58,12 @@ final class RejoinCoordinator {
     return newest;
   }
 
-  void onTakenOver(Epoch epoch) {
+  public void onTakenOver(Epoch epoch) {
     newest = epoch;
     onNotifyAgain(new NotifyAgain(settings.joinInterval()));
   }
 
-  void onNotifyAgain(NotifyAgain again) {
+  public void onNotifyAgain(NotifyAgain again) {
     List<Joined> late =
         joined.values().stream().filter(proc -> proc.epoch().compareTo(newest) < 0).toList();
     late.forEach(proc -> proc.agent().tell(new ProcMessage.JoinAgain(newest)));

@@ -2,10 +2,10 @@ package io.rankmesh.internal.host;
 
 import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.internal.os.PortReservation;
-import io.rankmesh.protocol.Refusal;
-import io.rankmesh.protocol.host.FindPortReply;
+import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.host.HostMessage.FindPortReply;
 import io.rankmesh.protocol.host.HostMessage.SpawnProc;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -17,7 +17,7 @@ import java.util.Optional;
  * The rendezvous ports of the worlds whose rank 0 is on this host. A program may open its port at
  * any time, so the port is reserved until rank 0 has exited.
  */
-final class RendezvousPorts implements AutoCloseable {
+public final class RendezvousPorts implements AutoCloseable {
   private final String node;
   private final PortRange range;
 
@@ -29,13 +29,13 @@ final class RendezvousPorts implements AutoCloseable {
   /** Ports are used in turn, so that the ranks of an earlier start don't reach a new rank 0. */
   private Optional<Integer> latest = Optional.empty();
 
-  RendezvousPorts(String node, PortRange range) {
+  public RendezvousPorts(String node, PortRange range) {
     this.node = node;
     this.range = range;
   }
 
   /** Reserves a port. A repeated request gets the same one. */
-  FindPortReply offer(WorldId world) {
+  public FindPortReply offer(WorldId world) {
     if (!offered.containsKey(world)) {
       Optional<PortReservation> next;
       try {
@@ -57,7 +57,7 @@ final class RendezvousPorts implements AutoCloseable {
   }
 
   /** Passes the offered port to the start of rank 0 that is told to open it. */
-  void onSpawn(SpawnProc spawn) {
+  public void onSpawn(SpawnProc spawn) {
     WorldId world = spawn.procs().world();
     if (spawn.group().isEmpty() || !spawn.procs().ranks().contains(0)) {
       return;
@@ -70,12 +70,12 @@ final class RendezvousPorts implements AutoCloseable {
     }
   }
 
-  void onExited(ProcStart proc) {
+  public void onExited(ProcStart proc) {
     Optional.ofNullable(used.remove(proc)).ifPresent(PortReservation::close);
   }
 
   /** Releases the ports of a world, some of whose starts may never begin. */
-  void onStopped(WorldId world) {
+  public void onStopped(WorldId world) {
     Optional.ofNullable(offered.remove(world)).ifPresent(PortReservation::close);
     List.copyOf(used.keySet()).stream()
         .filter(proc -> proc.proc().world().equals(world))

@@ -1,8 +1,7 @@
 package io.rankmesh.internal.link;
 
 import akka.actor.DeadLetterSuppression;
-import io.rankmesh.actor.CastPoint;
-import io.rankmesh.internal.link.core.Inbox;
+import io.rankmesh.actor.Ports.CastPoint;
 import io.rankmesh.topology.Labels;
 import java.util.Optional;
 
@@ -55,30 +54,5 @@ public abstract class Delivery { // a class: instanceof is faster than for an in
     public Object message() {
       throw new IllegalStateException("a marker never begins");
     }
-  }
-
-  /** Returns the delivery of a message for one actor that arrived over a link. */
-  public static Delivery of(Object message, Labels headers, Inbox inbox) {
-    return new Delivery() {
-      @Override
-      public Labels headers() {
-        return headers;
-      }
-
-      @Override
-      public boolean begin() {
-        return inbox.begin(System.nanoTime());
-      }
-
-      @Override
-      public Object message() {
-        return message;
-      }
-
-      @Override
-      public String toString() {
-        return "delivery of " + message;
-      }
-    };
   }
 }

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.link;
 
 import akka.Done;
+import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
@@ -8,20 +9,20 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.Overflow;
-import io.rankmesh.actor.UndeliverableReason.SenderTerminated;
-import io.rankmesh.admin.LinkStats;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.SenderTerminated;
+import io.rankmesh.admin.MeshLinks.LinkStats;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
 import io.rankmesh.internal.link.LinkMessage.FrameMessage;
 import io.rankmesh.internal.link.core.Frame;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Sender;
-import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.internal.time.AwakeClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,36 +31,32 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ObjLongConsumer;
-import org.jctools.queues.atomic.MpscChunkedAtomicArrayQueue;
 
 /**
  * The outgoing link to another node. Thread-safe. Messages from one thread are sent in the order in
  * which the thread posts them.
  */
 public final class Link {
-  private static final int CHUNK = 128;
 
   private final Links links;
-  private final String peer;
-  private final int limit;
-  private final Queue<Outgoing> posted;
+  final String peer;
+
+  private final Queue<List<Outgoing>> posted = new ConcurrentLinkedQueue<>();
   private final Queue<ObjLongConsumer<Sender>> nodeEvents = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean awake = new AtomicBoolean();
   private final Map<String, AtomicLong> refused = new ConcurrentHashMap<>(); // since the last stats
   private final LongAdder received = new LongAdder();
   private final LongAdder duplicates = new LongAdder();
   private ActorRef<LinkSender.Command> sender;
-  private volatile boolean isTerminated;
+  private final CompletableFuture<Done> terminated = new CompletableFuture<>();
 
   // Guarded by the map of all links.
-  boolean isPinned;
+
   long usedAt;
 
   Link(Links links, String peer) {
     this.links = links;
     this.peer = peer;
-    this.limit = Math.max(2 * CHUNK, links.settings().queued());
-    this.posted = new MpscChunkedAtomicArrayQueue<>(CHUNK, limit);
   }
 
   /** Sets the sending actor. Must be called before the first message is posted. */
@@ -67,36 +64,51 @@ public final class Link {
     sender = newSender;
   }
 
-  /** Returns the address of the other node. */
-  public String peer() {
-    return peer;
-  }
-
-  /** Sends the message, or returns it to its sender, immediately or later. Never blocks. */
-  public void post(Outgoing message) {
-    if (!posted.offer(message)) {
-      refuse(
-          message,
-          new Overflow(limit + " messages are queued, the limit of mesh.link.advanced.queue"));
-    } else if (isTerminated) {
+  /**
+   * Sends messages, or returns them to their sender, immediately or later. Never blocks.
+   *
+   * @param messages one, or the envelopes of a cast for this node
+   */
+  public void post(List<Outgoing> messages) {
+    List<Outgoing> admitted = new ArrayList<>(messages.size());
+    for (Outgoing message : messages) {
+      links
+          .sendMemory()
+          .admit(message, queueOf(message))
+          .ifPresentOrElse(why -> refuse(message, why), () -> admitted.add(message));
+    }
+    if (admitted.isEmpty()) {
+      return;
+    }
+    posted.add(admitted);
+    if (terminated.isDone()) {
       returnPosted();
     } else if (!awake.get()) {
       wake();
     }
   }
 
-  /** Returns the messages that the sending actor has not dequeued, after it has stopped. */
-  private void returnPosted() {
-    List<Outgoing> left = new ArrayList<>();
-    synchronized (posted) { // the queue allows one consumer
-      for (Outgoing message = posted.poll(); message != null; message = posted.poll()) {
-        left.add(message);
-      }
-    }
-    left.forEach(message -> refuse(message, new SenderTerminated()));
+  /** All replies have the same port, so each sender has a queue for each node. */
+  private Object queueOf(Outgoing message) {
+    return message.target().isForReplies()
+        ? List.of(peer, message.envelope().sender())
+        : message.target().receiver();
   }
 
-  private void refuse(Outgoing message, UndeliverableReason why) {
+  /** Ends a link whose sending actor has stopped, or could not be started. */
+  void terminate() {
+    terminated.complete(Done.getInstance());
+    returnPosted();
+  }
+
+  /** Returns the messages that the sending actor has not dequeued, after it has stopped. */
+  private void returnPosted() {
+    for (List<Outgoing> left = posted.poll(); left != null; left = posted.poll()) {
+      left.forEach(message -> refuse(message, new SenderTerminated()));
+    }
+  }
+
+  private void refuse(Outgoing message, FailureCause why) {
     refused
         .computeIfAbsent(why.getClass().getSimpleName(), name -> new AtomicLong())
         .incrementAndGet();
@@ -124,18 +136,19 @@ public final class Link {
     duplicates.add(again);
   }
 
-  /** Returns the statistics of both directions. */
-  CompletableFuture<LinkStats> stats() {
+  /** Returns the statistics of both directions, or empty if the link was discarded. */
+  CompletableFuture<Optional<LinkStats>> stats() {
     CompletableFuture<LinkStats> stats = new CompletableFuture<>();
     sender.tell(new LinkSender.GetStats(stats));
-    return stats;
+    return CompletableFuture.anyOf(stats, terminated)
+        .thenApply(first -> Optional.ofNullable(stats.getNow(null)));
   }
 
   /** Completes when the link has no messages left, or none has made progress for the given time. */
-  CompletableFuture<Done> drain(long patienceNanos) {
+  CompletableFuture<?> drain(long patienceNanos) {
     CompletableFuture<Done> drained = new CompletableFuture<>();
     sender.tell(new LinkSender.Drain(patienceNanos, drained));
-    return drained;
+    return CompletableFuture.anyOf(drained, terminated);
   }
 
   /**
@@ -155,9 +168,11 @@ public final class Link {
     private final String self;
     private final ActorRef<FrameMessage> endpoint;
     private final List<Drain> drains = new ArrayList<>();
+    private final AckMessage.Joiner acks = new AckMessage.Joiner();
     private long pausedNanos = AwakeClock.pausedNanos();
 
-    sealed interface Command permits AckMessage, Posted, Tick, GetStats, Drain, Forget {}
+    sealed interface Command extends DeadLetterSuppression
+        permits AckMessage, Posted, Tick, GetStats, Drain, Forget {}
 
     /** Messages have been posted, or node events reported, since the last notification. */
     record Posted() implements Command {}
@@ -177,15 +192,10 @@ public final class Link {
       ActorRefResolver resolver = ActorRefResolver.get(context.getSystem());
       this.link = link;
       this.self = resolver.toSerializationFormat(context.getSelf());
-      this.endpoint = resolver.resolveActorRef(link.peer() + LinkEndpoint.PATH);
+      this.endpoint = resolver.resolveActorRef(link.peer + LinkEndpoint.PATH);
       this.sender =
           new Sender(
-              link.peer(),
-              links.uid(),
-              links.settings(),
-              links.sendMemory,
-              links.firstEpoch(),
-              AwakeClock.nanos());
+              link.peer, links.uid(), links.settings(), links.firstEpoch(), AwakeClock.nanos());
     }
 
     static Behavior<Command> create(Links links, Link link) {
@@ -218,23 +228,24 @@ public final class Link {
     private Behavior<Command> onPosted() {
       link.awake.set(false); // the next post wakes this actor again
       long now = now();
-      for (int taken = 0; taken < MAX_BATCH; taken++) {
-        Outgoing message = link.posted.poll();
+      for (int taken = 0; taken < MAX_BATCH; ) {
+        List<Outgoing> messages = link.posted.poll();
         for (var event = link.nodeEvents.poll(); event != null; event = link.nodeEvents.poll()) {
           event.accept(sender, now); // reported before the message was posted
         }
-        if (message == null) {
+        if (messages == null) {
           return flush(now);
         }
-        sender.post(message, now);
+        messages.forEach(message -> sender.post(message, now));
+        taken += 1 + messages.size();
       }
       link.wake();
       return flush(now);
     }
 
-    private Behavior<Command> onAck(AckMessage message) {
+    private Behavior<Command> onAck(AckMessage part) {
       long now = now();
-      sender.onAck(message.ack(), now);
+      acks.add(part).ifPresent(ack -> sender.onAck(ack, now));
       return flush(now);
     }
 
@@ -256,14 +267,16 @@ public final class Link {
     }
 
     private Behavior<Command> onForget() {
-      boolean isUnused = !sender.isBusy(AwakeClock.nanos()) && links.forget(link, sender.epoch());
-      return isUnused ? Behaviors.stopped() : Behaviors.same();
+      long now = now();
+      long unused = sender.isToLostProc() ? links.settings().lease() : Links.FORGET_AFTER.toNanos();
+      return !sender.isBusy(now) && links.forget(link, sender.epoch(), unused)
+          ? Behaviors.stopped()
+          : flush(now);
     }
 
     private Behavior<Command> onStopped() {
       sender.terminate(new SenderTerminated(), AwakeClock.nanos());
-      link.isTerminated = true;
-      link.returnPosted();
+      link.terminate();
       return Behaviors.same();
     }
 
@@ -280,10 +293,13 @@ public final class Link {
             .forEach(drain -> drain.drained().complete(Done.getInstance()));
         drains.removeIf(drain -> drain.drained().isDone());
       }
-      if (!sender.isBusy(now)) {
-        timers.cancel(Tick.class);
-      } else if (!timers.isTimerActive(Tick.class)) {
-        timers.startTimerWithFixedDelay(Tick.class, new Tick(), TICK);
+      if (sender.isBusy(now) && !timers.isTimerActive(Tick.class)) {
+        Duration probes = Duration.ofNanos(links.settings().probeAfter());
+        timers.startSingleTimer(Tick.class, new Tick(), sender.isOnlyProbing() ? probes : TICK);
+      }
+      if (sender.isToLostProc() && !timers.isTimerActive(Forget.class)) {
+        timers.startSingleTimer(
+            Forget.class, new Forget(), Duration.ofNanos(links.settings().lease()));
       }
       return Behaviors.same();
     }

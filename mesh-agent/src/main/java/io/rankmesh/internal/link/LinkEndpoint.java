@@ -7,7 +7,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
-import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
 import io.rankmesh.internal.link.LinkMessage.FrameMessage;
 import io.rankmesh.internal.link.core.Frame;
@@ -15,7 +15,7 @@ import io.rankmesh.internal.link.core.LinkAck;
 import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.internal.link.core.ReassemblyMemory;
 import io.rankmesh.internal.link.core.Receiver;
-import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.internal.time.AwakeClock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -64,7 +64,7 @@ final class LinkEndpoint {
   record Flush(CompletableFuture<Done> done) implements Command {}
 
   /** Sends the final acks. {@code done} completes when they are confirmed, or after the timeout. */
-  record Exit(UndeliverableReason why, Duration timeout, CompletableFuture<Done> done)
+  record Exit(FailureCause why, Duration timeout, CompletableFuture<Done> done)
       implements Command {}
 
   private record LingerTimeout() implements Command {}
@@ -112,11 +112,11 @@ final class LinkEndpoint {
       if (sender != null && !hasExited) {
         // Counted first, so that the statistics include everything that is acknowledged.
         links
-            .use(address)
+            .to(address)
             .countReceived(receiver.received() - received, receiver.duplicates() - duplicates);
         received = receiver.received();
         duplicates = receiver.duplicates();
-        sender.tell(new AckMessage(ack));
+        AckMessage.of(ack).forEach(sender::tell);
       }
     }
   }
@@ -175,7 +175,7 @@ final class LinkEndpoint {
   private void refuse(FrameMessage message, LinkAck ack) {
     if (!message.ackTo().isEmpty()) {
       ActorRef<AckMessage> sender = resolver.resolveActorRef(message.ackTo());
-      sender.tell(new AckMessage(ack));
+      AckMessage.of(ack).forEach(sender::tell);
     }
   }
 

@@ -3,16 +3,15 @@ package io.rankmesh.internal.link;
 import akka.actor.ExtendedActorSystem;
 import akka.serialization.ByteBufferSerializer;
 import akka.serialization.SerializerWithStringManifest;
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
-import io.rankmesh.actor.UndeliverableReason.ChannelClosed;
-import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
-import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
-import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
-import io.rankmesh.actor.UndeliverableReason.TooLarge;
-import io.rankmesh.actor.UndeliverableReason.Unknown;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.CannotDeserialize;
+import io.rankmesh.actor.FailureCause.ChannelClosed;
+import io.rankmesh.actor.FailureCause.LeaseExpired;
+import io.rankmesh.actor.FailureCause.NoSuchName;
+import io.rankmesh.actor.FailureCause.NodeRemoved;
+import io.rankmesh.actor.FailureCause.ProcLost;
+import io.rankmesh.actor.FailureCause.StaleIncarnation;
+import io.rankmesh.actor.FailureCause.TooLarge;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
 import io.rankmesh.internal.link.LinkMessage.FrameMessage;
 import io.rankmesh.internal.link.core.ChannelId;
@@ -23,18 +22,21 @@ import io.rankmesh.internal.link.core.LinkAck.Progress;
 import io.rankmesh.internal.link.core.LinkAck.Reject;
 import io.rankmesh.internal.link.core.Parcel;
 import io.rankmesh.internal.link.core.Parcel.Announcement;
-import io.rankmesh.internal.link.core.Parcel.Blocked;
 import io.rankmesh.internal.link.core.Parcel.Fragment;
 import io.rankmesh.internal.link.core.Parcel.Head;
+import io.rankmesh.internal.link.core.Parcel.Name;
 import io.rankmesh.internal.link.core.Parcel.PayloadType;
 import io.rankmesh.internal.link.core.Parcel.Whole;
 import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
+import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
 import io.rankmesh.topology.ActorId;
-import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.Slice;
 import java.io.NotSerializableException;
 import java.nio.BufferOverflowException;
 import java.nio.BufferUnderflowException;
@@ -56,26 +58,21 @@ import java.util.Optional;
 public final class LinkSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer {
   private static final int IDENTIFIER = 7370619;
-  private static final String FRAME = "F2";
-  private static final String ACK = "A2";
+  private static final String FRAME = "F3";
+  private static final String ACK = "A3";
   private static final int FIRST_SIZE = 64 * 1024;
 
   // Kinds of parcels, and flags of their heads. Both share one byte.
   private static final int WHOLE = 0;
   private static final int ANNOUNCEMENT = 1;
   private static final int FRAGMENT = 2;
-  private static final int BLOCKED = 3;
+  private static final int NAME = 3;
   private static final int KIND = 3;
-  private static final int NAMES_DESTINATION = 4;
+  private static final int NAMES_SENDER = 4;
   private static final int NAMES_TYPE = 8;
   private static final int HAS_HEADERS = 16;
   private static final int AWAITED = 32;
   private static final int HAS_ATTACHMENTS = 64;
-  private static final int NAMES_CHANNEL = 128;
-
-  // Flags of a progress.
-  private static final int ENDED = 1;
-  private static final int HAS_REASON = 2;
 
   /** Flag in the lease state of an ack that ends with the reason of an exit. */
   private static final int IS_FINAL = 16;
@@ -89,10 +86,9 @@ public final class LinkSerializer extends SerializerWithStringManifest
   private static final int PROC_LOST = 5;
   private static final int LEASE_EXPIRED = 6;
   private static final int NODE_REMOVED = 7;
-  private static final int UNKNOWN = 8;
 
-  /** Maximum total length of the errors in an ack, so that the ack fits into a frame. */
-  private static final int ERROR_CHARACTERS = 32 * 1024;
+  /** Maximum total length of the errors in a part of an ack, so that it fits into a frame. */
+  private static final int ERROR_CHARACTERS = 8 * 1024;
 
   private static final int ERROR_MAX = 2000;
 
@@ -180,9 +176,10 @@ public final class LinkSerializer extends SerializerWithStringManifest
       write(announcement.head(), ANNOUNCEMENT, out);
       out.number(announcement.size());
       out.number(announcement.arrays());
-    } else if (parcel instanceof Blocked blocked) {
-      out.octet(BLOCKED);
-      out.number(blocked.destination());
+    } else if (parcel instanceof Name name) {
+      out.octet(NAME);
+      out.number(name.destination());
+      write(name.target(), out);
     } else if (parcel instanceof Fragment fragment) {
       out.octet(FRAGMENT);
       out.number(fragment.message());
@@ -191,42 +188,56 @@ public final class LinkSerializer extends SerializerWithStringManifest
     }
   }
 
+  private static void write(Target target, WireBuffer out) {
+    out.text(target.port().toString());
+    out.number(target.incarnation());
+    out.text(target.lane());
+    out.optional(
+        target.channel(),
+        channel -> {
+          out.text(channel.owner());
+          out.text(channel.name());
+          out.fixed(channel.uid());
+        });
+  }
+
   private static void write(Head head, int flags, WireBuffer out) {
-    Optional<Target> destination = head.newDestination();
-    Optional<ChannelId> channel = destination.flatMap(Target::channel);
-    Optional<PayloadType> type = head.newType();
-    Map<String, String> headers = head.headers().entries();
     out.octet(
         flags
-            + (destination.isPresent() ? NAMES_DESTINATION : 0)
-            + (channel.isPresent() ? NAMES_CHANNEL : 0)
-            + (type.isPresent() ? NAMES_TYPE : 0)
-            + (headers.isEmpty() ? 0 : HAS_HEADERS)
+            + (head.newType().isPresent() ? NAMES_TYPE : 0)
+            + (head.newSender().isPresent() ? NAMES_SENDER : 0)
+            + (head.newHeaders().isPresent() ? HAS_HEADERS : 0)
             + (head.awaited() ? AWAITED : 0));
-    out.number(head.destination());
-    if (destination.isPresent()) {
-      out.text(destination.get().port().toString());
-      out.number(destination.get().incarnation());
-      out.text(destination.get().lane());
-    }
-    if (channel.isPresent()) {
-      out.text(channel.get().owner());
-      out.text(channel.get().name());
-      out.fixed(channel.get().uid());
-    }
+    out.list(head.destinations(), out::number);
     out.number(head.type());
-    if (type.isPresent()) {
-      out.number(type.get().serializerId());
-      out.text(type.get().manifest());
-    }
-    if (!headers.isEmpty()) {
-      out.list(
-          headers.entrySet(),
-          header -> {
-            out.text(header.getKey());
-            out.text(header.getValue());
-          });
-    }
+    head.newType()
+        .ifPresent(
+            type -> {
+              out.number(type.serializerId());
+              out.text(type.manifest());
+            });
+    head.newSender().ifPresent(sender -> out.text(sender.toString()));
+    head.newHeaders().ifPresent(headers -> write(headers, out));
+  }
+
+  private static void write(Headers headers, WireBuffer out) {
+    out.list(
+        headers.labels().entries().entrySet(),
+        label -> {
+          out.text(label.getKey());
+          out.text(label.getValue());
+        });
+    out.optional(headers.cast(), slice -> out.text(slice.text()));
+    out.optional(
+        headers.replyTo(),
+        address -> {
+          out.text(address.node());
+          out.text(address.ask());
+          out.number(address.slot());
+          out.number(address.timeout().toNanos());
+          out.octet(address.isLongRunning() ? 1 : 0);
+        });
+    out.optional(headers.inReplyTo(), out::text);
   }
 
   private static FrameMessage readFrame(WireBuffer in) {
@@ -254,34 +265,44 @@ public final class LinkSerializer extends SerializerWithStringManifest
               (flags & HAS_ATTACHMENTS) != 0 ? in.list(in::bytes) : List.of());
       case ANNOUNCEMENT -> new Announcement(readHead(flags, in), in.number(), in.integer());
       case FRAGMENT -> new Fragment(in.number(), in.integer(), ByteBuffer.wrap(in.bytes()));
-      default -> new Blocked(in.integer());
+      default -> new Name(in.integer(), readTarget(in));
     };
   }
 
+  private static Target readTarget(WireBuffer in) {
+    return new Target(
+        PortId.parse(in.text()),
+        in.number(),
+        in.text(),
+        in.optional(() -> new ChannelId(in.text(), in.text(), in.fixed())));
+  }
+
   private static Head readHead(int flags, WireBuffer in) {
-    int destination = in.integer();
-    Optional<Target> target = Optional.empty();
-    if ((flags & NAMES_DESTINATION) != 0) {
-      target =
-          Optional.of(
-              new Target(PortId.parse(in.text()), in.number(), in.text(), readChannel(flags, in)));
-    }
-    int type = in.integer();
-    Optional<PayloadType> payloadType = Optional.empty();
-    if ((flags & NAMES_TYPE) != 0) {
-      payloadType = Optional.of(new PayloadType(in.integer(), in.text()));
-    }
-    Labels headers = (flags & HAS_HEADERS) != 0 ? readHeaders(in) : Labels.none();
-    return new Head(destination, target, type, payloadType, headers, (flags & AWAITED) != 0);
+    return new Head(
+        in.list(in::integer),
+        in.integer(),
+        (flags & NAMES_TYPE) != 0
+            ? Optional.of(new PayloadType(in.integer(), in.text()))
+            : Optional.empty(),
+        (flags & NAMES_SENDER) != 0 ? Optional.of(ActorId.parse(in.text())) : Optional.empty(),
+        (flags & HAS_HEADERS) != 0 ? Optional.of(readHeaders(in)) : Optional.empty(),
+        (flags & AWAITED) != 0);
   }
 
-  private static Optional<ChannelId> readChannel(int flags, WireBuffer in) {
-    return (flags & NAMES_CHANNEL) != 0
-        ? Optional.of(new ChannelId(in.text(), in.text(), in.fixed()))
-        : Optional.empty();
+  private static Headers readHeaders(WireBuffer in) {
+    return new Headers(
+        readLabels(in),
+        in.optional(() -> Slice.parse(in.text())),
+        in.optional(() -> readReplyAddress(in)),
+        in.optional(in::text));
   }
 
-  private static Labels readHeaders(WireBuffer in) {
+  private static ReplyAddress readReplyAddress(WireBuffer in) {
+    return new ReplyAddress(
+        in.text(), in.text(), in.integer(), Duration.ofNanos(in.number()), in.octet() != 0);
+  }
+
+  private static Labels readLabels(WireBuffer in) {
     Map<String, String> headers = new HashMap<>();
     for (int left = in.count(); left > 0; left--) {
       headers.put(in.text(), in.text());
@@ -317,11 +338,12 @@ public final class LinkSerializer extends SerializerWithStringManifest
         progress -> {
           out.number(progress.destination());
           out.number(progress.begun());
-          out.octet(
-              (progress.ended() ? ENDED : 0) + (progress.reason().isPresent() ? HAS_REASON : 0));
-          progress.reason().ifPresent(reason -> write(reason, errorMax, out));
+          out.number(progress.dropped());
+          out.optional(progress.reason(), reason -> write(reason, errorMax, out));
         });
     ack.exit().ifPresent(reason -> write(reason, ERROR_MAX, out));
+    out.number(message.part());
+    out.octet(message.isLast() ? 1 : 0);
   }
 
   private static AckMessage readAck(WireBuffer in) {
@@ -337,21 +359,18 @@ public final class LinkSerializer extends SerializerWithStringManifest
     List<Long> grants = in.list(in::number);
     List<Reject> rejects = in.list(() -> new Reject(in.integer(), in.number(), readReason(in)));
     List<Progress> progress = in.list(() -> readProgress(in));
-    Optional<UndeliverableReason> exit =
+    Optional<FailureCause> exit =
         (state & IS_FINAL) != 0 ? Optional.of(readReason(in)) : Optional.empty();
     return new AckMessage(
         new LinkAck(
             from, epoch, number, time, accepted, lostIn, lease, credit, grants, rejects, progress,
-            exit));
+            exit),
+        in.integer(),
+        in.octet() != 0);
   }
 
   private static Progress readProgress(WireBuffer in) {
-    int destination = in.integer();
-    long begun = in.number();
-    int flags = in.octet();
-    Optional<UndeliverableReason> reason =
-        (flags & HAS_REASON) != 0 ? Optional.of(readReason(in)) : Optional.empty();
-    return new Progress(destination, begun, (flags & ENDED) != 0, reason);
+    return new Progress(in.integer(), in.number(), in.number(), in.optional(() -> readReason(in)));
   }
 
   private static LeaseState lease(int state) {
@@ -362,7 +381,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
   }
 
   /** Writes a reason. Only reasons that a receiver can detect are supported. */
-  private static void write(UndeliverableReason reason, int errorMax, WireBuffer out) {
+  private static void write(FailureCause reason, int errorMax, WireBuffer out) {
     if (reason instanceof NoSuchName missing) {
       out.octet(NO_SUCH_NAME);
       out.text(missing.name().toString());
@@ -384,24 +403,22 @@ public final class LinkSerializer extends SerializerWithStringManifest
     } else if (reason instanceof ChannelClosed closed) {
       out.octet(CHANNEL_CLOSED);
       out.text(closed.actor().toString());
-      out.text(cut(closed.cause(), errorMax));
+      out.text(cut(closed.how(), errorMax));
       out.octet(closed.isFailure() ? 1 : 0);
     } else if (reason instanceof ProcLost lost) {
       out.octet(PROC_LOST);
       out.text(lost.proc().toString());
-      out.text(cut(lost.cause(), errorMax));
+      out.text(cut(lost.how(), errorMax));
       out.octet(lost.isPlanned() ? 1 : 0);
     } else if (reason instanceof NodeRemoved removed) {
       out.octet(NODE_REMOVED);
       out.text(removed.node());
-    } else if (reason instanceof Unknown) {
-      out.octet(UNKNOWN);
     } else {
       throw new IllegalArgumentException("receivers do not report this reason: " + reason);
     }
   }
 
-  private static UndeliverableReason readReason(WireBuffer in) {
+  private static FailureCause readReason(WireBuffer in) {
     int kind = in.octet();
     if (kind == NO_SUCH_NAME) {
       return new NoSuchName(MeshName.parse(in.text()));
@@ -427,9 +444,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
     if (kind == NODE_REMOVED) {
       return new NodeRemoved(in.text());
     }
-    if (kind == UNKNOWN) {
-      return new Unknown();
-    }
+
     throw new IllegalArgumentException("unsupported reason kind: " + kind);
   }
 

@@ -7,11 +7,11 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
-import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.internal.link.core.Outgoing;
-import io.rankmesh.protocol.ControlTransport;
+import io.rankmesh.internal.protocol.ControlTransport;
+import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.protocol.wire.PayloadCodec;
+import io.rankmesh.protocol.routing.ReturnedMessage;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -67,8 +67,8 @@ public final class LinkTransport implements ControlTransport, Extension {
     }
 
     @Override
-    public void onReturned(Outgoing message, UndeliverableReason why) {
-      outcome.completeExceptionally(new IOException(why.toString()));
+    public void onReturned(ReturnedMessage returned) {
+      outcome.completeExceptionally(new IOException(returned.cause().toString()));
     }
   }
 

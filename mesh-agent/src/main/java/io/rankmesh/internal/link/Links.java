@@ -14,32 +14,32 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
-import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
-import io.rankmesh.actor.UndeliverableReason.SenderTerminated;
-import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
-import io.rankmesh.admin.LinkStats;
-import io.rankmesh.admin.NodeLinks;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.NoSuchName;
+import io.rankmesh.actor.FailureCause.NodeRemoved;
+import io.rankmesh.actor.FailureCause.ProcLost;
+import io.rankmesh.actor.FailureCause.SenderTerminated;
+import io.rankmesh.actor.FailureCause.StaleIncarnation;
+import io.rankmesh.admin.MeshLinks.LinkStats;
+import io.rankmesh.admin.MeshLinks.NodeLinks;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.SendMemory;
 import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.settings.Settings;
+import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.protocol.routing.ReturnedMessage;
-import io.rankmesh.protocol.settings.Settings;
-import io.rankmesh.protocol.time.AwakeClock;
-import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,7 +47,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The outgoing links of a node, and the local procs that receive messages over links. Thread-safe;
@@ -70,7 +69,7 @@ public final class Links implements Extension {
 
   private static final Id ID = new Id();
 
-  final SendMemory sendMemory;
+  private final SendMemory sendMemory;
   private final ActorSystem<?> system;
   final LongAdder sentBytes = new LongAdder();
   private final LinkSettings settings;
@@ -78,13 +77,15 @@ public final class Links implements Extension {
   private final String self;
   private final Map<ProcId, LinkedProc> procs = new ConcurrentHashMap<>();
   private final Map<ProcId, Long> handedOver = new ConcurrentHashMap<>(); // the last such start
+  private final Set<ProcId> finished = ConcurrentHashMap.newKeySet();
   private final Map<String, Link> links = new ConcurrentHashMap<>();
   private final AtomicLong lost = new AtomicLong();
   private final AtomicLong made = new AtomicLong();
   private final AtomicLong lastForgottenEpoch = new AtomicLong();
   private final UndeliveredLog undelivered = new UndeliveredLog();
   private final PendingOutcomes outcomes;
-  private final ReplyPort replies;
+  private final ActorRefPort refs;
+  private final Map<PortId, InboundPort> nodePorts = new ConcurrentHashMap<>();
   private final ActorRef<LinkEndpoint.Command> endpoint;
   private final AtomicBoolean isClosing = new AtomicBoolean();
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
@@ -97,7 +98,8 @@ public final class Links implements Extension {
     this.sendMemory = new SendMemory(settings);
     this.uid = ((ExtendedActorSystem) Adapter.toClassic(system)).uid(); // as in Akka Cluster
     this.self = system.address().toString();
-    this.replies = new ReplyPort(ActorRefResolver.get(system), new PayloadCodec(system));
+    this.refs = new ActorRefPort(ActorRefResolver.get(system), new PayloadCodec(system));
+    open(ActorRefPort.ID, refs);
     this.endpoint = system.systemActorOf(LinkEndpoint.create(this), LinkEndpoint.NAME, DISPATCHER);
     CoordinatedShutdown.get(system)
         .addTask(
@@ -136,6 +138,11 @@ public final class Links implements Extension {
     procs.put(proc.id(), proc);
   }
 
+  /** Opens a port of the node itself, for messages that are {@link Target#FOR_REPLIES}. */
+  public void open(PortId id, InboundPort port) {
+    nodePorts.put(id, port);
+  }
+
   /** Unregisters a proc. It receives no further messages. */
   public void remove(LinkedProc proc) {
     procs.remove(proc.id(), proc);
@@ -155,7 +162,7 @@ public final class Links implements Extension {
    *
    * @param start the intended incarnation of its proc, or {@link Target#ANY_INCARNATION}
    */
-  public UndeliverableReason missing(PortId port, long start) {
+  private FailureCause missing(PortId port, long start) {
     ProcId id = port.owner().owner();
     LinkedProc proc = procs.get(id);
     if (isIncarnation(proc, start)) {
@@ -177,47 +184,29 @@ public final class Links implements Extension {
     return procs.get(proc);
   }
 
-  /** Returns the procs of a world that run on this node. */
-  public Stream<LinkedProc> local(WorldId world) {
-    return procs.values().stream().filter(proc -> proc.id().world().equals(world));
-  }
-
   /**
-   * Returns the link to a node, and starts it if necessary. It stays valid as long as this node
-   * runs.
+   * Returns the link to a node for immediate use, and starts it if necessary. It is discarded if it
+   * stays unused.
    *
    * @param address {@code akka://mesh@host:port}
    */
   public Link to(String address) {
-    return use(address, true);
-  }
-
-  /** Returns the link to a node for immediate use. It is discarded if it stays unused. */
-  Link use(String address) {
-    return use(address, false);
-  }
-
-  private Link use(String address, boolean pin) {
     return links.compute(
         address,
         (key, known) -> {
           Link link = known == null ? start(address) : known;
-          link.isPinned |= pin;
           link.usedAt = System.nanoTime();
           return link;
         });
   }
 
-  /**
-   * Discards a link that nobody refers to and that has been unused for long, such as one to a
-   * command that has exited. Returns true if it did.
-   */
-  boolean forget(Link link, long epoch) {
+  /** Discards a link if it has been unused for this long. Returns true if it did. */
+  boolean forget(Link link, long epoch, long unusedNanos) {
     Link kept =
         links.computeIfPresent(
-            link.peer(),
+            link.peer,
             (key, known) -> {
-              if (known.isPinned || System.nanoTime() - known.usedAt < FORGET_AFTER.toNanos()) {
+              if (System.nanoTime() - known.usedAt < unusedNanos) {
                 return known;
               }
               lastForgottenEpoch.accumulateAndGet(epoch, Math::max);
@@ -246,14 +235,14 @@ public final class Links implements Extension {
       recipient.tell(message);
       listener.onBegun();
     } else {
-      tellRemote(recipient, replies.codec().encode(message), lane, listener);
+      tellRemote(recipient, refs.codec().encode(message), lane, listener);
     }
   }
 
   /** Sends a serialized reply to an actor on another node, like {@link #tell}. */
   void tellRemote(ActorRef<?> recipient, Payload message, String lane, Outgoing.Listener listener) {
-    use(recipient.path().address().toString())
-        .post(replies.address(recipient, message, lane, listener));
+    to(recipient.path().address().toString())
+        .post(List.of(refs.address(recipient, message, lane, listener)));
   }
 
   /**
@@ -287,11 +276,11 @@ public final class Links implements Extension {
    *
    * @param why the reason for the messages to this node that have not begun, and for later ones
    */
-  public CompletionStage<Done> close(UndeliverableReason why) {
+  public CompletionStage<Done> close(FailureCause why) {
     if (isClosing.compareAndSet(false, true)) {
-      CompletableFuture<Done> paused = new CompletableFuture<>();
-      endpoint.tell(new LinkEndpoint.Flush(paused));
-      paused
+      CompletableFuture<Done> flushed = new CompletableFuture<>();
+      endpoint.tell(new LinkEndpoint.Flush(flushed));
+      flushed
           .thenCompose(done -> beforeClose.get())
           .thenCompose(done -> drain(settings.patience()))
           .thenRun(() -> sayGoodbye(why));
@@ -302,7 +291,15 @@ public final class Links implements Extension {
   }
 
   /** Only a planned change promises certain outcomes, so other exits wait less for dead nodes. */
-  private void sayGoodbye(UndeliverableReason why) {
+  /** Records that a JVM proc has been handed over, and closes the links after the last of them. */
+  public CompletionStage<Done> closeAfterLast(ProcId proc, FailureCause why) {
+    finished.add(proc);
+    return finished.containsAll(procs.keySet())
+        ? close(why)
+        : CompletableFuture.completedFuture(Done.getInstance());
+  }
+
+  private void sayGoodbye(FailureCause why) {
     links
         .values()
         .forEach(
@@ -312,15 +309,7 @@ public final class Links implements Extension {
     endpoint.tell(new LinkEndpoint.Exit(why, timeout, closed));
   }
 
-  /** Returns true as soon as {@link #close} was called. */
-  public boolean isClosing() {
-    return isClosing.get();
-  }
-
-  /**
-   * Sets the task that finishes the messages of {@linkplain InboundPort#isPaused paused} ports. It
-   * starts when no further message reaches them, and must complete in bounded time.
-   */
+  /** Sets the task that sends the last messages of this node. It must complete in bounded time. */
   public void beforeClose(Supplier<CompletionStage<Done>> task) {
     beforeClose = task;
   }
@@ -345,13 +334,14 @@ public final class Links implements Extension {
   /**
    * Reports the loss of a proc that had a node to itself. Messages in transit to that node, and
    * later ones, are returned with the cause: as in {@link #ended} if its process has exited, and
-   * otherwise as in {@link #removed}. The link never reopens for that node.
+   * otherwise as in {@link #removed}. The link is discarded when it has been unused for a lease, so
+   * the caller must stop sending to that node.
    */
   public void procLost(NodeLost lost) {
-    use(lost.address())
+    to(lost.address())
         .report(
             (sender, now) -> {
-              sender.onLost(lost.uid(), lost.why());
+              sender.onLost(lost.uid(), lost.why(), now);
               if (lost.hasExited()) {
                 sender.onPeerExited(lost.uid(), now);
               } else {
@@ -378,27 +368,18 @@ public final class Links implements Extension {
 
   /** Returns the statistics of all links since this node started. */
   public CompletionStage<NodeLinks> report() {
-    List<CompletableFuture<LinkStats>> stats = links.values().stream().map(Link::stats).toList();
+    List<CompletableFuture<Optional<LinkStats>>> stats =
+        links.values().stream().map(Link::stats).toList();
     return CompletableFuture.allOf(stats.toArray(CompletableFuture[]::new))
         .thenApply(
             all ->
                 new NodeLinks(
                     self,
                     stats.stream()
-                        .map(CompletableFuture::join)
+                        .flatMap(one -> one.join().stream())
                         .sorted(Comparator.comparing(LinkStats::peer))
                         .toList(),
                     lost.get()));
-  }
-
-  /** Returns a message to its sender. If the sender's proc is gone, the message is logged. */
-  public void returnToSender(ReturnedMessage undeliverable) {
-    LinkedProc proc = procs.get(undeliverable.sender().owner());
-    if (proc != null) {
-      proc.returned(undeliverable);
-    } else {
-      lost(undeliverable);
-    }
   }
 
   /** Returns the address of this node. */
@@ -421,6 +402,10 @@ public final class Links implements Extension {
     return undelivered;
   }
 
+  public SendMemory sendMemory() {
+    return sendMemory;
+  }
+
   public PendingOutcomes outcomes() {
     return outcomes;
   }
@@ -435,26 +420,32 @@ public final class Links implements Extension {
   }
 
   /** Returns the port of a message. */
-  InboundPort port(Target target) {
-    if (target.incarnation() == Target.FOR_REPLIES) {
-      return replies;
-    }
+  public InboundPort port(Target target) {
     PortId port = target.port();
+    if (target.isForReplies()) {
+      InboundPort own = nodePorts.get(port);
+      return own == null ? new InboundPort.Missing(new NoSuchName(port)) : own;
+    }
     LinkedProc proc = procs.get(port.owner().owner());
     if (!isIncarnation(proc, target.incarnation())) {
-      return InboundPort.missing(missing(port, target.incarnation()));
+      return new InboundPort.Missing(missing(port, target.incarnation()));
     }
     return target
         .channel()
         .map(sender -> proc.channel(port.owner(), sender))
         .or(() -> proc.find(port))
-        .orElseGet(() -> InboundPort.missing(proc.missing(port)));
+        .orElseGet(() -> new InboundPort.Missing(proc.missing(port)));
   }
 
   private Link start(String address) {
     Link link = new Link(this, address);
     String name = LinkEndpoint.NAME + "-" + made.incrementAndGet();
-    link.start(system.systemActorOf(Link.LinkSender.create(this, link), name, DISPATCHER));
+    try {
+      link.start(system.systemActorOf(Link.LinkSender.create(this, link), name, DISPATCHER));
+    } catch (IllegalStateException e) { // the ActorSystem is terminating
+      link.start(system.ignoreRef());
+      link.terminate();
+    }
     return link;
   }
 

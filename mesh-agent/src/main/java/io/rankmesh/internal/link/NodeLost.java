@@ -1,6 +1,6 @@
 package io.rankmesh.internal.link;
 
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
+import io.rankmesh.actor.FailureCause.ProcLost;
 
 /**
  * The loss of a proc that had a node to itself.

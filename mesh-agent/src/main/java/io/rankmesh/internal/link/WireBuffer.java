@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -49,6 +50,15 @@ record WireBuffer(ByteBuffer buffer) {
   <T> void list(Collection<T> elements, Consumer<T> write) {
     number(elements.size());
     elements.forEach(write);
+  }
+
+  <T> void optional(Optional<T> value, Consumer<T> write) {
+    octet(value.isPresent() ? 1 : 0);
+    value.ifPresent(write);
+  }
+
+  <T> Optional<T> optional(Supplier<T> value) {
+    return octet() == 0 ? Optional.empty() : Optional.of(value.get());
   }
 
   int octet() {

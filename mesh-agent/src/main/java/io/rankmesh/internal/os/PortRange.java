@@ -1,7 +1,7 @@
 package io.rankmesh.internal.os;
 
 import com.typesafe.config.Config;
-import io.rankmesh.protocol.settings.Settings;
+import io.rankmesh.internal.settings.Settings;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;

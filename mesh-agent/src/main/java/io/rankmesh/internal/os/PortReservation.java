@@ -16,8 +16,11 @@ import java.util.Optional;
  * releases it when its process exits.
  */
 public final class PortReservation implements AutoCloseable {
-  /** A multicast group that is never joined, so that the port remains free for real UDP sockets. */
-  private static final String LOCK_ADDRESS = "239.255.82.77";
+  /**
+   * A multicast group that is never joined, so that the port remains free for real UDP sockets.
+   * Windows binds only to the addresses of the machine.
+   */
+  private static final String LOCK_ADDRESS = Platform.IS_WINDOWS ? "127.0.0.1" : "239.255.82.77";
 
   private final int port;
   private final DatagramChannel lock;
@@ -43,8 +46,10 @@ public final class PortReservation implements AutoCloseable {
 
   /** Returns whether a process can listen at this port. */
   public static boolean isFree(int port) {
-    try (ServerSocket socket = new ServerSocket(port)) {
-      return socket.isBound();
+    try (ServerSocket socket = new ServerSocket()) {
+      socket.setReuseAddress(Platform.IS_LINUX); // macOS would overlook a listener at one address
+      socket.bind(new InetSocketAddress(port));
+      return true;
     } catch (IOException inUse) {
       return false;
     }

@@ -35,9 +35,10 @@ public final class PrivateDirectory {
   /** Returns the directory {@code rankmesh} in the user's cache directory. */
   public static Path ofUserCache() {
     String cache = System.getenv("XDG_CACHE_HOME");
+    String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
     return cache != null && Path.of(cache).isAbsolute()
         ? Path.of(cache, "rankmesh")
-        : Path.of(System.getProperty("user.home"), ".cache", "rankmesh");
+        : Path.of(home, ".cache", "rankmesh");
   }
 
   /**

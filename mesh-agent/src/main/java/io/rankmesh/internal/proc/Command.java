@@ -1,18 +1,21 @@
 package io.rankmesh.internal.proc;
 
+import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.routing.ReturnedMessage;
-import io.rankmesh.protocol.system.JoinReply;
+import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.topology.ActorId;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** All messages that a proc's agent handles. Only {@link Received} can originate in another JVM. */
-public sealed interface Command {
+public sealed interface Command extends DeadLetterSuppression {
 
   /** A message of the agent's public protocol. */
   record Received(ProcMessage message) implements Command {}
@@ -20,14 +23,58 @@ public sealed interface Command {
   /** The control plane has accepted or refused the proc's request to join. */
   record JoinReplied(JoinReply reply) implements Command {}
 
-  /** Continues a task of the agent after a delay, or after an event on another thread. */
-  record Resume(Runnable task) implements Command {}
+  /** The next check for actors whose lease has expired is due. */
+  record SelfCheck() implements Command {}
+
+  /** The behaviour of an actor has been created. */
+  record ActorBegan(ActorId actor, ActorRef<?> ref) implements Command {}
+
+  /** The time for an actor to create its behaviour has expired. */
+  record StartTimeout(ActorId actor) implements Command {}
+
+  /** An actor has handled the messages that were ahead of its stop. */
+  record MailboxDrained(ActorRef<?> ref) implements Command {}
+
+  /** The timeout of a request to stop an actor has expired. */
+  record StopTimeout(StopRequest request) implements Command {}
+
+  /** The grace period of an actor that was interrupted for this request has expired. */
+  record AbortTimeout(StopRequest request) implements Command {}
+
+  /** A request to stop an actor; the number distinguishes equal requests. */
+  record StopRequest(long number, StopActor stop) {}
+
+  /** Failures must be reported to the control plane, for the first time or again. */
+  record ReportDue() implements Command {}
+
+  /**
+   * A control plane has received a report of failures.
+   *
+   * @param joins how often the proc had joined when it sent the report, which identifies the
+   *     control plane
+   */
+  record ReportAcknowledged(int joins) implements Command {}
+
+  /** After a planned restart, the time for the owners to spawn their actors has expired. */
+  record SpawnsOverdue() implements Command {}
+
+  /** During a handover, an actor has finished its mailbox. It may still owe replies. */
+  record HandedOver(ActorId actor, ActorRef<?> ref) implements Command {}
+
+  /** The time for the actors to finish their mailboxes in a handover has expired. */
+  record HandoverTimeout() implements Command {}
+
+  /** The time for all actors of a stopping proc has expired. */
+  record ProcStopTimeout(Duration after) implements Command {}
 
   /** The grace period of the proc's interrupted actors has expired. */
   record ProcAbortTimeout() implements Command {}
 
   /** The actors of a stopping proc have stopped, and their last messages may have been sent. */
   record CheckStopped() implements Command {}
+
+  /** Another proc of this shared JVM has terminated. */
+  record JvmExits() implements Command {}
 
   /** The proc has lost its permission to run. */
   record Kill() implements Command {}
@@ -44,6 +91,12 @@ public sealed interface Command {
       implements Command {}
 
   record CloseClient(ActorId client) implements Command {}
+
+  /** Senders have left messages whose address is not known. */
+  record RouteMessages() implements Command {}
+
+  /** Messages have waited for an address for the retry interval. */
+  record RetryAddresses() implements Command {}
 
   /** A message was returned to an actor that has no listener for returned messages. */
   record MessageReturned(ReturnedMessage message) implements Command {}

@@ -3,7 +3,7 @@ package io.rankmesh.internal.proc;
 import akka.actor.typed.DispatcherSelector;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import io.rankmesh.protocol.settings.Settings;
+import io.rankmesh.internal.settings.Settings;
 import java.time.Duration;
 
 /**
@@ -22,7 +22,6 @@ import java.time.Duration;
  *     expired; 0 disables the check
  * @param reportDelay time for which failures are collected before they are reported to the control
  *     plane
- * @param outgoingQueue maximum number of messages that wait for an address
  * @param terminatedRetention number of terminated actors that introspection can still describe
  * @param actorDispatcher configuration path of the dispatcher of user actors
  */
@@ -37,7 +36,6 @@ public record ProcSettings(
     Duration controlPlaneGrace,
     Duration orphanTimeout,
     Duration reportDelay,
-    int outgoingQueue,
     int terminatedRetention,
     String actorDispatcher) {
   /**
@@ -66,7 +64,6 @@ public record ProcSettings(
         Settings.at(root, "mesh.host").positiveDuration("control-plane-grace"),
         in.duration("advanced.orphan-timeout"),
         in.duration("advanced.report-delay"),
-        in.integer("advanced.outgoing-queue", 0, 1_000_000),
         in.integer("advanced.terminated-retention", 0, 1_000_000),
         dispatcher(root, in.text("actor-dispatcher")));
   }

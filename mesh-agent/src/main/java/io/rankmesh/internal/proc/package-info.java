@@ -2,7 +2,7 @@
  * The agent of one rank. This package has what its parts share: the setup, the settings and the
  * commands.
  *
- * <p>{@code agent} receives the messages, {@code lifecycle} runs the user's actors, {@code
+ * <p>{@code agent} handles the requests, {@code lifecycle} runs the user's actors, {@code
  * messaging} routes messages by name, and {@code inspection} reads stacks. {@code core} contains
  * the decisions, without Akka.
  */

@@ -8,7 +8,7 @@ import io.rankmesh.internal.os.OomKills;
 import io.rankmesh.internal.os.Signals;
 import io.rankmesh.internal.process.output.ProcessOutput;
 import io.rankmesh.internal.process.output.ProcessPipes;
-import io.rankmesh.protocol.time.WallClock;
+import io.rankmesh.internal.time.WallClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.rankmesh.internal.shell.ShellCommand;
-import io.rankmesh.protocol.time.WallClock;
+import io.rankmesh.internal.time.WallClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -3,7 +3,7 @@ package io.rankmesh.internal.process;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.rankmesh.internal.process.output.ProcessPipes;
-import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.internal.time.AwakeClock;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

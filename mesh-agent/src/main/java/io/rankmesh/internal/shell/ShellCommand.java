@@ -14,9 +14,10 @@ import java.util.stream.Stream;
  * Prepares a process as a shell would start it. The process has the {@link UserEnvironment}, its
  * own PATH is searched, and a script without a {@code #!} line is run by {@code sh}.
  *
- * <p>On Linux, it runs in a session of its own, so that Ctrl-C in the terminal reaches only its
- * parent. No signal is blocked or ignored. The JDK can do none of this, so the command is prefixed
- * with system tools. Each of them execs the next, which keeps the process ID.
+ * <p>Ctrl-C in the terminal reaches only its parent. On Linux, it runs in a session of its own, and
+ * no signal is blocked or ignored. Without {@code setsid}, it ignores SIGINT and SIGHUP instead.
+ * The JDK can do none of this, so the command is prefixed with system tools. Each of them execs the
+ * next, which keeps the process ID.
  *
  * <p>All strings are {@linkplain NativeText native}.
  */
@@ -75,14 +76,10 @@ public final class ShellCommand {
       builder.directory(new File(directory.get()));
       builder.environment().put("PWD", builder.directory().getAbsolutePath());
     }
-    List<String> words = new ArrayList<>(command);
     if (NativeText.isPassedUnchanged(command.get(0))) { // otherwise the JDK can't look for it
-      File program = find(command.get(0), builder);
-      if (Tools.PREFIX.isEmpty()) {
-        words.set(0, program.getAbsolutePath());
-      }
+      requireProgram(command.get(0), builder);
     }
-    words.addAll(0, Tools.PREFIX);
+    List<String> words = Stream.concat(Tools.PREFIX.stream(), command.stream()).toList();
     return builder.command(
         words.stream().allMatch(NativeText::isPassedUnchanged)
             ? words
@@ -114,10 +111,12 @@ public final class ShellCommand {
     return file.isDirectory() && file.canExecute();
   }
 
-  private static File find(String program, ProcessBuilder process) throws CommandException {
+  private static void requireProgram(String program, ProcessBuilder process)
+      throws CommandException {
     File directory = process.directory();
     if (program.contains("/")) {
-      return executable(program, resolve(directory, program));
+      requireExecutable(program, resolve(directory, program));
+      return;
     }
     String path = process.environment().getOrDefault("PATH", DEFAULT_PATH);
     List<File> found =
@@ -133,10 +132,10 @@ public final class ShellCommand {
       throw CommandException.notFound(program, "command not found; " + remedy);
     }
     File first = found.stream().filter(File::canExecute).findFirst().orElse(found.get(0));
-    return executable(first.getPath(), first);
+    requireExecutable(first.getPath(), first);
   }
 
-  private static File executable(String name, File file) throws CommandException {
+  private static void requireExecutable(String name, File file) throws CommandException {
     if (!file.exists()) {
       throw CommandException.notFound(name, "No such file or directory");
     }
@@ -146,7 +145,6 @@ public final class ShellCommand {
     if (!file.canExecute()) {
       throw CommandException.notExecutable(name, "Permission denied; it is not executable");
     }
-    return file;
   }
 
   /**
@@ -185,7 +183,7 @@ public final class ShellCommand {
     /** Returns the tools that this system has. The last one searches the PATH. */
     private static List<String> prefix() {
       if (!new File(NEW_SESSION).canExecute()) {
-        return List.of();
+        return List.of("/bin/sh", "-c", "trap '' HUP INT; exec \"$@\"", "sh");
       }
       List<List<String>> optional = new ArrayList<>();
       optional.add(List.of("/usr/bin/env", "--default-signal"));

@@ -1,6 +1,6 @@
 /**
  * Starts processes as the user's shell would, although a JVM is in between: with the same
- * arguments, environment and limits. Hosts and the command line share this package. It does not
- * depend on Akka.
+ * arguments, environment and limits. Unpacks nested jars for the class path of a JVM. Hosts and the
+ * command line share this package. It does not depend on Akka.
  */
 package io.rankmesh.internal.shell;

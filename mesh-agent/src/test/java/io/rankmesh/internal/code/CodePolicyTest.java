@@ -9,11 +9,16 @@ import akka.remote.artery.tcp.ConfigSSLEngineProvider;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.internal.shell.NestedJars;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -29,8 +34,29 @@ class CodePolicyTest {
       List.of(
           PROGRAM,
           new Environment.Jvm(List.of("-XX:OnError=sh")),
-          new Environment.Jvm(List.of(), List.of(), Optional.of(0)),
+          new Environment.Jvm(List.of(), List.of(), Optional.of(0), Map.of(), List.of(), 1),
+          new Environment.Jvm(
+              List.of(), List.of(), Optional.empty(), Map.of("LD_PRELOAD", "a"), List.of(), 1),
+          new Environment.Jvm(
+              List.of(),
+              List.of(),
+              Optional.empty(),
+              Map.of(),
+              List.of(new CodeJar("model", "a".repeat(64), 1)),
+              1),
           new Environment.Jvm(List.of(), List.of(new CodeJar("a.jar", "a".repeat(64), 1))));
+
+  @TempDir Path cache;
+  private ClassLoader loader = getClass().getClassLoader();
+
+  private Optional<String> refusal(ActorSystem.Settings host, Environment environment) {
+    try {
+      return CodePolicy.refusal(
+          host, new ApplicationClassPath(loader, new NestedJars(cache)), environment);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
 
   private static ActorSystem.Settings host(String settings, Setup... setups) {
     Config config = ConfigFactory.parseString("akka.actor.provider = remote\n" + settings);
@@ -52,7 +78,7 @@ class CodePolicyTest {
       })
   void acceptsCodeOfTrustedCallers(String settings) {
     ActorSystem.Settings host = host(settings);
-    assertThat(COMMANDS).allSatisfy(code -> assertThat(CodePolicy.refusal(host, code)).isEmpty());
+    assertThat(COMMANDS).allSatisfy(code -> assertThat(refusal(host, code)).isEmpty());
   }
 
   @ParameterizedTest
@@ -69,14 +95,14 @@ class CodePolicyTest {
   void refusesCodeOtherwiseAndNamesTheSetting(String settings) {
     ActorSystem.Settings host = host(settings);
     assertThat(COMMANDS)
-        .map(code -> CodePolicy.refusal(host, code).orElse("accepted"))
+        .map(code -> refusal(host, code).orElse("accepted"))
         .allSatisfy(refusal -> assertThat(refusal).contains("mesh.host.accept-code"));
   }
 
   @Test
   void theApplicationsOwnSslEngineDoesNotCountAsMutualTls() {
     Setup engine = SSLEngineProviderSetup.create(ConfigSSLEngineProvider::new);
-    assertThat(CodePolicy.refusal(host(TLS, engine), PROGRAM)).isPresent();
+    assertThat(refusal(host(TLS, engine), PROGRAM)).isPresent();
   }
 
   @Test
@@ -85,15 +111,17 @@ class CodePolicyTest {
     ActorSystem.Settings host = host("mesh.host.accept-code = off");
     Path own = Path.of(getClass().getProtectionDomain().getCodeSource().getLocation().getPath());
 
-    assertThat(CodePolicy.refusal(host, new Environment.Local())).isEmpty();
-    assertThat(CodePolicy.refusal(host, new Environment.Jvm(List.of()))).isEmpty();
+    assertThat(refusal(host, new Environment.Local())).isEmpty();
+    assertThat(refusal(host, new Environment.Jvm(List.of()))).isEmpty();
     try (ClassPathJars code = ClassPathJars.of(List.of(own))) {
-      assertThat(CodePolicy.refusal(host, new Environment.Jvm(List.of(), code.jars()))).isEmpty();
-      assertThat(CodePolicy.refusal(host, new Environment.Exec("sh", List.of()).files(code.jars())))
+      assertThat(refusal(host, new Environment.Jvm(List.of(), code.jars()))).isEmpty();
+      assertThat(refusal(host, new Environment.Exec("sh", List.of()).withFiles(code.jars())))
           .isPresent();
     }
     try (ClassPathJars code = ClassPathJars.of(List.of(own, other))) {
-      assertThat(CodePolicy.refusal(host, new Environment.Jvm(List.of(), code.jars()))).isPresent();
+      assertThat(refusal(host, new Environment.Jvm(List.of(), code.jars()))).isPresent();
+      loader = new URLClassLoader(new URL[] {other.toUri().toURL()}, loader);
+      assertThat(refusal(host, new Environment.Jvm(List.of(), code.jars()))).isEmpty();
     }
   }
 }

@@ -9,7 +9,7 @@ import io.rankmesh.admin.RankOutput;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -161,9 +161,10 @@ class ExecProcsTest extends HostTest {
     host.exits.expectMessage(TestHost.exited(TRAIN.proc(3), new Exited(3), "bye"));
   }
 
-  /** A program begins as setpriv, env and setsid, which become the program. */
+  /** A program begins as setpriv, env and setsid, or as a shell. These become the program. */
   private static boolean isSleep(ProcessHandle process) {
-    return process.info().command().orElse("").matches(".*/(sleep|setpriv|env|setsid)");
+    return process.info().command().orElse("").matches(".*/(sleep|setpriv|env|setsid)")
+        || process.info().commandLine().orElse("").endsWith(" 600");
   }
 
   private static Environment writeEnvironmentTo(Path directory) {

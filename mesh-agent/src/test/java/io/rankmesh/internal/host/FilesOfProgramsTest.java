@@ -12,7 +12,7 @@ import io.rankmesh.admin.ProcExit.Outcome.NotStarted;
 import io.rankmesh.internal.code.ClassPathJars;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodeSettings;
-import io.rankmesh.protocol.code.CodeMessage;
+import io.rankmesh.internal.protocol.CodeMessage;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.ProcId;
 import java.io.IOException;
@@ -83,7 +83,7 @@ class FilesOfProgramsTest {
   }
 
   private void runs(int rank) {
-    host.spawn(new Exec("./run.sh", List.of()).files(files.jars()), TestHost.TRAIN, rank);
+    host.spawn(new Exec("./run.sh", List.of()).withFiles(files.jars()), TestHost.TRAIN, rank);
     host.exits.expectMessage(TestHost.exited(TestHost.TRAIN.proc(rank), new Exited(0)));
     assertThat(Stream.generate(host.lines::receiveMessage).limit(8).map(TestHost.Line::text))
         .containsExactly(
@@ -102,7 +102,7 @@ class FilesOfProgramsTest {
   @DisplayName("each program runs in a new directory with its own files, deleted at its end")
   void eachProgramHasItsOwnFiles() throws IOException {
     start("on");
-    host.spawn(new Exec("true", List.of()).files(files.jars()), TestHost.TRAIN, 2);
+    host.spawn(new Exec("true", List.of()).withFiles(files.jars()), TestHost.TRAIN, 2);
     serveFiles();
     host.exits.expectMessage(TestHost.exited(TestHost.TRAIN.proc(2), new Exited(0)));
 
@@ -114,14 +114,14 @@ class FilesOfProgramsTest {
   @DisplayName("a host that accepts no code refuses files")
   void aHostCanRefuseFiles() {
     start("off");
-    host.spawn(new Exec("true", List.of()).files(files.jars()), TestHost.TRAIN, 0);
+    host.spawn(new Exec("true", List.of()).withFiles(files.jars()), TestHost.TRAIN, 0);
 
     host.exits.expectMessage(
         TestHost.exited(
             PROC,
             new NotStarted(
                 "the host refuses programs, because mesh.host.accept-code is off; set"
-                    + " mesh.host.accept-code = on if everyone who can connect to the host may run"
+                    + " mesh.host.accept-code = on if everyone who can connect to the node may run"
                     + " commands on it")));
   }
 }

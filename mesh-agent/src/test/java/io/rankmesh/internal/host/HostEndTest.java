@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.RankOutput.Stream;
@@ -119,6 +120,32 @@ class HostEndTest {
 
     Waiting.get(kit.system().getWhenTerminated().toCompletableFuture());
     assertThat(work).hasContent("saved");
+  }
+
+  @Test
+  @DisplayName(
+      "HA-5: the shutdown timeout of an application shortens the grace period of its procs")
+  void killsItsProcsWithinTheTimeoutOfTheApplication() {
+    ActorTestKit application =
+        TestKits.create(
+            ConfigFactory.parseString(
+                    "akka.coordinated-shutdown.phases { before-cluster-shutdown.timeout = 1s, cluster-leave.timeout = 1h }")
+                .withFallback(TestHost.config()));
+    CompletableFuture<Done> left = new CompletableFuture<>();
+    CoordinatedShutdown.get(application.system())
+        .addTask(CoordinatedShutdown.PhaseClusterLeave(), "leave", () -> left);
+    try (TestHost embedded = new TestHost(application)) {
+      embedded.spawn(TestHost.sh("trap '' TERM; echo up; exec sleep 600"), TRAIN, 0);
+      embedded.lines.receiveMessage();
+
+      application.system().terminate();
+
+      assertThat(embedded.exits.receiveMessage().exit().outcome())
+          .isEqualTo(new Outcome.HostShutDown(TestHost.NODE, 137));
+    } finally {
+      left.complete(Done.getInstance());
+      application.shutdownTestKit();
+    }
   }
 
   @Test

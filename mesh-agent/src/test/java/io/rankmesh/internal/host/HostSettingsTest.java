@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.internal.host.output.OutputSettings;
 import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.topology.Labels;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,11 +38,14 @@ class HostSettingsTest {
                 Duration.ofSeconds(1),
                 Labels.none(),
                 List.of(
-                    "-Xms16m",
                     "-Xss512k",
-                    "-XX:+UseSerialGC",
                     "-XX:NewRatio=3",
-                    "-XX:CompileThresholdScaling=4",
+                    "-XX:Tier3InvocationThreshold=50",
+                    "-XX:Tier3MinInvocationThreshold=25",
+                    "-XX:Tier3CompileThreshold=500",
+                    "-XX:Tier4InvocationThreshold=25000",
+                    "-XX:Tier4MinInvocationThreshold=3000",
+                    "-XX:Tier4CompileThreshold=75000",
                     "-XX:+UseCountedLoopSafepoints",
                     "-XX:LoopStripMiningIter=1000"),
                 Runtime.getRuntime().availableProcessors(),
@@ -110,9 +114,16 @@ class HostSettingsTest {
             Optional.empty(),
             PortRange.DEFAULT);
 
-    assertThat(settings.jvmCommand("com.example.Main").command(List.of("-Dworld=1")))
+    assertThat(
+            settings
+                .jvmCommand(List.of(Path.of("a.jar"), Path.of("b.jar")), "com.example.Main")
+                .command(List.of("-Dworld=1")))
         .containsSubsequence(
-            "-Xmx1g", "-Dworld=1", "-cp", System.getProperty("java.class.path"), "com.example.Main")
+            "-Xmx1g",
+            "-Dworld=1",
+            "-cp",
+            "a.jar" + File.pathSeparator + "b.jar",
+            "com.example.Main")
         .first()
         .asString()
         .startsWith(System.getProperty("java.home"));

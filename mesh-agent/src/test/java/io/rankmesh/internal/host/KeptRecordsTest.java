@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.protocol.RecordVersion;
+import io.rankmesh.protocol.Epoch.RecordVersion;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.KeptRecords;
-import io.rankmesh.protocol.host.RecordCopy;
+import io.rankmesh.protocol.host.HostMessage.RecordCopy;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.WorldId;
 import java.util.List;

@@ -4,6 +4,7 @@ import static io.rankmesh.internal.host.TestHost.SERVE;
 import static io.rankmesh.internal.host.TestHost.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.DeadLetter;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
@@ -19,7 +20,7 @@ import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.ProcStart;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -119,15 +120,18 @@ class LeasedProcsTest {
     ProcClient client = Waiting.get(proc.newClient(returned.getRef()));
     client.send(proc.id().actor("a", 0), "in time");
     handled.expectMessage("in time");
+    TestProbe<DeadLetter> dropped = KIT.createDeadLetterProbe();
 
     host.lease.isHeld = false;
-    actor.tell("by reference");
     client.send(proc.id().actor("a", 0), "by name");
+    actor.tell("by reference");
 
-    returned.receiveMessage();
+    Waiting.until(
+        "the last message", () -> dropped.receiveMessage().message().equals("by reference"));
     handled.expectNoMessage(Duration.ZERO);
     setLease(true); // too late for a proc that has missed a message
     assertThat(nextOutcome()).isEqualTo(new Outcome.LeaseExpired());
+    assertThat(returned.receiveMessage().message()).isEqualTo("by name");
   }
 
   @Test

@@ -5,19 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
-import io.rankmesh.admin.ProcTermination;
-import io.rankmesh.admin.ProcTermination.Step;
+import io.rankmesh.admin.ShutdownReport.ProcTermination;
+import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
 import io.rankmesh.protocol.host.HostMessage.InputWritten;
 import io.rankmesh.protocol.host.HostMessage.WriteInput;
 import io.rankmesh.topology.ProcId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -38,7 +35,7 @@ class ProgramInputTest extends HostTest {
   }
 
   private void start(String script) {
-    host.spawn(TestHost.sh(script).hasInput(true), TestHost.TRAIN, 0);
+    host.spawn(TestHost.sh(script).withInput(true), TestHost.TRAIN, 0);
   }
 
   private void send(String id, int from, int end) {
@@ -59,8 +56,9 @@ class ProgramInputTest extends HostTest {
 
   @Test
   @DisplayName("a program reads its input unchanged to its end, also if messages are repeated")
-  void aProgramReadsItsInput() throws NoSuchAlgorithmException {
-    start("sha256sum");
+  void aProgramReadsItsInput(@TempDir Path directory) throws IOException {
+    Path copy = directory.resolve("copy");
+    start("cat >" + copy + "; echo done");
     write("a", 0, 1000);
     write("a", 0, 1000);
     write("a", 1000, 1000 + PIPE);
@@ -69,15 +67,15 @@ class ProgramInputTest extends HostTest {
 
     write("b", data.length, data.length);
 
-    String hash = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(data));
-    prints(hash + "  -");
+    prints("done");
+    assertThat(copy).hasBinaryContent(data);
   }
 
   @Test
   @DisplayName("the answer waits until the program reads")
   void theAnswerWaitsUntilTheProgramReads(@TempDir Path directory) throws IOException {
     Path go = directory.resolve("go");
-    start("while [ ! -e " + go + " ]; do sleep 0.01; done; wc -c");
+    start("while [ ! -e " + go + " ]; do sleep 0.01; done; echo $(wc -c)");
     write("a", 0, PIPE);
     send("a", PIPE, 2 * PIPE);
     send("a", PIPE, 2 * PIPE);

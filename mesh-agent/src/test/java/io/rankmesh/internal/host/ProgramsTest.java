@@ -7,16 +7,16 @@ import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Environment.Ready;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
-import io.rankmesh.admin.ProcTermination;
-import io.rankmesh.admin.ProcTermination.Step;
+import io.rankmesh.admin.ShutdownReport.ProcTermination;
+import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
 import io.rankmesh.internal.os.PortReservation;
-import io.rankmesh.protocol.host.FindPortReply;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.HostStopResult;
-import io.rankmesh.protocol.host.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.FindPortReply;
+import io.rankmesh.protocol.host.HostMessage.HostStopResult;
+import io.rankmesh.protocol.host.HostMessage.ProcStarts;
 import io.rankmesh.protocol.host.ProcessGroup;
-import io.rankmesh.protocol.host.Rendezvous;
-import io.rankmesh.protocol.host.RestartCounts;
+import io.rankmesh.protocol.host.ProcessGroup.Rendezvous;
+import io.rankmesh.protocol.host.ProcessGroup.RestartCounts;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.topology.RankSet;
@@ -56,7 +56,7 @@ class ProgramsTest extends HostTest {
     String script =
         "echo loading; while [ ! -e " + go + " ]; do sleep 0.01; done; echo is up at 80";
     Ready ready = new Ready.Printed("up at \\d+");
-    host.running(TestHost.sh(script + "; exec sleep 600").ready(ready), TRAIN);
+    host.running(TestHost.sh(script + "; exec sleep 600").withReady(ready), TRAIN);
     assertThat(host.lines.receiveMessage().text()).isEqualTo("loading");
     host.joins.expectNoMessage(Duration.ZERO);
 
@@ -69,7 +69,7 @@ class ProgramsTest extends HostTest {
   @DisplayName("a program joins when its port accepts connections")
   void aProgramJoinsWhenItListens() throws IOException {
     int port = ReservedPorts.next();
-    host.running(TestHost.sleep().ready(new Ready.Listening(port)), TRAIN);
+    host.running(TestHost.sleep().withReady(new Ready.Listening(port)), TRAIN);
     host.joins.expectNoMessage(Duration.ZERO);
 
     try (ServerSocket listening = new ServerSocket(port, 0, InetAddress.getLoopbackAddress())) {
@@ -122,9 +122,9 @@ class ProgramsTest extends HostTest {
     String script = "env | grep -E '^(MASTER|LOCAL|GROUP|WORLD|RANK=|LR=)' | sort > out";
     Exec program =
         TestHost.sh(script)
-            .variable("LR", "0.1")
-            .variable("MASTER_PORT", "7")
-            .directory("" + directory);
+            .withVariable("LR", "0.1")
+            .withVariable("MASTER_PORT", "7")
+            .withDirectory("" + directory);
     host.spawn(program, TRAIN, 6, 7);
 
     host.exits.receiveMessage();

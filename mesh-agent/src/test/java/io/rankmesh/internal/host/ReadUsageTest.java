@@ -1,11 +1,11 @@
 package io.rankmesh.internal.host;
 
-import static io.rankmesh.admin.Measure.CPU;
-import static io.rankmesh.admin.Measure.GC;
-import static io.rankmesh.admin.Measure.HEAP;
-import static io.rankmesh.admin.Measure.MEMORY;
-import static io.rankmesh.admin.Measure.TRAFFIC;
-import static io.rankmesh.admin.Measure.WAIT;
+import static io.rankmesh.admin.WorldUsage.Measure.CPU;
+import static io.rankmesh.admin.WorldUsage.Measure.GC;
+import static io.rankmesh.admin.WorldUsage.Measure.HEAP;
+import static io.rankmesh.admin.WorldUsage.Measure.MEMORY;
+import static io.rankmesh.admin.WorldUsage.Measure.TRAFFIC;
+import static io.rankmesh.admin.WorldUsage.Measure.WAIT;
 import static io.rankmesh.internal.host.TestHost.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,19 +15,19 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.ActorRuntime;
-import io.rankmesh.actor.PeerProgress;
+import io.rankmesh.actor.ActorRuntime.PeerProgress;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.Measure;
-import io.rankmesh.admin.Usage;
+import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.admin.WorldUsage.Usage;
 import io.rankmesh.internal.host.usage.UsageSampler;
 import io.rankmesh.internal.host.usage.UsageSampler.Procs;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.HostUsage;
+import io.rankmesh.protocol.host.HostMessage.HostUsage;
 import io.rankmesh.protocol.proc.IntrospectMessage;
+import io.rankmesh.protocol.proc.IntrospectMessage.ProcUsage;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.proc.ProcUsage;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.RankSet;
@@ -266,7 +266,7 @@ class ReadUsageTest {
     var request = agent.expectMessageClass(IntrospectMessage.ReadUsage.class);
     agent.expectNoMessage(Duration.ZERO);
 
-    request.replyTo().tell(new ProcUsage(Map.of(GC, 0.9, WAIT, 0.1)));
+    request.replyTo().tell(new ProcUsage(Map.of(GC, 0.9, WAIT, 0.1), List.of()));
     Waiting.untilAsserted(() -> assertThat(own(sample(), 0)).containsEntry(WAIT, 0.1));
     assertThat(own(sample(), 0)).containsEntry(GC, 0.9).doesNotContainKey(WAIT);
   }

@@ -6,10 +6,11 @@ import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.protocol.system.HostReport.ProcResponsiveness;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -50,7 +51,8 @@ class SilentProcsTest extends HostTest {
   void aDebuggedProcIsNotKilled() {
     host = new TestHost(kit, new FailureDetection(UNREACHABLE, Duration.ofMillis(100)));
     List<String> stays = List.of("-D" + HelloProc.STAYS + "=true");
-    host.spawn(new Environment.Jvm(stays, List.of(), Optional.of(0)), TRAIN, 0, 1);
+    host.spawn(
+        new Environment.Jvm(stays, List.of(), Optional.of(0), Map.of(), List.of(), 1), TRAIN, 0, 1);
     host.starts.receiveSeveralMessages(2);
     host.ready(PROC);
     host.ready(TestHost.proc(TRAIN, 1));
@@ -81,7 +83,7 @@ class SilentProcsTest extends HostTest {
     start(TestHost.LONG);
     host.answers.expectMessage(new ProcResponsiveness(PROC.proc(), PROC.start(), false));
 
-    host.agent.<Object>unsafeUpcast().tell(new HostAgent.Heartbeat(PROC));
+    host.agent.<Object>unsafeUpcast().tell(new Command.Heartbeat(PROC));
 
     ProcResponsiveness last = host.answers.receiveMessage();
     while (!last.isResponsive()) { // repeated while the proc is silent

@@ -7,14 +7,14 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.FishingOutcomes;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
-import io.rankmesh.admin.ChildState;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.HostProcs.HostProc;
+import io.rankmesh.admin.Inspection.ChildState;
+import io.rankmesh.admin.Inspection.HostProcs.HostProc;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
-import io.rankmesh.admin.ProcTermination;
-import io.rankmesh.admin.ProcTermination.Step;
-import io.rankmesh.protocol.host.HostStopResult;
+import io.rankmesh.admin.ShutdownReport.ProcTermination;
+import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
+import io.rankmesh.protocol.host.HostMessage.HostStopResult;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.Processes;
@@ -24,6 +24,7 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -129,7 +130,9 @@ class StartTimeoutTest {
   @DisplayName("a JVM proc may wait for its debugger indefinitely")
   void aDebuggedProcHasNoTimeLimit() {
     ProcessHandle process =
-        host.running(new Environment.Jvm(List.of(), List.of(), Optional.of(0)), TRAIN);
+        host.running(
+            new Environment.Jvm(List.of(), List.of(), Optional.of(0), Map.of(), List.of(), 1),
+            TRAIN);
 
     timePasses(TIMEOUT.multipliedBy(2));
 

@@ -9,24 +9,25 @@ import akka.actor.typed.DispatcherSelector;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.HostProcs;
+import io.rankmesh.admin.Inspection.HostProcs;
 import io.rankmesh.admin.ProcExit;
-import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.RankOutput.Stream;
+import io.rankmesh.admin.ShutdownReport.ProcTermination;
 import io.rankmesh.admin.Signal;
+import io.rankmesh.agent.HostAgent;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.host.output.OutputSettings;
 import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
-import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.host.HostMessage.HostStopResult;
+import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
 import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.HostStopResult;
-import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.host.ProcessGroup;
-import io.rankmesh.protocol.host.SpawnProcReply;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcLoading;
@@ -37,15 +38,15 @@ import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.testing.Processes;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.HostId;
-import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcStart;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldRef;
-import io.rankmesh.topology.WorldUid;
+import io.rankmesh.topology.WorldId.WorldRef;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -183,6 +184,7 @@ final class TestHost implements AutoCloseable {
     return ConfigFactory.parseString(
         """
         %s = 1
+        akka.coordinated-shutdown.phases.before-cluster-shutdown.timeout = 1d
         mesh.proc {
           start-actor-timeout = 1h
           stop-actor-timeout = 1h
@@ -208,7 +210,7 @@ final class TestHost implements AutoCloseable {
 
   /** Returns a program for which the host starts no agent. */
   static Environment.Exec neverReady() {
-    return sleep().ready(new Environment.Ready.Printed("never"));
+    return sleep().withReady(new Environment.Ready.Printed("never"));
   }
 
   static ProcStart proc(WorldId world, int rank) {

@@ -3,15 +3,15 @@ package io.rankmesh.internal.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
-import io.rankmesh.actor.UndeliverableReason.ChannelClosed;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
-import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
-import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
-import io.rankmesh.actor.UndeliverableReason.TooLarge;
-import io.rankmesh.actor.UndeliverableReason.Unknown;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.CannotDeserialize;
+import io.rankmesh.actor.FailureCause.ChannelClosed;
+import io.rankmesh.actor.FailureCause.LeaseExpired;
+import io.rankmesh.actor.FailureCause.NoSuchName;
+import io.rankmesh.actor.FailureCause.NodeRemoved;
+import io.rankmesh.actor.FailureCause.ProcLost;
+import io.rankmesh.actor.FailureCause.StaleIncarnation;
+import io.rankmesh.actor.FailureCause.TooLarge;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
 import io.rankmesh.internal.link.LinkMessage.FrameMessage;
 import io.rankmesh.internal.link.core.ChannelId;
@@ -24,16 +24,21 @@ import io.rankmesh.internal.link.core.Parcel;
 import io.rankmesh.internal.link.core.Parcel.Announcement;
 import io.rankmesh.internal.link.core.Parcel.Fragment;
 import io.rankmesh.internal.link.core.Parcel.Head;
+import io.rankmesh.internal.link.core.Parcel.Name;
 import io.rankmesh.internal.link.core.Parcel.PayloadType;
 import io.rankmesh.internal.link.core.Parcel.Whole;
 import io.rankmesh.internal.link.core.Target;
-import io.rankmesh.topology.Incarnation;
+import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
+import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.Slice;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -52,21 +57,29 @@ class LinkSerializerTest {
       Target.ofChannel(TARGET.port().owner(), 42, new ChannelId("token", "job", -7));
   private static final Target ANY = new Target(TARGET.port(), Target.ANY_INCARNATION);
 
-  private static final Labels HEADERS = Labels.of("", "caf\u00e9").with("a", "");
+  private static final Headers HEADERS =
+      new Headers(
+          Labels.of("", "caf\u00e9").with("a", ""),
+          Optional.of(Slice.parse("host=2,gpu=8[host=0]")),
+          Optional.of(new ReplyAddress(ACK_TO, "ask-1", -1, Duration.ofSeconds(3), true)),
+          Optional.of("ask-2"));
 
   private static final Head AWAITED =
-      new Head(1, Optional.empty(), 1, Optional.empty(), HEADERS, true);
+      new Head(
+          List.of(1, 70_000),
+          1,
+          Optional.empty(),
+          Optional.of(TARGET.port().owner()),
+          Optional.of(HEADERS),
+          true);
 
   private final LinkSerializer serializer = new LinkSerializer(null);
 
   private static Parcel sample(
-      int destination,
-      Optional<Target> newDestination,
-      int type,
-      Optional<PayloadType> newType,
-      byte[] bytes) {
+      int destination, int type, Optional<PayloadType> newType, byte[] bytes) {
+
     return new Whole(
-        new Head(destination, newDestination, type, newType, Labels.none(), false),
+        new Head(List.of(destination), type, newType, Optional.empty(), Optional.empty(), false),
         bytes,
         List.of());
   }
@@ -103,16 +116,18 @@ class LinkSerializerTest {
                 2,
                 false,
                 List.of(
-                    sample(0, Optional.of(TARGET), 0, type(0, ""), new byte[0]),
-                    sample(4095, Optional.of(ANY), 255, type(-1, "m"), new byte[] {1, -1}),
-                    sample(Integer.MAX_VALUE, Optional.empty(), 3, Optional.empty(), bytes(9)),
-                    sample(1, Optional.empty(), 1, type(Integer.MIN_VALUE, "x"), bytes(1)),
+                    sample(0, 0, type(0, ""), new byte[0]),
+                    sample(4095, 255, type(-1, "m"), new byte[] {1, -1}),
+                    sample(Integer.MAX_VALUE, 3, Optional.empty(), bytes(9)),
+                    sample(1, 1, type(Integer.MIN_VALUE, "x"), bytes(1)),
                     new Whole(AWAITED, bytes(1), List.of(bytes(0), bytes(7))),
                     new Announcement(AWAITED, 1L << 40, 3),
-                    new Parcel.Blocked(4),
-                    sample(3, Optional.of(CHANNEL), 2, Optional.empty(), bytes(1)),
+                    new Name(0, TARGET),
+                    new Name(4095, ANY),
+                    new Name(Integer.MAX_VALUE, CHANNEL),
+                    sample(3, 2, Optional.empty(), bytes(1)),
                     new Fragment(7, Integer.MAX_VALUE, ByteBuffer.wrap(bytes(50), 10, 20)),
-                    sample(2, Optional.of(TARGET), 2, Optional.empty(), bytes(100_000)))),
+                    sample(2, 2, Optional.empty(), bytes(100_000)))),
             ACK_TO));
   }
 
@@ -131,16 +146,17 @@ class LinkSerializerTest {
             new Reject(9, 7, new CannotDeserialize("expected a caf\u00e9")));
     List<Progress> progress =
         List.of(
-            new Progress(0, 0, false, Optional.empty()),
-            new Progress(Integer.MAX_VALUE, Long.MAX_VALUE, true, Optional.empty()),
-            new Progress(6, 1, true, Optional.of(new ProcLost(ProcId.parse("w[1]"), "was killed"))),
-            new Progress(5, 3, true, Optional.empty()));
+            new Progress(0, 0, 0, Optional.empty()),
+            new Progress(Integer.MAX_VALUE, Long.MAX_VALUE, 2, Optional.empty()),
+            new Progress(6, 1, 2, Optional.of(new ProcLost(ProcId.parse("w[1]"), "was killed"))),
+            new Progress(5, 3, 2, Optional.empty()));
     long max = Long.MAX_VALUE;
     long min = Long.MIN_VALUE;
     List<Long> none = List.of();
     return Stream.of(
         ack(List.of()),
-        new AckMessage(
+        new AckMessage(ack(rejects).ack(), 512, false),
+        whole(
             new LinkAck(
                 -1,
                 0,
@@ -154,7 +170,7 @@ class LinkSerializerTest {
                 rejects,
                 List.of(),
                 Optional.empty())),
-        new AckMessage(
+        whole(
             new LinkAck(
                 5,
                 9,
@@ -168,7 +184,7 @@ class LinkSerializerTest {
                 List.of(),
                 progress,
                 Optional.empty())),
-        new AckMessage(
+        whole(
             new LinkAck(
                 5,
                 9,
@@ -180,9 +196,15 @@ class LinkSerializerTest {
                 4,
                 none,
                 List.of(),
-                List.of(new Progress(1, 2, true, Optional.of(new Unknown()))),
+                List.of(
+                    new Progress(
+                        1,
+                        2,
+                        2,
+                        Optional.of(
+                            new LeaseExpired(TARGET.port().owner(), Duration.ofSeconds(9))))),
                 Optional.of(new NodeRemoved("there")))),
-        new AckMessage(
+        whole(
             new LinkAck(
                 5,
                 9,
@@ -196,7 +218,7 @@ class LinkSerializerTest {
                 List.of(),
                 List.of(),
                 Optional.of(new ProcLost(TARGET.port().owner().owner(), "was stopped", true)))),
-        new AckMessage(
+        whole(
             new LinkAck(
                 max,
                 max,
@@ -282,21 +304,21 @@ class LinkSerializerTest {
     byte[] bytes = serializer.toBinary(frames().findFirst().orElseThrow());
 
     assertThatExceptionOfType(NotSerializableException.class)
-        .isThrownBy(() -> serializer.fromBinary(bytes, "F3"))
-        .withMessage("unsupported link message version: manifest F3");
+        .isThrownBy(() -> serializer.fromBinary(bytes, "F4"))
+        .withMessage("unsupported link message version: manifest F4");
   }
 
   @Test
   @DisplayName("SY-7: an unknown reason of a later version is refused")
   void aReasonOfALaterVersionIsRefused() {
-    UndeliverableReason why = new CannotDeserialize("here");
+    FailureCause why = new CannotDeserialize("here");
     byte[] bytes = serializer.toBinary(ack(List.of(new Reject(9, 1, why))));
-    int kind = bytes.length - "here".length() - 1 - 1 - 1; // before its text, its length; progress
+    int kind = bytes.length - "here".length() - 2 - 3; // its length before, three fields after
     assertThat(bytes[kind]).isEqualTo((byte) 2);
     bytes[kind] = 99;
 
     assertThatExceptionOfType(NotSerializableException.class)
-        .isThrownBy(() -> serializer.fromBinary(bytes, "A2"))
+        .isThrownBy(() -> serializer.fromBinary(bytes, "A3"))
         .withMessageContaining("unsupported reason kind: 99");
   }
 
@@ -304,23 +326,27 @@ class LinkSerializerTest {
   @DisplayName(
       "RT-5: an ack with many long errors fits into a frame, and a single error is not cut")
   void anAckWithManyLongErrorsFits() throws NotSerializableException {
-    UndeliverableReason why = new CannotDeserialize("x".repeat(500));
+    FailureCause why = new CannotDeserialize("x".repeat(500));
     List<Reject> many =
         LongStream.rangeClosed(1, 1000).mapToObj(number -> new Reject(9, number, why)).toList();
 
     byte[] bytes = serializer.toBinary(ack(many));
 
     assertThat(bytes.length).isLessThan(64 * 1024);
-    AckMessage read = (AckMessage) serializer.fromBinary(bytes, "A2");
+    AckMessage read = (AckMessage) serializer.fromBinary(bytes, "A3");
     assertThat(read.ack().rejects()).hasSize(1000);
     AckMessage one = ack(List.of(new Reject(9, 1, why)));
-    assertThat(serializer.fromBinary(serializer.toBinary(one), "A2")).isEqualTo(one);
+    assertThat(serializer.fromBinary(serializer.toBinary(one), "A3")).isEqualTo(one);
   }
 
   private static AckMessage ack(List<Reject> rejects) {
-    return new AckMessage(
+    return whole(
         new LinkAck(
             1, 1, 1, 1, 1, 0, LeaseState.HELD, 1, List.of(), rejects, List.of(), Optional.empty()));
+  }
+
+  private static AckMessage whole(LinkAck ack) {
+    return new AckMessage(ack, 0, true);
   }
 
   private static Optional<PayloadType> type(int serializerId, String manifest) {

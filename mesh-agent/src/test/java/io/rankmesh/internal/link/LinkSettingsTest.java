@@ -37,7 +37,7 @@ class LinkSettingsTest {
     "mesh.link.advanced.lease, -1s",
     "mesh.link.advanced.queue, 0",
     "mesh.link.advanced.queue-bytes, 3",
-    "mesh.link.advanced.destination-queue, many",
+    "mesh.link.advanced.queue, many",
     "mesh.link.advanced.window, 0",
     "mesh.link.advanced.credit, 0",
     "mesh.link.advanced.frame-bytes, 1 KB",

@@ -6,12 +6,12 @@ import akka.Done;
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableException;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
+import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
-import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
 import java.util.Optional;
@@ -69,7 +69,7 @@ class AwaitedMessagesTest {
     release();
 
     Undeliverable back = returned(delivered);
-    assertThat(back.reason()).isEqualTo(new NoSuchName(receiver));
+    assertThat(back.cause()).isEqualTo(new NoSuchName(receiver));
     assertThat(back.message()).isEqualTo("late");
     assertThat(back.sizeBytes().isPresent()).isEqualTo(isRemote);
     assertThat(near.returned.receiveMessage()).isSameAs(back);

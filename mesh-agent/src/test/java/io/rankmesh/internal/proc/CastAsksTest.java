@@ -1,31 +1,18 @@
 package io.rankmesh.internal.proc;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.actor.FailureKind;
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.internal.cast.ReplyRefs;
-import io.rankmesh.internal.cast.Template;
-import io.rankmesh.internal.link.core.Target;
-import io.rankmesh.protocol.cast.CastAsk;
-import io.rankmesh.protocol.cast.Replies;
-import io.rankmesh.protocol.cast.Replies.Failure;
-import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.protocol.wire.PayloadCodec;
+import io.rankmesh.internal.proc.TestCaster.Answers;
+import io.rankmesh.protocol.routing.AskFailure;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.Selection;
-import io.rankmesh.topology.Slice;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -36,15 +23,11 @@ import org.junit.jupiter.api.Test;
 
 /** Questions to all members of a mesh on two nodes. */
 class CastAsksTest {
-  private static final Slice REVERSED =
-      Slice.all(CastWorld.SHAPE).select("gpu", Selection.list(3, 2, 1, 0));
   private static TestNode here;
   private static TestNode there;
 
   private CastWorld world;
-  private TestProbe<Replies> replies;
-  private TestProbe<Object> asked;
-  private PayloadCodec codec;
+  private Answers replies;
 
   /** Requests the text with the member's rank. */
   record Question(String text, ActorRef<String> replyTo) implements MeshSerializable {}
@@ -64,28 +47,25 @@ class CastAsksTest {
   @BeforeEach
   void startProcs() {
     world = new CastWorld(here, there);
-    replies = here.probe(Replies.class);
-    asked = here.probe(Object.class);
-    codec = new PayloadCodec(here.kit.system());
   }
 
   @AfterEach
   void nothingIsLeft() {
     world.awaitRest();
-    replies.expectNoMessage(Duration.ZERO);
+    replies.expectNoMore();
     world.returned.expectNoMessage(Duration.ZERO);
   }
 
   @Test
-  @DisplayName("each member's answer arrives once, under its rank in the slice")
+  @DisplayName("each member's answer arrives once, under its rank")
   void eachMembersAnswerArrivesOnce() {
     world.procs.forEach(this::answer);
 
-    world.caster.ask(world.of(REVERSED), question("who?"), this::ask);
+    ask("who?");
 
-    SortedMap<Integer, Object> answers = awaitAnswers(4);
+    SortedMap<Integer, Object> answers = replies.next(4);
     for (int rank = 0; rank < 4; rank++) {
-      assertThat(text(answers.get(REVERSED.rankOf(rank)))).isEqualTo("<who? " + rank + ">");
+      assertThat(answers.get(rank)).isEqualTo("<who? " + rank + ">");
     }
   }
 
@@ -100,18 +80,20 @@ class CastAsksTest {
           throw new IllegalStateException("broken");
         });
 
-    world.caster.ask(world.all(), question(""), this::ask);
+    ask("");
 
-    SortedMap<Integer, Object> answers = awaitAnswers(4);
-    assertThat(text(answers.get(0))).isEqualTo("< 0>");
+    SortedMap<Integer, Object> answers = replies.next(4);
+    assertThat(answers.get(0)).isEqualTo("< 0>");
     assertThat(answers.get(1))
-        .isEqualTo(new Failure(FailureKind.ACTOR_TERMINATED, "has terminated"));
+        .isEqualTo(AskFailure.of(1, new FailureCause.ActorTerminated("has terminated")));
     assertThat(answers.get(2))
         .isEqualTo(
-            new Failure(
-                FailureKind.ACTOR_TERMINATED, "failed: java.lang.IllegalStateException: broken"));
-    assertThat(((Failure) answers.get(3)).kind()).isEqualTo(FailureKind.UNDELIVERABLE);
-    assertThat(((Failure) answers.get(3)).cause())
+            AskFailure.of(
+                2,
+                new FailureCause.ActorTerminated(
+                    "failed: java.lang.IllegalStateException: broken")));
+    assertThat(((AskFailure) answers.get(3)).cause()).isInstanceOf(FailureCause.NoSuchName.class);
+    assertThat(((AskFailure) answers.get(3)).message())
         .startsWith("the request could not be delivered: ");
   }
 
@@ -134,10 +116,35 @@ class CastAsksTest {
                   }));
     }
 
-    world.caster.ask(world.all(), question(""), this::ask);
+    ask("");
     released.countDown();
 
-    assertThat(awaitAnswers(4).values()).allSatisfy(one -> assertThat(text(one)).isEqualTo("mine"));
+    assertThat(replies.next(4).values()).allSatisfy(one -> assertThat(one).isEqualTo("mine"));
+  }
+
+  @Test
+  @DisplayName("a question that has begun, and one that waits behind it, each fail once")
+  void waitingQuestionsFailOnce() {
+    CountDownLatch released = new CountDownLatch(1);
+    for (int rank = 0; rank < 4; rank++) {
+      end(
+          rank,
+          () -> {
+            Waiting.await(released);
+            return Behaviors.stopped();
+          });
+    }
+    ask("begins");
+    Answers begun = replies;
+    ask("waits");
+    here.awaitInMailboxes(there, 2);
+
+    released.countDown();
+
+    assertThat(begun.next(4).values())
+        .allMatch(one -> ((AskFailure) one).cause() instanceof FailureCause.ActorTerminated);
+    assertThat(replies.next(4).values()).allMatch(one -> ((AskFailure) one).isReturned());
+    begun.expectNoMore();
   }
 
   @Test
@@ -145,34 +152,29 @@ class CastAsksTest {
   void eachMemberCanReceiveADifferentQuestion() {
     world.procs.forEach(this::answer);
 
-    world.caster.askEach(world.all(), rank -> question("q" + rank), this::ask);
+    replies =
+        world.caster.<String>askEach(
+            world.all(), (rank, replyTo) -> new Question("q" + rank, replyTo));
 
-    awaitAnswers(4)
-        .forEach((rank, one) -> assertThat(text(one)).isEqualTo("<q" + rank + " " + rank + ">"));
+    replies
+        .next(4)
+        .forEach((rank, one) -> assertThat(one).isEqualTo("<q" + rank + " " + rank + ">"));
   }
 
   @Test
-  @DisplayName("a question without a reply reference is refused")
-  void aQuestionWithoutReplyReferenceIsRefused() {
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> world.caster.ask(world.all(), "who?", this::ask))
-        .withMessageContaining("String");
+  @DisplayName("a question without a reply reference is returned")
+  void aQuestionWithoutReplyReferenceIsReturned() {
+    world.listen(String.class);
+
+    replies = world.caster.ask(world.all(), "who?", 0);
+
+    assertThat(replies.next(4).values())
+        .allSatisfy(
+            one -> assertThat(((AskFailure) one).message()).contains("String is not a record"));
   }
 
-  private Question question(String text) {
-    return new Question(text, asked.getRef().narrow());
-  }
-
-  private CastAsk ask(long transferBytes) {
-    int slot = Template.slot(question(""), asked.getRef()).orElseThrow();
-    return new CastAsk(
-        ReplyRefs.get(here.kit.system()).newName(),
-        Target.lane(world.id, CastWorld.ACTOR),
-        slot,
-        Duration.ofHours(1),
-        false,
-        replies.getRef(),
-        Optional.empty());
+  private void ask(String text) {
+    replies = world.caster.<String>ask(world.all(), replyTo -> new Question(text, replyTo));
   }
 
   private void answer(NodeProc proc) {
@@ -191,22 +193,5 @@ class CastAsksTest {
   /** Starts an actor that ends when it is asked. */
   private void end(int rank, Supplier<Behavior<Question>> how) {
     world.spawn(rank, Question.class, ports -> Behaviors.receiveMessage(question -> how.get()));
-  }
-
-  /** Returns the Payload or Failure of each rank. */
-  private SortedMap<Integer, Object> awaitAnswers(int count) {
-    SortedMap<Integer, Object> answers = new TreeMap<>();
-    ObjIntConsumer<Object> add =
-        (answer, rank) -> assertThat(answers.put(rank, answer)).as("rank %s, once", rank).isNull();
-    while (answers.size() < count) {
-      Replies some = replies.receiveMessage();
-      some.pieces().forEach(piece -> piece.ranks().forEach(i -> add.accept(piece.value(), i)));
-      some.failures().forEach(add);
-    }
-    return answers;
-  }
-
-  private String text(Object answer) {
-    return codec.decode((Payload) answer, String.class);
   }
 }

@@ -5,20 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.actor.CastPoint;
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.Ports;
+import io.rankmesh.actor.Ports.CastPoint;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.internal.cast.Caster;
-import io.rankmesh.internal.cast.Caster.Group;
-import io.rankmesh.internal.cast.Casts;
-import io.rankmesh.internal.cast.CastsAtRest;
-import io.rankmesh.internal.cast.NodeMembers;
+import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.Run;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
-import io.rankmesh.topology.ValueOverlay;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /** A world of four ranks, the even ones on one node and the odd ones on another, and its caster. */
 final class CastWorld {
@@ -38,7 +33,7 @@ final class CastWorld {
   final WorldId id = new WorldId("world-" + WORLDS.incrementAndGet());
   final List<NodeProc> procs = new ArrayList<>();
   final TestProbe<Undeliverable> returned;
-  final Caster caster;
+  final TestCaster caster;
   private final TestNode here;
   private final TestNode there;
 
@@ -54,7 +49,7 @@ final class CastWorld {
     procs.get(0).hears(procs.get(1), procs.get(2), procs.get(3));
     procs.forEach(NodeProc::settle);
     returned = here.probe(Undeliverable.class);
-    caster = Casts.get(here.kit.system()).caster(returned.getRef()::tell);
+    caster = new TestCaster(here, returned.getRef()::tell);
   }
 
   /** Starts an actor on each rank that forwards its messages to the returned probes. */
@@ -84,34 +79,24 @@ final class CastWorld {
     Waiting.get(procs.get(rank).local().spawn(ACTOR, messages, behavior));
   }
 
-  Group all() {
+  Receivers all() {
     return of(Slice.all(SHAPE));
   }
 
   /** Returns the members of a slice, all in their first incarnation. */
-  Group of(Slice slice) {
-    List<Run<Long>> lives =
-        slice.baseRanks().sorted().mapToObj(rank -> new Run<>(rank, rank + 1, 1L)).toList();
-    return new Group(id, ACTOR, Optional.of(slice), nodes(lives));
+  Receivers of(Slice slice) {
+    return TestCaster.workers(
+        id, Optional.of(slice), TestCaster.firstStarts(slice.baseRanks()), this::node);
+  }
+
+  /** Returns the members on these ranks, without a slice. */
+  Receivers of(int... ranks) {
+    return of(TestCaster.firstStarts(IntStream.of(ranks)));
   }
 
   /** Returns the members with these incarnations by rank, without a slice. */
-  Group of(List<Run<Long>> lives) {
-    return new Group(id, ACTOR, Optional.empty(), nodes(lives));
-  }
-
-  private List<NodeMembers> nodes(List<Run<Long>> lives) {
-    Map<String, List<Run<Long>>> byNode = new TreeMap<>();
-    for (Run<Long> run : lives) {
-      for (int rank = run.start(); rank < run.end(); rank++) {
-        byNode
-            .computeIfAbsent(node(rank).address(), node -> new ArrayList<>())
-            .add(new Run<>(rank, rank + 1, run.value()));
-      }
-    }
-    return byNode.entrySet().stream()
-        .map(node -> new NodeMembers(node.getKey(), new ValueOverlay<>(node.getValue())))
-        .toList();
+  Receivers of(Map<Integer, Long> starts) {
+    return TestCaster.workers(id, Optional.empty(), starts, this::node);
   }
 
   private TestNode node(int rank) {
@@ -119,20 +104,19 @@ final class CastWorld {
   }
 
   /** Waits until a cast was returned for this number of ranks. Returns the reasons by rank. */
-  SortedMap<Integer, UndeliverableReason> awaitReturned(int count) {
-    SortedMap<Integer, UndeliverableReason> reasons = new TreeMap<>();
+  SortedMap<Integer, FailureCause> awaitReturned(int count) {
+    SortedMap<Integer, FailureCause> reasons = new TreeMap<>();
     while (reasons.size() < count) {
       Undeliverable back = returned.receiveMessage();
       int rank = back.destination().owner().owner().rank().value();
-      assertThat(reasons.put(rank, back.reason())).as("rank %s, once", rank).isNull();
+      assertThat(reasons.put(rank, back.cause())).as("rank %s, once", rank).isNull();
     }
     return reasons;
   }
 
-  /** Waits until both nodes have no open casts. */
+  /** Waits until neither node keeps a message or a request. */
   void awaitRest() {
-    for (TestNode node : List.of(here, there)) {
-      Waiting.until("rest", () -> CastsAtRest.isAtRest(node.kit.system()));
-    }
+    here.awaitRest();
+    there.awaitRest();
   }
 }

@@ -5,29 +5,33 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.CannotDeserialize;
+import io.rankmesh.actor.FailureCause.NoSuchName;
+import io.rankmesh.actor.FailureCause.StaleIncarnation;
 import io.rankmesh.actor.Ports;
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
-import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
-import io.rankmesh.admin.LinkStats;
-import io.rankmesh.internal.cast.Caster.Group;
+import io.rankmesh.admin.MeshLinks.LinkStats;
+import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.proc.CastWorld.Heard;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.Run;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Slice;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Casts to members on two healthy nodes. */
 class CastsTest {
@@ -41,8 +45,7 @@ class CastsTest {
 
   @BeforeAll
   static void startNodes() {
-    String longQueues = "mesh.link.advanced { queue = 100000, destination-queue = 100000 }";
-    here = new TestNode(longQueues);
+    here = new TestNode("mesh.link.advanced.queue = 100000");
     there = new TestNode();
   }
 
@@ -109,7 +112,7 @@ class CastsTest {
     wasCast.expectMessage(true);
     world.procs.get(0).client().send(world.id.proc(1).actor(CastWorld.ACTOR, 0), 2);
     wasCast.expectMessage(false);
-    world.caster.cast(world.of(List.of(new Run<>(1, 2, 1L))), 3);
+    world.caster.cast(world.of(1), 3);
     wasCast.expectMessage(false);
     assertThat(Waiting.get(ports).currentCast()).isEmpty();
   }
@@ -125,7 +128,7 @@ class CastsTest {
             Slice.all(CastWorld.SHAPE).select("gpu", Selection.range(0, 2)),
             Slice.all(CastWorld.SHAPE).select("gpu", Selection.list(3, 1)),
             Slice.all(CastWorld.SHAPE).select("gpu", Selection.range(1, 4)));
-    List<Group> groups = slices.stream().map(world::of).toList();
+    List<Receivers> groups = slices.stream().map(world::of).toList();
     List<List<Integer>> expected = new ArrayList<>();
     for (int rank = 0; rank < 4; rank++) {
       expected.add(new ArrayList<>());
@@ -157,11 +160,11 @@ class CastsTest {
   void aCastIsReturnedForMissingMembers() {
     TestProbe<Heard> zero = world.listen(0, Integer.class);
     world.listen(3, String.class);
-    List<Run<Long>> lives = List.of(new Run<>(0, 2, 1L), new Run<>(2, 3, 99L), new Run<>(3, 5, 1L));
+    Map<Integer, Long> lives = Map.of(0, 1L, 1, 1L, 2, 99L, 3, 1L, 4, 1L);
 
     world.caster.cast(world.of(lives), 7);
 
-    Map<Integer, UndeliverableReason> reasons = world.awaitReturned(4);
+    Map<Integer, FailureCause> reasons = world.awaitReturned(4);
     assertThat(zero.receiveMessage().message()).isEqualTo(7);
     assertThat(reasons)
         .containsEntry(1, new NoSuchName(world.id.proc(1).actor(CastWorld.ACTOR, 0)))
@@ -170,12 +173,44 @@ class CastsTest {
     assertThat(reasons.get(3)).isInstanceOf(CannotDeserialize.class);
   }
 
+  @ParameterizedTest
+  @DisplayName("RT-5: a cast reaches the actor that was spawned under the name of an earlier one")
+  @ValueSource(ints = {0, 1})
+  void aCastReachesARespawnedActor(int rank) {
+    Receivers member = world.of(rank);
+    for (int spawn = 0; spawn < 3; spawn++) {
+      TestProbe<Integer> heard = here.probe(Integer.class);
+      CountDownLatch released = new CountDownLatch(1);
+      world.spawn(
+          rank,
+          Integer.class,
+          ports ->
+              Behaviors.receiveMessage(
+                  number -> {
+                    Waiting.await(released);
+                    heard.getRef().tell(number);
+                    return Behaviors.stopped();
+                  }));
+
+      Waiting.get(world.caster.deliver(member, spawn));
+      world.caster.cast(member, -1);
+      released.countDown();
+
+      heard.expectMessage(spawn);
+      assertThat(world.returned.receiveMessage().message()).isEqualTo(-1);
+      if (spawn == 1) { // finds no actor at all
+        world.caster.cast(member, -2);
+        assertThat(world.returned.receiveMessage().message()).isEqualTo(-2);
+      }
+    }
+  }
+
   @Test
   @DisplayName("AM-3: a cast to 5,000 missing members is returned for each of them")
   void aCastIsReturnedForEachOf5000Members() {
-    List<Run<Long>> lives = new ArrayList<>();
+    Map<Integer, Long> lives = new HashMap<>();
     for (int rank = 100; rank < 5100; rank++) {
-      lives.add(new Run<>(rank, rank + 1, 1_700_000_000_000_000L + rank));
+      lives.put(rank, 1_700_000_000_000_000L + rank);
     }
 
     world.caster.cast(world.of(lives), 7);
@@ -188,9 +223,9 @@ class CastsTest {
       "RT-5: a large cast is returned even if the cast and its reasons do not fit into one "
           + "message")
   void aLargeCastIsReturned() {
-    List<Run<Long>> lives = List.of(new Run<>(100, 400, 1L));
+    int[] ranks = IntStream.range(100, 400).toArray();
 
-    world.caster.cast(world.of(lives), "x".repeat(240_000));
+    world.caster.cast(world.of(ranks), "x".repeat(240_000));
 
     assertThat(world.awaitReturned(300)).containsKeys(100, 399);
   }
@@ -246,7 +281,7 @@ class CastsTest {
     world.caster.cast(world.of(Slice.ofRank(CastWorld.SHAPE, 1)), large);
 
     assertThat(world.returned.receiveMessage().message()).isEqualTo(large);
-    assertThat(there.statsOf(here).orElseThrow().bytes() - before).isLessThan(1000);
+    assertThat(there.statsOf(here).map(LinkStats::bytes).orElse(0L) - before).isLessThan(1000);
   }
 
   @Test

@@ -9,30 +9,19 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableException;
-import io.rankmesh.internal.cast.Caster;
-import io.rankmesh.internal.cast.Caster.Group;
-import io.rankmesh.internal.cast.Casts;
-import io.rankmesh.internal.cast.CastsAtRest;
-import io.rankmesh.internal.cast.NodeMembers;
-import io.rankmesh.internal.cast.ReplyRefs;
-import io.rankmesh.internal.link.core.Target;
-import io.rankmesh.protocol.cast.CastAsk;
-import io.rankmesh.protocol.cast.Replies;
-import io.rankmesh.protocol.wire.PayloadCodec;
+import io.rankmesh.internal.messaging.Receivers;
+import io.rankmesh.internal.proc.TestCaster.Answers;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
-import io.rankmesh.topology.ValueOverlay;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -62,7 +51,7 @@ class CastsToManyNodesTest {
   private final List<TestProbe<Object>> heard = new ArrayList<>();
   private final Map<Integer, CountDownLatch> held = new ConcurrentHashMap<>();
   private TestProbe<Undeliverable> returned;
-  private Caster caster;
+  private TestCaster caster;
 
   record Ask(ActorRef<String> replyTo) implements MeshSerializable {}
 
@@ -80,7 +69,7 @@ class CastsToManyNodesTest {
   @BeforeEach
   void startWorld() {
     returned = here.probe(Undeliverable.class);
-    caster = Casts.get(here.kit.system()).caster(returned.getRef()::tell);
+    caster = new TestCaster(here, returned.getRef()::tell);
   }
 
   /** Closes the links to crashed nodes, so that their messages do not block the next test. */
@@ -161,7 +150,7 @@ class CastsToManyNodesTest {
       }
     }
     returned.expectNoMessage(Duration.ZERO);
-    Waiting.until("rest", () -> CastsAtRest.isAtRest(nodes.get(0).kit.system()));
+    here.awaitRest();
   }
 
   @Test
@@ -201,7 +190,7 @@ class CastsToManyNodesTest {
 
     caster.cast(all(), 1);
     caster.cast(all(), large);
-    Waiting.get(caster.deliver(all(), 2).outcome());
+    Waiting.get(caster.deliver(all(), 2));
 
     heard.forEach(
         probe -> assertThat(probe.receiveSeveralMessages(3)).containsExactly(1, large, 2));
@@ -218,7 +207,7 @@ class CastsToManyNodesTest {
     held.put(3, busy);
     caster.cast(of(Slice.ofRank(SHAPE, 3)), new Ask(here.probe(String.class).getRef()));
 
-    CompletableFuture<Done> outcome = caster.deliver(all(), 1).outcome();
+    CompletableFuture<Done> outcome = caster.deliver(all(), 1);
 
     List.of(1, 2, 4).forEach(rank -> heard.get(rank).expectMessage(1));
     assertThat(outcome).isNotDone();
@@ -232,7 +221,7 @@ class CastsToManyNodesTest {
   void aCastCountsOnceForAllNodes() {
     startRanks(Map.of());
     TestNode sender = node("mesh.link.advanced.queue-bytes = 1 MiB", TestNode.CRASHES);
-    Caster limited = Casts.get(sender.kit.system()).caster(returned.getRef()::tell);
+    TestCaster limited = new TestCaster(sender, returned.getRef()::tell);
     CountDownLatch busy = new CountDownLatch(1);
     IntStream.range(0, NODES).forEach(rank -> held.put(rank, busy));
     limited.cast(all(), new Ask(sender.kit.system().ignoreRef()));
@@ -241,7 +230,7 @@ class CastsToManyNodesTest {
       limited.cast(all(), "x".repeat(10_000));
     }
     limited.cast(all(), "x".repeat(500_000));
-    CompletableFuture<Done> last = limited.deliver(all(), "x".repeat(2_000_000)).outcome();
+    CompletableFuture<Done> last = limited.deliver(all(), "x".repeat(2_000_000));
     Waiting.get(sender.links.report()); // each link has queued or returned its messages
     busy.countDown();
 
@@ -267,57 +256,19 @@ class CastsToManyNodesTest {
     CountDownLatch slow = new CountDownLatch(1);
     held.put(2, slow);
 
-    TestProbe<Replies> replies = ask();
+    Answers replies = caster.<String>ask(all(), Ask::new);
 
-    awaitPieces(replies, 0, 1, 3, 4);
+    assertThat(replies.next(4)).containsOnlyKeys(0, 1, 3, 4);
     slow.countDown();
-    assertThat(awaitPieces(replies, 2)).containsOnly(Map.entry(2, "<2>"));
+    assertThat(replies.next(1)).containsOnly(Map.entry(2, "<2>"));
   }
 
-  private TestProbe<Replies> ask() {
-    TestProbe<Replies> replies = here.probe(Replies.class);
-    TestProbe<String> unused = here.probe(String.class);
-    caster.ask(
-        all(),
-        new Ask(unused.getRef()),
-        size ->
-            new CastAsk(
-                ReplyRefs.get(here.kit.system()).newName(),
-                Target.lane(world, "worker"),
-                0,
-                Waiting.LIMIT,
-                false,
-                replies.getRef(),
-                Optional.empty()));
-    return replies;
-  }
-
-  /** Returns the answers by rank, once the answers of all given ranks have arrived. */
-  private static Map<Integer, String> awaitPieces(TestProbe<Replies> replies, int... ranks) {
-    PayloadCodec codec = new PayloadCodec(here.kit.system());
-    Map<Integer, String> pieces = new TreeMap<>();
-    BitSet missing = new BitSet();
-    IntStream.of(ranks).forEach(missing::set);
-    while (!missing.isEmpty()) {
-      for (Replies.Piece piece : replies.receiveMessage().pieces()) {
-        missing.clear(piece.start(), piece.end());
-        pieces.put(piece.start(), codec.decode(piece.value(), String.class));
-      }
-    }
-    return pieces;
-  }
-
-  private Group all() {
+  private Receivers all() {
     return of(Slice.all(SHAPE));
   }
 
-  private Group of(Slice slice) {
-    List<NodeMembers> members =
-        slice
-            .baseRanks()
-            .sorted()
-            .mapToObj(rank -> new NodeMembers(nodes.get(rank).address(), ValueOverlay.of(rank, 1L)))
-            .toList();
-    return new Group(world, "worker", Optional.of(slice), members);
+  private Receivers of(Slice slice) {
+    return TestCaster.workers(
+        world, Optional.of(slice), TestCaster.firstStarts(slice.baseRanks()), nodes::get);
   }
 }

@@ -4,11 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.internal.cast.Caster;
-import io.rankmesh.internal.cast.Caster.Group;
-import io.rankmesh.internal.cast.Casts;
+import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.Run;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -51,8 +48,8 @@ class CastsUnderLapsingLeasesTest {
   void eachCastIsHandledOnceOrReturned() {
     List<Integer> ranks = List.of(1, 3);
     ranks.forEach(this::handle);
-    Caster caster = Casts.get(here.kit.system()).caster(returned::add);
-    Group group = world.of(List.of(new Run<>(1, 2, 1L), new Run<>(3, 4, 1L)));
+    TestCaster caster = new TestCaster(here, returned::add);
+    Receivers group = world.of(1, 3);
     AtomicInteger casts = new AtomicInteger();
 
     Waiting.until(
@@ -71,7 +68,7 @@ class CastsUnderLapsingLeasesTest {
       List<Undeliverable> back = returnedTo(rank);
       assertThat(back).extracting(this::number).doesNotHaveDuplicates();
       assertThat(back)
-          .filteredOn(one -> one.reason().isCertain())
+          .filteredOn(one -> one.isCertain())
           .extracting(this::number)
           .noneMatch(got::contains); // on a busy machine, a rank may have handled none
     }
@@ -92,9 +89,7 @@ class CastsUnderLapsingLeasesTest {
   }
 
   private List<Undeliverable> returnedTo(int rank) {
-    return returned.stream()
-        .filter(back -> back.destination().owner().owner().rank().value() == rank)
-        .toList();
+    return returned.stream().filter(back -> back.rank() == rank).toList();
   }
 
   private void handle(int rank) {

@@ -8,6 +8,7 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.core.Frame;
 import io.rankmesh.internal.link.core.InboundPort;
@@ -20,11 +21,14 @@ import io.rankmesh.internal.link.core.Parcel.PayloadType;
 import io.rankmesh.internal.link.core.ReassemblyMemory;
 import io.rankmesh.internal.link.core.Receiver;
 import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.messaging.Port;
+import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.proc.lifecycle.ActorGuard;
-import io.rankmesh.testing.ManualScheduler;
+import io.rankmesh.protocol.routing.MessageBody;
+import io.rankmesh.protocol.routing.MessageEnvelope;
+import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.ActorId;
-import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.PortId;
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +52,7 @@ class DeliveryTest {
 
   @BeforeAll
   static void startKit() {
-    kit = TestKits.create(ManualScheduler.config());
+    kit = TestKits.create();
   }
 
   @AfterAll
@@ -75,7 +79,7 @@ class DeliveryTest {
   @Test
   @DisplayName("RT-5: a message from a link is handled while the lease of its node is valid")
   void aMessageIsHandledWhileTheLeaseIsValid() {
-    actor.tell(Delivery.of("hello", Labels.none(), inbox(Duration.ofHours(1))));
+    actor.tell(delivery("hello", inbox(Duration.ofHours(1))));
 
     handled.expectMessage("hello");
   }
@@ -86,7 +90,7 @@ class DeliveryTest {
   void aMessageWithAnExpiredLeaseIsDropped() {
     TestProbe<UnhandledMessage> unhandled = kit.createUnhandledMessageProbe();
 
-    actor.tell(Delivery.of("too late", Labels.none(), inbox(Duration.ofNanos(1))));
+    actor.tell(delivery("too late", inbox(Duration.ofNanos(1))));
     actor.tell("sent here");
 
     handled.expectMessage("sent here");
@@ -98,12 +102,25 @@ class DeliveryTest {
   void nothingIsHandledUnderAnExpiredLease() {
     Inbox over = inbox(Duration.ofNanos(1));
 
-    actor.tell(Delivery.of("too late", Labels.none(), over));
-    actor.tell(Delivery.of("still too late", Labels.none(), over));
-    actor.tell(Delivery.of("of another epoch", Labels.none(), inbox(Duration.ofHours(1))));
+    actor.tell(delivery("too late", over));
+    actor.tell(delivery("still too late", over));
+    actor.tell(delivery("of another epoch", inbox(Duration.ofHours(1))));
 
     handled.expectMessage("of another epoch");
-    assertThat(Delivery.of("again", Labels.none(), over).begin()).isFalse();
+    assertThat(delivery("again", over).begin()).isFalse();
+  }
+
+  /** Returns a message as a port puts it into a mailbox. */
+  private static Delivery delivery(String text, Inbox inbox) {
+    Delivery[] made = new Delivery[1];
+    new Port(Router.get(kit.system())) {
+      @Override
+      protected Optional<FailureCause> accept(Arrival arrival) {
+        made[0] = arrival;
+        return Optional.empty();
+      }
+    }.receive(MessageEnvelope.of(Router.CLIENT, TARGET.port(), MessageBody.of(text)), inbox);
+    return made[0];
   }
 
   /**
@@ -113,22 +130,29 @@ class DeliveryTest {
   private static Inbox inbox(Duration lease) {
     Inbox[] made = new Inbox[1];
     InboundPort port =
-        payload ->
-            (inbox, headers) -> {
-              made[0] = inbox;
-              return Optional.empty();
-            };
+        new InboundPort() {
+          @Override
+          public MessageBody read(Payload payload) {
+            return MessageBody.of(payload);
+          }
+
+          @Override
+          public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox) {
+            made[0] = inbox;
+            return Optional.empty();
+          }
+        };
     long now = System.nanoTime();
-    long length = lease.toNanos();
     LinkSettings limits =
         new LinkSettings(
-            Long.MAX_VALUE / 4, length, 10, 10, 1000, 1000, 1000, 1000, 1000, 10, 1, 1);
+            Long.MAX_VALUE / 4, lease.toNanos(), 10, 1000, 1000, 1000, 1000, 1000, 10, 1, 1);
     Receiver.Node node =
         new Receiver.Node(SELF, limits, target -> port, new ReassemblyMemory(0), Runnable::run);
     Receiver receiver = new Receiver(node, () -> {}, now);
     receiver.onFrame(frame(Frame.NO_ECHO, Long.MIN_VALUE, List.of()), now);
     LinkAck ack = receiver.poll(now);
-    receiver.onFrame(frame(ack.time(), ack.number(), List.of(hello())), now);
+    receiver.onFrame(
+        frame(ack.time(), ack.number(), List.of(new Parcel.Name(0, TARGET), hello())), now);
     return made[0];
   }
 
@@ -138,7 +162,14 @@ class DeliveryTest {
 
   private static Parcel hello() {
     PayloadType type = new PayloadType(0, "");
-    Head head = new Head(0, Optional.of(TARGET), 0, Optional.of(type), Labels.none(), false);
+    Head head =
+        new Head(
+            List.of(0),
+            0,
+            Optional.of(type),
+            Optional.of(Router.CLIENT),
+            Optional.of(MessageEnvelope.Headers.NONE),
+            false);
     return new Parcel.Whole(head, new byte[0], List.of());
   }
 }

@@ -5,28 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.NoSuchName;
+import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
-import io.rankmesh.internal.cast.Caster;
-import io.rankmesh.internal.cast.Caster.Group;
-import io.rankmesh.internal.cast.Casts;
-import io.rankmesh.internal.cast.NodeMembers;
-import io.rankmesh.internal.cast.ReplyRefs;
 import io.rankmesh.internal.link.core.Target;
-import io.rankmesh.protocol.cast.CastAsk;
-import io.rankmesh.protocol.cast.Replies;
+import io.rankmesh.internal.messaging.Receivers;
+import io.rankmesh.internal.proc.TestCaster.Answers;
+import io.rankmesh.internal.proc.messaging.ProcMessaging;
 import io.rankmesh.protocol.proc.ProcMessage.HandOver;
 import io.rankmesh.protocol.proc.ResourceMessage.StopAll;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.PortId;
-import io.rankmesh.topology.ValueOverlay;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
@@ -52,10 +49,21 @@ class HandoverTest {
   private TestProbe<Object> heard;
   private NodeProc sender;
   private ProcClient client;
-  private Caster caster;
+  private TestCaster caster;
   private NodeProc proc;
 
-  record Question(ActorRef<String> replyTo) implements MeshSerializable {}
+  record Question(ActorRef<Object> replyTo) implements MeshSerializable {}
+
+  /** A reply that runs a task while it is serialized. */
+  record Observed(String text) implements MeshSerializable {
+    static volatile Runnable onRead = () -> {};
+
+    @Override
+    public String text() {
+      onRead.run();
+      return text;
+    }
+  }
 
   @BeforeAll
   static void startNodes() {
@@ -74,7 +82,7 @@ class HandoverTest {
     heard = here.probe(Object.class);
     sender = here.proc(world.proc(1).toString());
     client = sender.client();
-    caster = Casts.get(here.kit.system()).caster(sender.returned.getRef()::tell);
+    caster = new TestCaster(here, sender.returned.getRef()::tell);
   }
 
   @Test
@@ -123,7 +131,7 @@ class HandoverTest {
     try (TestNode own = new TestNode(PATIENT)) {
       startBusyActor(own.soleProc(world.proc(0).toString()));
       released.countDown();
-      TestProbe<Replies> replies = ask();
+      Answers replies = ask();
       Question question = (Question) heard.receiveSeveralMessages(3).get(2);
       handOver(LONG);
       send(3);
@@ -132,11 +140,29 @@ class HandoverTest {
 
       question.replyTo().tell("late");
 
-      assertThat(replies.expectMessageClass(Replies.class).replied()).containsExactly(0);
+      assertThat(replies.next(1)).containsOnly(Map.entry(0, "late"));
       awaitExit();
     }
     caster.cast(group(), 5);
     expectReturned(5);
+  }
+
+  @Test
+  @DisplayName("PA-27: a planned stop waits for a reply that another thread is serializing")
+  void owesAReplyUntilItIsSent() {
+    startBusyActor(shared.proc(world.proc(0).toString()));
+    released.countDown();
+    Answers replies = ask();
+    Question question = (Question) heard.receiveSeveralMessages(3).get(2);
+    ProcMessaging messaging = (ProcMessaging) shared.links.local(proc.id);
+    CompletableFuture<Boolean> wasOwed = new CompletableFuture<>();
+    Observed.onRead = () -> wasOwed.complete(messaging.owesReply(inbox.owner()));
+
+    question.replyTo().tell(new Observed("large"));
+
+    assertThat(wasOwed).isCompletedWithValue(true);
+    assertThat(messaging.owesReply(inbox.owner())).isFalse();
+    assertThat(replies.next(1)).containsOnly(Map.entry(0, new Observed("large")));
   }
 
   @Test
@@ -153,7 +179,7 @@ class HandoverTest {
     sender.hears(proc);
     Waiting.get(client.deliver(inbox, 3));
     Waiting.untilAsserted(
-        () -> assertThat(shared.links.missing(inbox, 1)).isEqualTo(new NoSuchName(inbox.owner())));
+        () -> assertThat(whyMissing(shared, 1)).isEqualTo(new NoSuchName(inbox.owner())));
   }
 
   @Test
@@ -162,13 +188,17 @@ class HandoverTest {
     try (TestNode hasty = new TestNode(TestNode.SHORT_TIMEOUT)) {
       proc = new NodeProc(hasty, world.proc(0).toString(), ProcMode.JOINING, 2, false, true);
       proc.settle();
-      assertThat(hasty.links.missing(inbox, 2)).isInstanceOf(ProcLost.class);
+      assertThat(whyMissing(hasty, 2)).isInstanceOf(ProcLost.class);
 
       proc.join();
 
       Waiting.untilAsserted(
-          () -> assertThat(hasty.links.missing(inbox, 2)).isEqualTo(new NoSuchName(inbox.owner())));
+          () -> assertThat(whyMissing(hasty, 2)).isEqualTo(new NoSuchName(inbox.owner())));
     }
+  }
+
+  private FailureCause whyMissing(TestNode node, long start) {
+    return node.links.port(new Target(inbox, start)).whyClosed().orElse(null);
   }
 
   /** Starts an actor that is busy until it is released, with two messages in its mailbox. */
@@ -197,23 +227,14 @@ class HandoverTest {
     sender.hears(proc); // a returned message may have removed the route
   }
 
-  private TestProbe<Replies> ask() {
-    TestProbe<Replies> replies = here.probe(Replies.class);
-    String id = ReplyRefs.get(here.kit.system()).newName();
-    String lane = Target.lane(world, "worker");
-    caster.ask(
-        group(),
-        new Question(here.probe(String.class).getRef()),
-        size ->
-            new CastAsk(
-                id, lane, 0, Duration.ofMinutes(5), false, replies.getRef(), Optional.empty()));
+  private Answers ask() {
+    Answers replies = caster.ask(group(), Question::new);
     here.awaitOutcomes();
     return replies;
   }
 
-  private Group group() {
-    NodeMembers node = new NodeMembers(proc.node.address(), ValueOverlay.of(0, 1L));
-    return new Group(world, "worker", Optional.empty(), List.of(node));
+  private Receivers group() {
+    return TestCaster.workers(world, Optional.empty(), Map.of(0, 1L), rank -> proc.node);
   }
 
   private void handOver(Duration gracePeriod) {
@@ -225,7 +246,7 @@ class HandoverTest {
 
   private void expectReturned(Object... messages) {
     List<Undeliverable> returned = sender.returned.receiveSeveralMessages(messages.length);
-    List<UndeliverableReason> reasons = returned.stream().map(Undeliverable::reason).toList();
+    List<FailureCause> reasons = returned.stream().map(Undeliverable::cause).toList();
     assertThat(returned.stream().<Object>map(Undeliverable::message))
         .containsExactlyInAnyOrder(messages);
     assertThat(reasons).allMatch(why -> why instanceof ProcLost lost && lost.isPlanned());

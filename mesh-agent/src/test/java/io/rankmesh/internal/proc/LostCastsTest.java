@@ -4,18 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.NoSuchName;
+import io.rankmesh.actor.FailureCause.NodeUnreachable;
+import io.rankmesh.actor.FailureCause.StaleIncarnation;
+import io.rankmesh.actor.FailureCause.TimedOut;
+import io.rankmesh.actor.FailureCause.Unknown;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
-import io.rankmesh.actor.UndeliverableReason.NodeUnreachable;
-import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
-import io.rankmesh.actor.UndeliverableReason.TimedOut;
-import io.rankmesh.actor.UndeliverableReason.Unknown;
-import io.rankmesh.internal.cast.CastsAtRest;
 import io.rankmesh.internal.proc.CastWorld.Heard;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
-import io.rankmesh.topology.Run;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +46,7 @@ class LostCastsTest {
   }
 
   @Test
-  @DisplayName("RT-5: casts in a mailbox on an ended node are returned as unknown for each member")
+  @DisplayName("RT-5: casts in a mailbox on an ended node are returned as unknown for that member")
   void castsInAMailboxAreReturnedAsUnknown() {
     start();
     stick(1);
@@ -56,7 +54,7 @@ class LostCastsTest {
 
     here.links.ended(there.uid());
 
-    assertThat(reasons(18)).containsOnly(new Unknown());
+    assertThat(reasons(9)).containsOnly(new Unknown());
   }
 
   @Test
@@ -67,7 +65,7 @@ class LostCastsTest {
     castAndWait(10);
 
     here.links.removed(there.uid());
-    List<UndeliverableReason> back = reasons(18);
+    List<FailureCause> back = reasons(9);
     released.countDown();
 
     assertThat(back).containsOnly(new Unknown());
@@ -96,7 +94,7 @@ class LostCastsTest {
       assertThat(two.receiveMessage().message()).isEqualTo(i);
     }
     world.returned.expectNoMessage(Duration.ZERO);
-    Waiting.until("rest", () -> CastsAtRest.isAtRest(here.kit.system()));
+    here.awaitRest();
   }
 
   @Test
@@ -118,7 +116,7 @@ class LostCastsTest {
 
     assertThat(reasons(9)).containsOnly(new NoSuchName(actor(1)));
     Waiting.untilAsserted(
-        () -> assertThat(here.statsOf(there).orElseThrow().begun()).isEqualTo(10));
+        () -> assertThat(here.statsOf(there).orElseThrow().begun()).isEqualTo(11));
     world.awaitRest();
   }
 
@@ -127,7 +125,7 @@ class LostCastsTest {
   void aReportedMemberIsNotReportedAgain() {
     start();
     stick(1);
-    List<Run<Long>> members = List.of(new Run<>(1, 2, 1L), new Run<>(3, 4, 2L)); // 3 runs as 1
+    Map<Integer, Long> members = Map.of(1, 1L, 3, 2L); // 3 runs as 1
     world.caster.cast(world.of(members), 0);
     world.caster.cast(world.of(members), 1);
     assertThat(reasons(2)).hasOnlyElementsOfTypes(StaleIncarnation.class);
@@ -162,7 +160,7 @@ class LostCastsTest {
    */
   private void castAndWait(int count) {
     for (int i = 0; i < count; i++) {
-      world.caster.cast(world.of(List.of(new Run<>(1, 2, 1L), new Run<>(3, 4, 1L))), i);
+      world.caster.cast(world.of(1, 3), i);
     }
     three.receiveSeveralMessages(count);
     here.awaitInMailboxes(there, count - 1);
@@ -172,9 +170,7 @@ class LostCastsTest {
     return world.id.proc(rank).actor(CastWorld.ACTOR, 0);
   }
 
-  private List<UndeliverableReason> reasons(int count) {
-    return world.returned.receiveSeveralMessages(count).stream()
-        .map(Undeliverable::reason)
-        .toList();
+  private List<FailureCause> reasons(int count) {
+    return world.returned.receiveSeveralMessages(count).stream().map(Undeliverable::cause).toList();
   }
 }

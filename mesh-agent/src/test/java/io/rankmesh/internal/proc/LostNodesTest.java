@@ -3,21 +3,25 @@ package io.rankmesh.internal.proc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
-import io.rankmesh.actor.UndeliverableReason.NodeUnreachable;
-import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
-import io.rankmesh.actor.UndeliverableReason.TimedOut;
-import io.rankmesh.actor.UndeliverableReason.Unknown;
-import io.rankmesh.admin.LinkStats;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.NodeRemoved;
+import io.rankmesh.actor.FailureCause.NodeUnreachable;
+import io.rankmesh.actor.FailureCause.ProcLost;
+import io.rankmesh.actor.FailureCause.StaleIncarnation;
+import io.rankmesh.actor.FailureCause.TimedOut;
+import io.rankmesh.actor.FailureCause.Unknown;
+import io.rankmesh.admin.MeshLinks.LinkStats;
+import io.rankmesh.internal.link.NodeLost;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
 import io.rankmesh.protocol.system.SystemMessage.ReportUnreachable;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.PortId;
+import io.rankmesh.topology.ProcId.Incarnation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,7 +113,7 @@ class LostNodesTest {
     sendToStuck(10);
 
     here.links.removed(there.uid());
-    List<UndeliverableReason> back = reasons(9);
+    List<FailureCause> back = reasons(9);
     released.countDown();
 
     assertThat(back).containsOnly(new Unknown());
@@ -131,6 +135,27 @@ class LostNodesTest {
     assertThat(reasons(2)).containsOnly(new Unknown());
     client.send(port, 5);
     near.expectAsks(far);
+  }
+
+  @Test
+  @DisplayName("the link to a lost proc is discarded, and its actor stops")
+  void theLinkToALostProcIsDiscarded() {
+    connect(TestNode.SHORT_LEASE);
+    sendToStuck(3);
+    ActorRef<Object> link =
+        Adapter.toTyped(
+            Waiting.get(
+                Adapter.toClassic(here.kit.system())
+                    .actorSelection("/system/mesh-links-*")
+                    .resolveOne(Waiting.LIMIT)));
+    ProcLost why = new ProcLost(far.id, "was killed");
+
+    here.links.procLost(new NodeLost(there.address(), there.uid(), why, true));
+
+    assertThat(reasons(2)).isSubsetOf(Unknown.after(why), why); // certain if the lease had lapsed
+    near.returned.expectTerminated(link);
+    assertThat(here.report().links()).isEmpty();
+    here.awaitRest();
   }
 
   @Test
@@ -176,10 +201,10 @@ class LostNodesTest {
     startAnother();
 
     client.send(port, 1); // sent to the node that has ended
-    assertThat(near.returned.receiveMessage().reason()).isEqualTo(new Unknown());
+    assertThat(near.returned.receiveMessage().cause()).isEqualTo(new Unknown());
     client.send(port, 2);
     // The closed link refuses it, or the new node does if it has answered the link's probe by now.
-    assertThat(near.returned.receiveMessage().reason())
+    assertThat(near.returned.receiveMessage().cause())
         .isInstanceOfAny(NodeRemoved.class, StaleIncarnation.class);
     client.send(port, 3);
     near.expectAsks(far);
@@ -210,10 +235,10 @@ class LostNodesTest {
         });
   }
 
-  private List<UndeliverableReason> reasons(int count) {
-    List<UndeliverableReason> reasons = new ArrayList<>();
+  private List<FailureCause> reasons(int count) {
+    List<FailureCause> reasons = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      reasons.add(near.returned.receiveMessage().reason());
+      reasons.add(near.returned.receiveMessage().cause());
     }
     return reasons;
   }

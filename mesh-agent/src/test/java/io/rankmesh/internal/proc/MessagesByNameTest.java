@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.actor.FailureCause.CannotDeserialize;
+import io.rankmesh.actor.FailureCause.NoSuchName;
+import io.rankmesh.actor.FailureCause.Overflow;
+import io.rankmesh.actor.FailureCause.StaleIncarnation;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
-import io.rankmesh.actor.UndeliverableReason.Overflow;
-import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
-import io.rankmesh.admin.LinkStats;
+import io.rankmesh.admin.MeshLinks.LinkStats;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
@@ -47,7 +47,7 @@ class MessagesByNameTest {
     here =
         new TestNode(
             "akka.actor.serialization-bindings.\"" + Secret.class.getName() + "\" = jackson-cbor",
-            "mesh.link.advanced.destination-queue = 5000");
+            "mesh.link.advanced.queue = 5000");
     there = new TestNode();
   }
 
@@ -119,7 +119,7 @@ class MessagesByNameTest {
   void aMessageToAMissingActorIsReturned() {
     ActorId taker = far.actor("taker");
     client.send(taker, 1);
-    assertThat(back().reason()).isEqualTo(new NoSuchName(taker));
+    assertThat(back().cause()).isEqualTo(new NoSuchName(taker));
 
     far.spawn("taker", Integer.class, passOn());
     client.send(taker, 2);
@@ -155,7 +155,7 @@ class MessagesByNameTest {
     client.send(port, 1);
 
     Undeliverable back = back();
-    assertThat(back.reason()).isEqualTo(new NoSuchName(port));
+    assertThat(back.cause()).isEqualTo(new NoSuchName(port));
     assertThat(back.sender()).isEqualTo(client.id());
     assertThat(back.destination()).isEqualTo(port);
   }
@@ -171,7 +171,7 @@ class MessagesByNameTest {
 
     client.send(port, 2);
 
-    assertThat(back().reason()).isEqualTo(new NoSuchName(port));
+    assertThat(back().cause()).isEqualTo(new NoSuchName(port));
   }
 
   @Test
@@ -181,7 +181,7 @@ class MessagesByNameTest {
     PortId port = far.client().open(Integer.class, numbers.getRef());
     there.kit.stop(far.agent);
     client.send(port, 1);
-    assertThat(back().reason()).isEqualTo(new NoSuchName(far.id));
+    assertThat(back().cause()).isEqualTo(new NoSuchName(far.id));
 
     client.send(port, 2);
 
@@ -198,7 +198,7 @@ class MessagesByNameTest {
     PortId port = next.client().open(Integer.class, numbers.getRef());
 
     client.send(port, 1);
-    assertThat(back().reason()).isEqualTo(new StaleIncarnation(next.incarnation));
+    assertThat(back().cause()).isEqualTo(new StaleIncarnation(next.incarnation));
     client.send(port, 2);
     near.expectAsks(next);
     near.hears(next);
@@ -214,7 +214,7 @@ class MessagesByNameTest {
     client.send(port, "hello");
     client.send(port, 1);
 
-    assertThat(back().reason())
+    assertThat(back().cause())
         .isEqualTo(new CannotDeserialize("expected a java.lang.Integer, got a java.lang.String"));
     numbers.expectMessage(1);
   }
@@ -226,7 +226,7 @@ class MessagesByNameTest {
 
     client.send(port, new Secret("hello"));
 
-    assertThat(back().reason())
+    assertThat(back().cause())
         .isInstanceOfSatisfying(
             CannotDeserialize.class,
             why -> assertThat(why.error()).contains("Secret", "listed as allowed"));
@@ -244,7 +244,7 @@ class MessagesByNameTest {
     }
 
     for (int i = 0; i < 3000; i++) {
-      assertThat(back().reason()).isInstanceOf(CannotDeserialize.class);
+      assertThat(back().cause()).isInstanceOf(CannotDeserialize.class);
     }
   }
 
@@ -278,10 +278,11 @@ class MessagesByNameTest {
     send(0, 100, far.actor("taker").inbox());
 
     expectNumbers(0, 100);
-    assertThat(overflow.reason())
+    assertThat(overflow.cause())
         .isEqualTo(
             new Overflow(
-                "5000 messages to the actor are queued, the limit of mesh.link.advanced.destination-queue"));
+                "5000 messages to the receiver are queued, the limit of mesh.link.advanced.queue;"
+                    + " wait for the outcomes of earlier messages"));
     returned().expectNoMessage(Duration.ZERO);
     released.countDown();
   }
@@ -300,7 +301,7 @@ class MessagesByNameTest {
 
     for (int i = 3; i < 10; i++) {
       Undeliverable back = back();
-      assertThat(back.reason()).isEqualTo(new NoSuchName(stopping));
+      assertThat(back.cause()).isEqualTo(new NoSuchName(stopping));
       assertThat(number(back)).isEqualTo(i);
     }
     expectNumbers(0, 3);
@@ -321,7 +322,7 @@ class MessagesByNameTest {
 
     for (int i = 3; i < 10; i++) {
       Undeliverable back = back();
-      assertThat(back.reason()).isEqualTo(new NoSuchName(stopping));
+      assertThat(back.cause()).isEqualTo(new NoSuchName(stopping));
       assertThat(number(back)).isEqualTo(i);
     }
     expectNumbers(0, 3);

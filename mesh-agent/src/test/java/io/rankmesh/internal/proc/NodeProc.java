@@ -5,25 +5,25 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.admin.ProcSnapshot;
-import io.rankmesh.internal.proc.agent.ProcAgent;
+import io.rankmesh.admin.Inspection.ProcSnapshot;
+import io.rankmesh.agent.ProcAgent;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Join;
+import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage.Resolve;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
-import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
+import io.rankmesh.topology.ProcId.ProcStart;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -84,7 +84,7 @@ final class NodeProc {
             ? node.kit
                 .system()
                 .systemActorOf(
-                    ProcAgent.create(setup), ProcAddress.SOLE_AGENT, ProcSettings.AGENT_DISPATCHER)
+                    ProcAgent.create(setup), ProcAddress.JVM_AGENT, ProcSettings.AGENT_DISPATCHER)
             : node.kit.spawn(ProcAgent.create(setup), ProcSettings.AGENT_DISPATCHER);
   }
 

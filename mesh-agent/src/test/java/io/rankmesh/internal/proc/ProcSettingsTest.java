@@ -28,7 +28,6 @@ class ProcSettingsTest {
                 Duration.ofMinutes(10),
                 Duration.ofSeconds(60),
                 Duration.ofMillis(100),
-                16384,
                 100,
                 "mesh.proc.default-actor-dispatcher"));
   }
@@ -38,7 +37,7 @@ class ProcSettingsTest {
     Config set =
         with(
             "advanced.join = off, start-actor-timeout = 7s, stop-actor-timeout = 0s, advanced.abort-grace = 0s, advanced.orphan-timeout = 0s, advanced.report-delay = 0s,"
-                + " advanced.outgoing-queue = 0, advanced.join-interval = 1s, advanced.join-interval-max = 2s, advanced.retry-interval = 3s,"
+                + " advanced.join-interval = 1s, advanced.join-interval-max = 2s, advanced.retry-interval = 3s,"
                 + " advanced.terminated-retention = 0, actor-dispatcher = akka.actor.default-dispatcher");
 
     assertThat(ProcSettings.from(set))
@@ -55,7 +54,6 @@ class ProcSettingsTest {
                 Duration.ZERO,
                 Duration.ZERO,
                 0,
-                0,
                 "akka.actor.default-dispatcher"));
   }
 
@@ -67,7 +65,6 @@ class ProcSettingsTest {
     "stop-actor-timeout, soon, soon",
     "advanced.orphan-timeout, -1s, must be 0 or longer",
     "advanced.orphan-timeout, 365d, must be at most 10 d",
-    "advanced.outgoing-queue, -1, must be in 0..",
     "advanced.join-interval, 0s, must be longer than 0",
     "advanced.join-interval-max, 0s, must be longer than 0",
     "advanced.join-interval-max, [], join-interval-max",

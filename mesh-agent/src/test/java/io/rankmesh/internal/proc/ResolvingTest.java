@@ -6,28 +6,32 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.actor.Channel;
+import io.rankmesh.actor.FailureCause.NoSuchName;
+import io.rankmesh.actor.FailureCause.TimedOut;
+import io.rankmesh.actor.Ports.Channel;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
-import io.rankmesh.actor.UndeliverableReason.TimedOut;
+import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.proc.messaging.ActorPorts;
 import io.rankmesh.internal.proc.messaging.MemberChannels;
 import io.rankmesh.internal.proc.messaging.ProcMessaging;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.proc.ConfigureReply;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
+import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Configure;
+import io.rankmesh.protocol.proc.MeshAgentMessage.ConfigureReply;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
-import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Rank;
+import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,6 +41,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -44,6 +49,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Messages by name to procs whose address is not known yet. */
 class ResolvingTest {
@@ -59,7 +66,7 @@ class ResolvingTest {
 
   @BeforeAll
   static void startNodes() {
-    here = new TestNode("mesh.proc.advanced.outgoing-queue = 100000");
+    here = new TestNode("mesh.link.advanced.queue = 100000");
     there = new TestNode();
   }
 
@@ -105,7 +112,7 @@ class ResolvingTest {
     client.send(port, "1");
     near.expectAsks(far);
     near.agent.tell(new NoSuchProc(NodeProc.EPOCH, far.id, far.id, Optional.empty()));
-    assertThat(near.returned.receiveMessage().reason()).isEqualTo(new NoSuchName(far.id));
+    assertThat(near.returned.receiveMessage().cause()).isEqualTo(new NoSuchName(far.id));
 
     client.send(port, "2");
     near.expectAsks(far);
@@ -127,11 +134,11 @@ class ResolvingTest {
       }
 
       for (NodeProc sender : List.of(resolving, waiting)) {
-        assertThat(sender.returned.receiveMessage().reason())
+        assertThat(sender.returned.receiveMessage().cause())
             .isEqualTo(new TimedOut(Duration.ofMillis(100)));
       }
       resolving.hears(far);
-      assertThat(hasty.statsOf(there).orElseThrow().posted()).as("not sent later").isZero();
+      assertThat(hasty.statsOf(there)).as("not sent later").isEmpty();
     }
   }
 
@@ -185,6 +192,75 @@ class ResolvingTest {
 
     expect("1", "2");
     waiting.system.expectNoMessage(Duration.ZERO);
+  }
+
+  @Test
+  @DisplayName(
+      "RT-1, RT-4: an address is requested only after Configure, and once for all messages")
+  void anAddressIsRequestedOnceAfterConfigure() {
+    NodeProc waiting = new NodeProc(here, world + "[2]", ProcMode.CONFIGURED, 1);
+    ProcClient client = waiting.client();
+    client.send(port, "1");
+    waiting.settle();
+    waiting.system.expectNoMessage(Duration.ZERO);
+
+    configure(waiting, Map.of());
+    client.send(port, "2");
+
+    waiting.expectAsks(far);
+    waiting.hears(far);
+    expect("1", "2");
+    waiting.system.expectNoMessage(Duration.ZERO);
+  }
+
+  @Test
+  @DisplayName("RT-3, SA-21: neither Configure nor an older incarnation replaces an address")
+  void olderAddressesAreIgnored() {
+    NodeProc waiting = new NodeProc(here, world + "[2]", ProcMode.CONFIGURED, 1);
+    ProcAddress nowhere = new ProcAddress("akka://mesh@127.0.0.1:1/user/agent#1");
+    waiting.hears(far);
+
+    configure(waiting, Map.of(far.id, nowhere));
+    waiting.agent.tell(new UpdateAddress(NodeProc.EPOCH, far.id, new Incarnation(0, 7), nowhere));
+
+    waiting.client().send(port, "1");
+    expect("1");
+  }
+
+  @ParameterizedTest
+  @DisplayName(
+      "RT-4: a message over a limit is returned until those that wait for the address have left")
+  @CsvSource({"queue, 1", "queue-bytes, 1024"})
+  void waitingMessagesAreLimited(String limit, int value) {
+    try (TestNode limited = new TestNode("mesh.link.advanced.%s = %d".formatted(limit, value))) {
+      NodeProc sender = limited.proc(world + "[2]");
+      ProcClient client = sender.client();
+      String large = "x".repeat(2000);
+
+      CompletableFuture<?> first = client.deliver(port, large);
+      client.send(port, "over the limit");
+      client.send(PortId.parse(world + "[3].other[0][0]"), "to another receiver");
+
+      assertThat(sender.returned.receiveMessage().cause().toString())
+          .contains("mesh.link.advanced." + limit);
+      sender.hears(far);
+      Waiting.get(first);
+      client.send(port, "later");
+      expect(large, "later");
+      sender.returned.expectNoMessage(Duration.ZERO);
+    }
+  }
+
+  @Test
+  @DisplayName("SA-13: an Unbind keeps the addresses of other worlds")
+  void anUnbindKeepsOtherAddresses() {
+    near.hears(far);
+
+    near.agent.tell(
+        new Unbind(NodeProc.EPOCH, new WorldId("other"), Set.of(), Set.of(), Optional.empty()));
+
+    near.client().send(port, "1");
+    expect("1");
   }
 
   @Test
@@ -263,6 +339,69 @@ class ResolvingTest {
   }
 
   @Test
+  @DisplayName("RT-5: a waiting message for a proc that has left this node does not follow it")
+  void anUnserializedMessageStaysOnItsNode() {
+    ProcClient client = near.client();
+    client.send(port, "1");
+    near.expectAsks(far);
+    CountDownLatch released = new CountDownLatch(1);
+    near.agent.tell(new ProcMessage.Snapshot(here.callback(snapshot -> Waiting.await(released))));
+    NodeProc predecessor = here.proc(far.id.toString(), 0);
+    client.send(port, "2");
+    here.kit.stop(predecessor.agent);
+    released.countDown();
+
+    near.hears(far);
+
+    expect("1");
+    assertThat(near.returned.receiveMessage().message()).isEqualTo("2");
+  }
+
+  @Test
+  @DisplayName("a sender that never pauses does not keep the agent from its other work")
+  void aBusySenderDoesNotStarveTheAgent() {
+    ProcClient client = near.client();
+    ActorId nobody = ProcId.parse(world + "[2]").actor("nobody", 0);
+    AtomicBoolean isSending = new AtomicBoolean(true);
+    CountDownLatch resent = new CountDownLatch(2);
+    client.onReturned(
+        here.callback(
+            returned -> {
+              if (isSending.get()) {
+                client.send(nobody, "again");
+                resent.countDown();
+              }
+            }));
+    client.send(nobody, "waits for the address");
+    near.system.expectMessageClass(SystemMessage.Resolve.class);
+
+    try {
+      near.agent.tell(here.proc(nobody.owner().toString()).address());
+      Waiting.await(resent);
+
+      near.settle();
+    } finally {
+      isSending.set(false);
+    }
+  }
+
+  @Test
+  @DisplayName("SA-21: a thread that outlives its proc does not reach the control plane")
+  void anEndedProcDoesNotReachTheControlPlane() {
+    ProcClient client = near.client();
+    PortId root = WorldId.SYSTEM.proc(0).actor("root", 0).inbox();
+    SystemMessage message = new SystemMessage.ReportUnreachable(far.id);
+    client.send(root, message);
+    near.system.expectMessage(message);
+    here.kit.stop(near.agent);
+
+    CompletableFuture<?> outcome = client.deliver(root, message);
+
+    Throwable failure = Waiting.get(outcome.handle((done, thrown) -> thrown));
+    assertThat(failure).isInstanceOf(UndeliverableException.class);
+  }
+
+  @Test
   @DisplayName("RT-1: a proc on the same node is reachable before Configure")
   void aProcOnTheSameNodeIsReachable() {
     NodeProc waiting = new NodeProc(there, world + "[2]", ProcMode.CONFIGURED, 1);
@@ -302,7 +441,7 @@ class ResolvingTest {
     here.kit.stop(near.agent);
 
     Undeliverable back = near.returned.receiveMessage();
-    assertThat(back.reason()).isEqualTo(new NoSuchName(near.id));
+    assertThat(back.cause()).isEqualTo(new NoSuchName(near.id));
   }
 
   @Test

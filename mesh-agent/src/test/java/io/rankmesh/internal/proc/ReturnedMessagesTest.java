@@ -4,22 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
-import io.rankmesh.actor.UndeliverableReason.SenderTerminated;
-import io.rankmesh.admin.NodeLinks;
+import io.rankmesh.admin.MeshLinks.NodeLinks;
+import io.rankmesh.internal.proc.messaging.ActorPorts;
 import io.rankmesh.internal.proc.messaging.ProcMessaging;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
-import io.rankmesh.protocol.proc.ConfigureReply;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Configure;
+import io.rankmesh.protocol.proc.MeshAgentMessage.ConfigureReply;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
-import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Rank;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -92,7 +92,7 @@ class ReturnedMessagesTest {
   void aReturnedMessageWithAListenerIsNoEvent() {
     proc.client().send(nobody, "hello");
 
-    assertThat(proc.returned.receiveMessage().reason()).isEqualTo(new NoSuchName(nobody));
+    assertThat(proc.returned.receiveMessage().cause()).isEqualTo(new NoSuchName(nobody));
     proc.settle();
     supervisor.expectNoMessage(Duration.ZERO);
   }
@@ -155,19 +155,18 @@ class ReturnedMessagesTest {
   @Test
   @DisplayName("RT-6: a message that can't be returned is logged once and counted")
   void aMessageThatCannotBeReturnedIsLoggedAndCounted() {
-    ProcId gone = ProcId.parse("gone[0]");
-
     try (TestNode quiet = new TestNode()) { // whose log is not at its limit
-      LoggingTestKit.warn(
-              nobody
-                  + ": a java.lang.String from gone[0].any[0] was returned: "
-                  + new SenderTerminated())
+      NodeProc gone = quiet.proc("gone[0]");
+      ProcClient client = gone.client();
+      quiet.kit.stop(gone.agent);
+
+      LoggingTestKit.warn("from " + client.id() + " was returned: " + new NoSuchName(gone.id))
+          .withMessageRegex(Pattern.quote(nobody + ": a java.lang.String"))
           .withOccurrences(1)
           .expect(
               quiet.kit.system(),
               () -> {
-                quiet.links.returnToSender(
-                    new ReturnedMessage(envelope(gone.actor("any", 0)), new SenderTerminated()));
+                client.send(nobody, "hello");
                 return null;
               });
 
@@ -202,8 +201,11 @@ class ReturnedMessagesTest {
     Waiting.await(entered);
   }
 
+  /** Sends a message to a missing actor, from one that has no listener. */
   private void returnToSender(String sender) {
-    node.links.returnToSender(returned(sender));
+    ProcMessaging messaging = (ProcMessaging) node.links.local(proc.id);
+    new ActorPorts(proc.actor(sender), messaging, Optional::empty, Optional.empty())
+        .send(nobody, "hello");
   }
 
   private ReturnedMessage returned(String sender) {

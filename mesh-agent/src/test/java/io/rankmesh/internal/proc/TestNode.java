@@ -5,15 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Adapter;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.admin.LinkStats;
-import io.rankmesh.admin.NodeLinks;
+import io.rankmesh.admin.MeshLinks.LinkStats;
+import io.rankmesh.admin.MeshLinks.NodeLinks;
 import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.messaging.MessagingAtRest;
+import io.rankmesh.internal.messaging.ReplyRefs;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** A node with procs that other nodes in this JVM can reach through Artery. */
 final class TestNode implements AutoCloseable {
@@ -109,6 +113,14 @@ final class TestNode implements AutoCloseable {
     return kit.createTestProbe(type);
   }
 
+  /** Returns a reference whose handler runs on the thread that sends a message to it. */
+  <T> ActorRef<T> callback(Consumer<Object> handler) {
+    ReplyRefs refs = ReplyRefs.get(kit.system());
+    String name = refs.newName();
+    refs.open(name, handler);
+    return refs.ref(name);
+  }
+
   NodeLinks report() {
     return Waiting.get(links.report());
   }
@@ -125,6 +137,11 @@ final class TestNode implements AutoCloseable {
                 .allSatisfy(
                     link ->
                         assertThat(link.begun() + link.returnedCount()).isEqualTo(link.posted())));
+  }
+
+  /** Waits until this node keeps no message that it has sent, and no request. */
+  void awaitRest() {
+    Waiting.untilAsserted(() -> MessagingAtRest.assertOn(kit.system()));
   }
 
   /** Waits until this many messages are in mailboxes of the peer, and none is in transit. */

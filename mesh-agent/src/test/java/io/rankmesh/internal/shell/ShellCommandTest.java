@@ -14,13 +14,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@EnabledOnOs(OS.LINUX)
 class ShellCommandTest {
   private static final String INVALID = Character.toString(Exec.RAW_BYTE + 0xFF);
 
@@ -91,7 +91,16 @@ class ShellCommandTest {
   }
 
   @Test
+  @DisplayName("without a session of its own, a process ignores the signals of the terminal")
+  @DisabledOnOs(OS.LINUX)
+  void ignoresTheTerminal() throws IOException {
+    assertThat(run(Map.of(), "sh", "-c", "kill -s INT $$; kill -s HUP $$; echo alive"))
+        .isEqualTo("alive\n");
+  }
+
+  @Test
   @DisplayName("a process knows its directory, and no signal is blocked or ignored")
+  @EnabledOnOs(OS.LINUX)
   void startsWithACleanState() throws IOException {
     assertThat(run(Map.of(), "printenv", "PWD")).isEqualTo(directory + "\n");
     assertThat(run(Map.of(), "grep", "-E", "^Sig(Blk|Ign)", "/proc/self/status"))

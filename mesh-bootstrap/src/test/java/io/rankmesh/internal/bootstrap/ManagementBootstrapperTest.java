@@ -159,7 +159,7 @@ class ManagementBootstrapperTest {
 
   private static Config bootstrapSettings(String role) {
     Config node =
-        NodeConfig.withRoles(role).address("127.0.0.1", 25520).discover("dns:mesh").load();
+        NodeConfig.withRoles(role).withAddress("127.0.0.1", 25520).withDiscovery("dns:mesh").load();
     return new ManagementBootstrapper()
         .configure(node, false)
         .getConfig("akka.management.cluster.bootstrap");
@@ -179,9 +179,9 @@ class ManagementBootstrapperTest {
     Config timeouts =
         ConfigFactory.defaultApplication().withoutPath("akka.cluster.downing-provider-class");
     return NodeConfig.withRoles(role)
-        .address("127.0.0.1", port)
-        .discover("config:mesh")
-        .tls(KEYS)
+        .withAddress("127.0.0.1", port)
+        .withDiscovery("config:mesh")
+        .withTls(KEYS)
         .over(settings.withFallback(timeouts));
   }
 

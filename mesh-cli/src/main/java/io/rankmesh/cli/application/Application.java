@@ -19,8 +19,8 @@ public record Application(List<Path> classPath, String mainClass) {
   private static final String HOW_TO_RUN_ANY_PROGRAM = "; to run any program on the ranks: ";
 
   /**
-   * Loads the application from a jar, a directory of classes, or a Maven or Gradle project, which
-   * it compiles.
+   * Loads the application from a jar, a directory of classes, or a source file or a Maven or Gradle
+   * project, which it compiles.
    *
    * @param mainClass the class to run, if the program has several main methods
    * @throws IllegalArgumentException if the program can't be run; the message gives the reason
@@ -34,7 +34,10 @@ public record Application(List<Path> classPath, String mainClass) {
               + MeshCommands.DEFAULTS.line("run", "--", path));
     }
     Path location = path.toAbsolutePath().normalize();
-    Code code = Files.isDirectory(location) ? codeInDirectory(location) : codeInJar(path);
+    Code code =
+        Files.isDirectory(location)
+            ? codeInDirectory(location)
+            : SourceFile.isOne(path) ? SourceFile.compile(path) : codeInJar(path);
     MeshLibraries provided = MeshLibraries.ofDistribution();
     List<Path> classPath = code.classPath().stream().filter(file -> !provided.has(file)).toList();
     try (MainClasses classes = new MainClasses(location, code.own(), classPath)) {

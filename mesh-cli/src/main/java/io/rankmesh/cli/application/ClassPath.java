@@ -15,9 +15,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Parses, formats and extends class paths. */
+/** Parses and formats class paths. */
 public final class ClassPath {
-  private static final String PROPERTY = "java.class.path";
   private static final String ALL_JARS = "*";
 
   private ClassPath() {}
@@ -51,7 +50,7 @@ public final class ClassPath {
     try (ApplicationJar jar = new ApplicationJar(file)) {
       return jar.classPath();
     } catch (IOException e) {
-      throw new IllegalArgumentException("class path: can't unpack " + file + ": " + e, e);
+      throw new IllegalArgumentException("class path: " + e.getMessage(), e);
     }
   }
 
@@ -61,18 +60,6 @@ public final class ClassPath {
     } catch (IOException e) {
       throw new IllegalArgumentException("class path: can't read " + directory, e);
     }
-  }
-
-  /**
-   * Adds files to the class path of this JVM and of the JVMs that it starts. The mesh's own classes
-   * take precedence.
-   */
-  public static void add(List<Path> files) {
-    if (files.isEmpty()) {
-      return;
-    }
-    Thread.currentThread().setContextClassLoader(loader(files));
-    System.setProperty(PROPERTY, with(files));
   }
 
   /** Returns the directory that contains {@code mesh.jar}. */
@@ -93,7 +80,7 @@ public final class ClassPath {
 
   /** Returns the class path of this program, with the files appended. */
   public static String with(List<Path> files) {
-    String own = System.getProperty(PROPERTY);
+    String own = System.getProperty("java.class.path");
     return files.isEmpty() ? own : own + File.pathSeparator + join(files);
   }
 
@@ -101,7 +88,7 @@ public final class ClassPath {
     return String.join(File.pathSeparator, files.stream().map(Path::toString).toList());
   }
 
-  private static URL url(Path file) {
+  static URL url(Path file) {
     try {
       return file.toUri().toURL();
     } catch (MalformedURLException e) {

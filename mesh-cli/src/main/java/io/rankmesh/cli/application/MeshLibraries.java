@@ -21,6 +21,7 @@ import java.util.zip.ZipFile;
 /** The libraries of the mesh. They precede those of an application on every class path. */
 final class MeshLibraries {
   private static final Pattern JAR_NAME = Pattern.compile("(.+?)-(\\d.*)\\.jar");
+  private static final Pattern PATCH = Pattern.compile("(\\d+\\.\\d+)\\.(\\d{1,6})");
   private static final Pattern POM = Pattern.compile("META-INF/maven/.+/pom\\.properties");
 
   private final Path directory;
@@ -54,7 +55,7 @@ final class MeshLibraries {
     for (Path file : classPath) {
       for (Library wanted : librariesIn(file)) {
         Library used = provided.get(wanted.name());
-        if (used != null && !used.version().equals(wanted.version()) && overlap(used, wanted)) {
+        if (used != null && !replaces(used.version(), wanted.version()) && overlap(used, wanted)) {
           hidden.add(
               "%s %s instead of %s".formatted(used.name(), used.version(), wanted.version()));
         }
@@ -66,6 +67,17 @@ final class MeshLibraries {
             ("the application runs with the mesh's version of these libraries: %s. Build it with"
                     + " the mesh's versions, or relocate its own with the Shade or Shadow plugin")
                 .formatted(String.join(", ", hidden)));
+  }
+
+  /** Returns whether a version is the wanted one, or a later patch release of it. */
+  private static boolean replaces(String used, String wanted) {
+    Matcher have = PATCH.matcher(used);
+    Matcher want = PATCH.matcher(wanted);
+    return used.equals(wanted)
+        || have.matches()
+            && want.matches()
+            && have.group(1).equals(want.group(1))
+            && Integer.parseInt(have.group(2)) > Integer.parseInt(want.group(2));
   }
 
   /** A jar may have been renamed, or merged from several. Maven's metadata survives both. */

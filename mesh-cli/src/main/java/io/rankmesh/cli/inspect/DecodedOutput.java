@@ -2,8 +2,8 @@ package io.rankmesh.cli.inspect;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rankmesh.admin.LineDecoder;
 import io.rankmesh.admin.RankOutput;
+import io.rankmesh.admin.RankOutput.LineDecoder;
 import io.rankmesh.admin.RankOutput.Stream;
 import io.rankmesh.cli.output.StandardStream;
 import io.rankmesh.internal.view.JsonWriter;

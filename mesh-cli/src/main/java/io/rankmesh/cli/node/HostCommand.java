@@ -7,6 +7,7 @@ import io.rankmesh.Mesh;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.cli.application.ApplicationLoader;
 import io.rankmesh.cli.application.ClassPath;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
@@ -75,9 +76,9 @@ public final class HostCommand extends NodeCommand {
 
   @Override
   public Integer call() {
-    ClassPath.add(ClassPath.parse(classPath));
-    NodeConfig node = NodeConfig.withRoles(MeshRoles.HOST);
-    hostId.ifPresent(id -> node.role(MeshRoles.dedicated(id)));
+    ApplicationLoader.add(ClassPath.parse(classPath));
+    NodeConfig shared = NodeConfig.withRoles(MeshRoles.HOST);
+    NodeConfig node = hostId.map(MeshRoles::dedicated).map(shared::withRole).orElse(shared);
     String name = hostId.map(id -> "host " + id).orElse("host");
     Labels all = Arguments.labels(spec.commandLine(), "--label", labels);
     Config settings =

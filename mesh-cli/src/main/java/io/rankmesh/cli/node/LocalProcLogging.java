@@ -42,7 +42,9 @@ public final class LocalProcLogging {
     copy(configured, logback);
     LogSettings.limitLevels(logback);
     Appender<ILoggingEvent> stderr = LogSettings.stderr(logback);
-    for (String name : List.of(LogSettings.AKKA, LogSettings.MESH, LogSettings.PROGRESS)) {
+    List<String> names = new ArrayList<>(LogSettings.MESH);
+    names.addAll(List.of(LogSettings.AKKA, LogSettings.PROGRESS));
+    for (String name : names) {
       logback.getLogger(name).addAppender(stderr);
       logback.getLogger(name).setAdditive(false);
     }

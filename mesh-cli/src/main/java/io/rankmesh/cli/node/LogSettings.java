@@ -1,5 +1,6 @@
 package io.rankmesh.cli.node;
 
+import akka.Done;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -16,11 +17,13 @@ import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.spi.FilterReply;
 import ch.qos.logback.core.status.NopStatusListener;
+import java.util.List;
 
 /**
- * Configures the mesh's own programs to log to stderr. {@code -Dmesh.log=DEBUG} shows what the mesh
- * does, {@code -Dmesh.log.akka=INFO} what Akka does. {@code -Dmesh.log.format=json} writes each
- * event as a JSON document.
+ * Configures the mesh's own programs to log to stderr: applications from level INFO, Akka and the
+ * mesh only problems. {@code -Dmesh.log=DEBUG} shows what the mesh does, {@code
+ * -Dmesh.log.akka=INFO} what Akka does. {@code -Dmesh.log.format=json} writes each event as a JSON
+ * document.
  *
  * <p>Code instead of a logback.xml, because parsing the file would take a tenth of a second in each
  * JVM. The logback.xml of an application on the class path applies instead. Akka and the mesh then
@@ -34,8 +37,9 @@ public final class LogSettings extends ContextAwareBase implements Configurator 
   static final String FILE = "logback.xml";
 
   // Names of loggers.
-  static final String AKKA = "akka";
-  static final String MESH = "io.rankmesh.internal";
+  static final String AKKA = Done.class.getPackageName();
+  static final List<String> MESH =
+      List.of("io.rankmesh.internal", "io.rankmesh.agent", "io.rankmesh.system");
   static final String PROGRESS = "io.rankmesh.progress";
 
   // System properties with levels.
@@ -66,7 +70,8 @@ public final class LogSettings extends ContextAwareBase implements Configurator 
       logback.getStatusManager().add(new NopStatusListener());
       Logger root = logback.getLogger(Logger.ROOT_LOGGER_NAME);
       root.addAppender(stderr(logback));
-      root.setLevel(Level.toLevel(System.getProperty(MESH_LEVEL, "WARN")));
+      root.setLevel(Level.toLevel(System.getProperty(MESH_LEVEL, "INFO")));
+      limit(logback, "io.rankmesh", MESH_LEVEL, Level.WARN);
       logback.getLogger(PROGRESS).setLevel(Level.INFO);
     }
     limitLevels(logback);
@@ -84,9 +89,9 @@ public final class LogSettings extends ContextAwareBase implements Configurator 
     logback
         .getLogger("akka.io.TcpListener")
         .setLevel(Level.OFF); // the programs report a port in use
-    limit(logback, "akka.management", AKKA_LEVEL, Level.OFF); // failed probes
+    limit(logback, AKKA + ".management", AKKA_LEVEL, Level.OFF); // failed probes
     limit(logback, AKKA, AKKA_LEVEL, Level.ERROR);
-    limit(logback, MESH, MESH_LEVEL, Level.WARN);
+    MESH.forEach(name -> limit(logback, name, MESH_LEVEL, Level.WARN));
   }
 
   private static void limit(LoggerContext logback, String name, String property, Level limit) {

@@ -50,9 +50,7 @@ abstract class NodeCommand implements Callable<Integer> {
    * @param settings settings from the options of the command
    */
   final int run(String name, NodeConfig node, Config settings, Map<String, Object> defaults) {
-    if (fast) {
-      node.fast();
-    }
+    NodeConfig chosen = fast ? node.withFastFailureDetection() : node;
     if (logFormat == LogSettings.Format.json) {
       System.setProperty(LogSettings.FORMAT, logFormat.name()); // before the first log event
     }
@@ -61,7 +59,7 @@ abstract class NodeCommand implements Callable<Integer> {
             .map(value -> settings.withValue(NodeOptions.PORT, value))
             .orElse(settings);
     try {
-      Config config = withLogFormat(complete(options.load(node, all, defaults)));
+      Config config = withLogFormat(complete(options.load(chosen, all, defaults)));
       return MeshProgram.run(name, config, this::onStarted);
     } catch (IllegalStateException e) {
       throw new IllegalStateException(e.getMessage() + "; see --bind and --port", e);

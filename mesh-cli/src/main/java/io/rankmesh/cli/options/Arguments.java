@@ -3,7 +3,7 @@ package io.rankmesh.cli.options;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.NodeConfig;
-import io.rankmesh.admin.Measure;
+import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.internal.view.Measures;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
@@ -168,7 +168,7 @@ public final class Arguments {
     @Override
     public String convert(String text) {
       try {
-        NodeConfig.detached().discover(text);
+        NodeConfig.detached().withDiscovery(text);
         return text;
       } catch (IllegalArgumentException e) {
         throw new TypeConversionException(e.getMessage());

@@ -96,10 +96,9 @@ public final class NodeOptions {
               + ": other nodes can't use it; give the address of this machine, and to listen on all"
               + " addresses set akka.remote.artery.bind.hostname with --config");
     }
-    findOthers(node, settings);
     tls.warnIfInsecure();
-    return tls.applyTo(node)
-        .address(hostname, settings.getInt(PORT))
+    return tls.applyTo(withOthers(node, settings))
+        .withAddress(hostname, settings.getInt(PORT))
         .over(settings.withFallback(ConfigFactory.defaultApplication()));
   }
 
@@ -143,14 +142,12 @@ public final class NodeOptions {
   }
 
   /** The option for seeds overrides a source in the file. */
-  private void findOthers(NodeConfig node, Config settings) {
+  private NodeConfig withOthers(NodeConfig node, Config settings) {
     List<String> seeds = others.seeds;
     String found = source(settings);
-    if (seeds.isEmpty() && !found.equals(OFF)) {
-      node.discover(found);
-    } else {
-      node.seeds(seeds.isEmpty() ? seedsOf(settings) : seeds);
-    }
+    return seeds.isEmpty() && !found.equals(OFF)
+        ? node.withDiscovery(found)
+        : node.withSeeds(seeds.isEmpty() ? seedsOf(settings) : seeds);
   }
 
   /** Returns the default settings for {@link #load}. */

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +24,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** The options for worlds whose ranks run an external program. */
+/** The options for worlds whose ranks are processes: external programs or JVM procs. */
 public final class ProgramOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
@@ -32,7 +33,7 @@ public final class ProgramOptions {
       names = "--env",
       paramLabel = "NAME[=VALUE]",
       description =
-          "Environment variable for the program. NAME alone passes on the value that it has"
+          "Environment variable for programs and JVM procs. NAME alone passes on the value that it has"
               + " here, which keeps secrets out of `ps`. Repeatable.",
       converter = Variable.class)
   private List<Labels> variables = List.of();
@@ -48,8 +49,8 @@ public final class ProgramOptions {
       names = "--file",
       paramLabel = "PATH",
       description =
-          "File or directory to ship to the hosts. The program then runs in a temporary"
-              + " directory with these files. Repeatable.",
+          "File or directory to ship to the hosts. A program then runs in a temporary"
+              + " directory with these files, and a JVM proc finds them with file(NAME). Repeatable.",
       converter = ExistingFile.class)
   private List<Path> files = List.of();
 
@@ -62,11 +63,32 @@ public final class ProgramOptions {
       converter = ReadyWhen.class)
   private Ready ready = new Ready.Started();
 
-  public boolean isAnySet() {
-    return !variables.isEmpty()
-        || directory.isPresent()
-        || !files.isEmpty()
-        || !(ready instanceof Ready.Started);
+  /** Returns whether an option is set that applies only to external programs. */
+  public boolean needsProgram() {
+    return directory.isPresent() || !(ready instanceof Ready.Started);
+  }
+
+  /** Returns the variables as native strings. */
+  public Map<String, String> variables() {
+    Map<String, String> all = new HashMap<>();
+    variables.forEach(variable -> all.putAll(variable.entries()));
+    return all;
+  }
+
+  public List<Path> files() {
+    return files;
+  }
+
+  /** Returns the specification with the files and variables. */
+  public WorldSpec addTo(WorldSpec spec) {
+    WorldSpec result = spec;
+    for (Path file : files) {
+      result = result.withFile(file);
+    }
+    for (Map.Entry<String, String> variable : variables().entrySet()) {
+      result = result.withVariable(toPortable(variable.getKey()), toPortable(variable.getValue()));
+    }
+    return result;
   }
 
   /** Throws a ParameterException if the options can't be combined. */
@@ -84,24 +106,18 @@ public final class ProgramOptions {
    * @param hasInput whether rank 0 receives standard input
    */
   public WorldSpec addTo(WorldSpec spec, String program, List<String> arguments, boolean hasInput) {
-    return spec.environment(environment(program, arguments).hasInput(hasInput))
-        .code(files.toArray(Path[]::new));
+    return addTo(spec.withEnvironment(environment(program, arguments).withInput(hasInput)));
   }
 
   private Exec environment(String program, List<String> arguments) {
     Path current = currentDirectory();
     Exec exec =
         new Exec(toPortable(program), arguments.stream().map(NativeText::toPortable).toList())
-            .variable("PWD", toPortable(current.toString()))
-            .ready(ready);
-    for (Labels variable : variables) {
-      for (Map.Entry<String, String> entry : variable.entries().entrySet()) {
-        exec = exec.variable(toPortable(entry.getKey()), toPortable(entry.getValue()));
-      }
-    }
+            .withVariable("PWD", toPortable(current.toString()))
+            .withReady(ready);
     return directory
         .map(path -> toPortable(current.resolve(path).toString()))
-        .map(exec::directory)
+        .map(exec::withDirectory)
         .orElse(exec);
   }
 

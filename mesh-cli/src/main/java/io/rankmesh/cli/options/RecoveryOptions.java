@@ -86,6 +86,8 @@ public final class RecoveryOptions {
     Config client = settings.get();
     int max = maxRestarts.orElse(client.getInt("max-restarts"));
     Duration window = restartWindow.orElse(client.getDuration("restart-window"));
-    return recovery == Recovery.RESPAWN ? spec.respawn(max, window) : spec.restartAll(max, window);
+    return recovery == Recovery.RESPAWN
+        ? spec.withRespawn(max, window)
+        : spec.withRestartAll(max, window);
   }
 }

@@ -42,7 +42,9 @@ public final class TlsOptions {
    * @throws IllegalArgumentException if the keys can't be used
    */
   public NodeConfig applyTo(NodeConfig node) {
-    return insecure ? node.insecure() : directory.map(TlsKeys::in).map(node::tls).orElse(node);
+    return insecure
+        ? node.withoutTls()
+        : directory.map(TlsKeys::in).map(node::withTls).orElse(node);
   }
 
   /** Returns settings that include the options, for another JVM. */

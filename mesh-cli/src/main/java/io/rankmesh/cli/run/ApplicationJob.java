@@ -17,6 +17,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,13 +31,10 @@ import java.util.stream.Stream;
  * the command, such as Ctrl-C, reaches it only once.
  */
 final class ApplicationJob implements Job {
-  /** The driver inherits these variables, so it must not get their options a second time. */
-  private static final List<String> OPTION_VARIABLES =
-      List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
-
   private final Application application;
   private final List<String> arguments;
   private final Map<String, String> settings;
+  private final Map<String, String> variables = new HashMap<>(UserEnvironment.forJvms());
   private final Optional<DebugSession> debug;
   private final Messages messages;
   private Optional<Path> optionsFile = Optional.empty();
@@ -45,16 +43,19 @@ final class ApplicationJob implements Job {
 
   /**
    * @param settings system properties of the driver
+   * @param variables additional environment variables of the driver
    */
   ApplicationJob(
       Application application,
       List<String> arguments,
       Map<String, String> settings,
+      Map<String, String> variables,
       Optional<DebugSession> debug,
       Messages messages) {
     this.application = application;
     this.arguments = arguments;
     this.settings = settings;
+    this.variables.putAll(variables);
     this.debug = debug;
     this.messages = messages;
   }
@@ -69,10 +70,7 @@ final class ApplicationJob implements Job {
     command.add(application.mainClass());
     command.addAll(arguments);
     driver =
-        Optional.of(
-            ShellCommand.builder(command, UserEnvironment.forJvms(), Optional.empty())
-                .inheritIO()
-                .start());
+        Optional.of(ShellCommand.builder(command, variables, Optional.empty()).inheritIO().start());
     debug.ifPresent(session -> session.onDriverStarted(messages));
   }
 
@@ -80,7 +78,7 @@ final class ApplicationJob implements Job {
   private static List<String> jvmOptions() {
     List<String> options =
         new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
-    for (String variable : OPTION_VARIABLES) {
+    for (String variable : UserEnvironment.JVM_OPTIONS) { // the driver inherits these
       Stream.of(System.getenv().getOrDefault(variable, "").split("\\s+")).forEach(options::remove);
     }
     options.removeIf(option -> option.startsWith("-Xss")); // main methods expect the usual stack

@@ -2,7 +2,7 @@ package io.rankmesh.cli.run;
 
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.cli.application.Application;
-import io.rankmesh.cli.application.ClassPath;
+import io.rankmesh.cli.application.ApplicationLoader;
 import io.rankmesh.cli.application.Examples;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.TlsOptions;
@@ -14,6 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Runs the word count example on a new mesh on this machine.",
       "Counts the words in all text files under PATH, like `wc -w` in the C locale. Skips"
-          + " symbolic links, .git directories and binary files."
+          + " symbolic links, binary files, and directories named .git or target."
     })
 public final class DemoCommand implements Callable<Integer> {
   @Parameters(
@@ -56,10 +57,10 @@ public final class DemoCommand implements Callable<Integer> {
 
   @Option(
       names = "--procs",
-      paramLabel = "local|jvm",
-      defaultValue = "jvm",
+      paramLabel = "local|shared|jvm",
+      defaultValue = "shared",
       description =
-          "Run each proc inside its host's JVM (local) or in its own (jvm). Default: jvm.")
+          "Run the procs inside their host's JVM (local), in one more JVM on each host (shared), or each in its own (jvm). Default: shared.")
   private WorldCreateCommand.Procs procs;
 
   @Option(
@@ -81,22 +82,25 @@ public final class DemoCommand implements Callable<Integer> {
     List<String> arguments =
         new ArrayList<>(
             List.of(existing(path).toString(), "--shape=host=" + hosts + ",slot=" + slots));
-    if (procs == WorldCreateCommand.Procs.local) {
-      arguments.add("--local");
-    }
+    arguments.add("--procs=" + procs);
     if (json) {
       arguments.add("--json");
     }
     tls.warnIfInsecure();
     Application wordCount = Examples.wordCount();
-    ClassPath.add(wordCount.classPath());
+    ApplicationLoader.add(wordCount.classPath());
     JobWorlds worlds =
         JobWorlds.withNewId(ConfigFactory.load().getDuration("mesh.client.grace-period"));
     OutputPrinter printer = output.open();
     printer.hostsShareStreams();
     Job job =
         new ApplicationJob(
-            wordCount, arguments, worlds.driverSettings(), Optional.empty(), Messages.of(printer));
+            wordCount,
+            arguments,
+            worlds.driverSettings(),
+            Map.of(),
+            Optional.empty(),
+            Messages.of(printer));
     RunMesh mesh =
         new OwnMesh(Optional.of(hosts), port, ConfigFactory.empty(), tls, printer::report);
     return new Run(job, worlds, printer).execute(mesh, Optional.empty());

@@ -43,7 +43,11 @@ record JobWorlds(String id, Duration gracePeriod) {
 
   /** Makes a world part of the job. */
   WorldSpec include(WorldSpec world) {
-    return world.label(LABEL, id).outputReader(id).gracePeriod(gracePeriod).stopWithCreator();
+    return world
+        .withLabel(LABEL, id)
+        .withOutputReader(id)
+        .withGracePeriod(gracePeriod)
+        .withStopOnCreatorExit();
   }
 
   /** Returns the settings that have the effect of {@link #include} on all worlds of a driver. */

@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.cli.application.Application;
-import io.rankmesh.cli.application.ClassPath;
+import io.rankmesh.cli.application.ApplicationLoader;
 import io.rankmesh.cli.node.LocalProcLogging;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.HttpOptions;
@@ -40,7 +40,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Runs a program on a mesh.",
       "%nAPP is a Java application that calls Mesh.connect(): a jar, a directory of"
-          + " classes, or a Maven or Gradle project, which is compiled first. A jar may contain its"
+          + " classes, or a .java file or a Maven or Gradle project, which is compiled first."
+          + " A jar may contain its"
           + " libraries, list them in its manifest, or be a Spring Boot jar. If the mesh has"
           + " another version of a library, that is used, with a warning.",
       "%nPROGRAM, after --, is any executable. It runs once per rank, with torchrun's"
@@ -60,6 +61,7 @@ import picocli.CommandLine.Spec;
       "%nSIGTERM, SIGHUP and Ctrl-C stop the job with one SIGTERM, and a second Ctrl-C kills it."
           + " SIGUSR1 and SIGUSR2 are forwarded.",
       "%nExamples:",
+      "  mesh run --file model.onnx Job.java",
       "  mesh run my-app.jar --epochs 8",
       "  mesh run --shape host=2,slot=4 -- python3 train.py"
     })
@@ -177,29 +179,38 @@ public final class RunCommand implements Callable<Integer> {
   }
 
   private int runApplication(Config settings, boolean isShared) throws Exception {
-    if (shape.isPresent() || stdin || programOptions.isAnySet()) {
+    if (shape.isPresent() || stdin || programOptions.needsProgram()) {
       throw invalid(
-          "--shape, --env, --dir, --file, --ready and --stdin are for programs after --: "
+          "--shape, --dir, --ready and --stdin are for programs after --: "
               + MeshCommands.DEFAULTS.line("run", "--shape", "slot=4", "--", program));
     }
     Application application = Application.of(Path.of(program), mainClass);
     Map<String, String> properties = new HashMap<>();
     if (isShared) {
-      for (int i = 0; i < application.classPath().size(); i++) {
-        properties.put("mesh.client.code." + i, application.classPath().get(i).toString());
-      }
+      putList(properties, "mesh.client.code", application.classPath());
     } else {
       properties.put("mesh.client.advanced.own-mesh", "on");
-      ClassPath.add(application.classPath());
+      ApplicationLoader.add(application.classPath());
       LocalProcLogging.configure(Thread.currentThread().getContextClassLoader());
     }
+    Map<String, String> variables = programOptions.variables();
+    putList(properties, "mesh.client.variables", List.copyOf(variables.keySet()));
+    putList(properties, "mesh.client.files", programOptions.files());
     node.path().ifPresent(file -> properties.put("mesh.program.config", file.toString()));
     JobWorlds worlds = worlds(settings);
     properties.putAll(worlds.driverSettings());
     OutputPrinter printer = output.open();
     application.hiddenLibraries().ifPresent(warning -> printer.report("warning: " + warning));
-    Job job = new ApplicationJob(application, arguments, properties, debug, Messages.of(printer));
+    Job job =
+        new ApplicationJob(
+            application, arguments, properties, variables, debug, Messages.of(printer));
     return new Run(job, worlds, printer).execute(mesh(settings, printer), timeLimit);
+  }
+
+  private static void putList(Map<String, String> properties, String key, List<?> values) {
+    for (int i = 0; i < values.size(); i++) {
+      properties.put(key + "." + i, values.get(i).toString());
+    }
   }
 
   private int runProgram(Config settings, boolean isShared) throws Exception {
@@ -209,7 +220,7 @@ public final class RunCommand implements Callable<Integer> {
     }
     JobWorlds worlds = worlds(settings);
     String name = ProgramJob.worldName(program, arguments) + (isShared ? "-" + worlds.id() : "");
-    WorldSpec ranks = WorldSpec.named(name).shape(shape.orElse(Shape.parse("slot=1")));
+    WorldSpec ranks = WorldSpec.named(name).withShape(shape.orElse(Shape.parse("slot=1")));
     ranks = programOptions.addTo(worlds.include(ranks), program, arguments, stdin);
     ranks = recovery.addTo(ranks, () -> client(settings));
     OutputPrinter printer = output.open();

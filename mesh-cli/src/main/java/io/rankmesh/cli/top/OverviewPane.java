@@ -1,6 +1,6 @@
 package io.rankmesh.cli.top;
 
-import io.rankmesh.admin.Measure;
+import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.internal.view.HostView;
 import io.rankmesh.internal.view.Overview;
 import io.rankmesh.internal.view.OverviewText;

@@ -1,8 +1,8 @@
 package io.rankmesh.cli.top;
 
 import io.rankmesh.Mesh;
-import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;

@@ -5,13 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.rankmesh.EventSubscription;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
-import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.cli.client.Await;
+import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.internal.view.MeshReading;
 import io.rankmesh.internal.view.Overview;
 import io.rankmesh.internal.view.OverviewReader;
-import io.rankmesh.protocol.time.WallClock;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -34,6 +34,9 @@ final class TopSession {
   /** Minimum time between two requests, for worlds with thousands of events. */
   private static final long PAUSE_MS = 200;
 
+  /** The screen is marked as out of date when a reply has taken this long. */
+  private static final long LATE_MS = 5000;
+
   private final FullScreen screen;
   private final SnapshotFilter worlds;
   private final ToIntFunction<List<String>> commands;
@@ -41,10 +44,9 @@ final class TopSession {
   private final CountDownLatch closed = new CountDownLatch(1);
 
   TopSession(FullScreen screen, SnapshotFilter worlds, ToIntFunction<List<String>> commands) {
-    this.commands = commands;
-
     this.screen = screen;
     this.worlds = worlds;
+    this.commands = commands;
   }
 
   /**
@@ -104,8 +106,9 @@ final class TopSession {
       CompletableFuture<?> terminated = events.whenTerminated();
       while (!isClosedWithin(PAUSE_MS)) {
         changes.drainPermits();
-        if (!(Await.value(CompletableFuture.anyOf(reader.read(), terminated))
-            instanceof MeshReading state)) {
+        CompletableFuture<?> reply = CompletableFuture.anyOf(reader.read(), terminated);
+        showIfLate(reply, view);
+        if (!(Await.value(reply) instanceof MeshReading state)) {
           throw new MeshException("the mesh has stopped");
         }
         Overview overview = Overview.of(state, Measure.CPU);
@@ -113,6 +116,16 @@ final class TopSession {
         awaitChange();
       }
     }
+  }
+
+  private void showIfLate(CompletableFuture<?> reply, TopView view) {
+    CompletableFuture.delayedExecutor(LATE_MS, TimeUnit.MILLISECONDS, screen::post)
+        .execute(
+            () -> {
+              if (!reply.isDone()) {
+                view.showNoReply("waiting for the control plane");
+              }
+            });
   }
 
   private void awaitChange() {

@@ -15,9 +15,9 @@ import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.ProgramOptions;
 import io.rankmesh.cli.options.RecoveryOptions;
+import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.internal.view.TextRenderer;
 import io.rankmesh.internal.view.WorldDetails;
-import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
@@ -55,6 +55,7 @@ public final class WorldCreateCommand extends MeshCommand {
   /** Where procs run. */
   public enum Procs {
     local,
+    shared,
     jvm
   }
 
@@ -79,9 +80,9 @@ public final class WorldCreateCommand extends MeshCommand {
 
   @Option(
       names = "--procs",
-      paramLabel = "local|jvm",
+      paramLabel = "local|shared|jvm",
       description =
-          "Run each proc inside its host's JVM (local) or in its own (jvm). Default: local.")
+          "Run the procs inside their host's JVM (local), in one more JVM on each host (shared), or each in its own (jvm). Default: local.")
   private Optional<Procs> procs = Optional.empty();
 
   @Option(
@@ -146,8 +147,12 @@ public final class WorldCreateCommand extends MeshCommand {
     if (program.isEmpty() && !arguments.isEmpty()) {
       throw invalid("--arg requires --exec");
     }
-    if (program.isEmpty() && programOptions.isAnySet()) {
-      throw invalid("--env, --dir, --file and --ready require --exec");
+    if (program.isEmpty() && programOptions.needsProgram()) {
+      throw invalid("--dir and --ready require --exec");
+    }
+    boolean isLocal = program.isEmpty() && procs.orElse(Procs.local) == Procs.local;
+    if (isLocal && !(programOptions.files().isEmpty() && programOptions.variables().isEmpty())) {
+      throw invalid("--env and --file require --exec, --procs shared or --procs jvm");
     }
     recovery.check();
     programOptions.check();
@@ -171,17 +176,17 @@ public final class WorldCreateCommand extends MeshCommand {
   }
 
   private WorldSpec spec(Config client) {
-    WorldSpec spec = environment(WorldSpec.named(world.name()).shape(shape));
-    spec = timeout.map(spec::within).orElse(spec);
-    spec = grace.map(spec::gracePeriod).orElse(spec);
+    WorldSpec spec = environment(WorldSpec.named(world.name()).withShape(shape));
+    spec = timeout.map(spec::withTimeout).orElse(spec);
+    spec = grace.map(spec::withGracePeriod).orElse(spec);
     for (Map.Entry<String, String> label : labels("--label", labels).entries().entrySet()) {
-      spec = spec.label(label.getKey(), label.getValue());
+      spec = spec.withLabel(label.getKey(), label.getValue());
     }
     for (Map.Entry<String, String> label :
         labels("--proc-label", procLabels).entries().entrySet()) {
-      spec = spec.procLabel(label.getKey(), label.getValue());
+      spec = spec.withProcLabel(label.getKey(), label.getValue());
     }
-    spec = procsPerHost.map(spec::procsPerHost).orElse(spec);
+    spec = procsPerHost.map(spec::withProcsPerHost).orElse(spec);
     return recovery.addTo(spec, () -> client);
   }
 
@@ -189,7 +194,11 @@ public final class WorldCreateCommand extends MeshCommand {
     if (program.isPresent()) {
       return programOptions.addTo(spec, program.get(), arguments, false);
     }
-    return procs.equals(Optional.of(Procs.jvm)) ? spec.jvm() : spec.local();
+    return switch (procs.orElse(Procs.local)) {
+      case local -> spec.withLocalProcs();
+      case shared -> programOptions.addTo(spec.withSharedJvms());
+      case jvm -> programOptions.addTo(spec.withJvmProcs());
+    };
   }
 
   private void create(Mesh mesh, WorldSpec spec) {

@@ -9,9 +9,6 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +42,21 @@ class ApplicationTest {
 
     assertThat(Application.of(directory, Optional.empty()).mainClass())
         .isEqualTo(First.class.getName());
+  }
+
+  @Test
+  @DisplayName("SY-13: a source file is compiled against the mesh's libraries")
+  void compilesASourceFile() throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("Job.java"),
+            "class Job { io.rankmesh.Mesh mesh; public static void main(String[] args) {} }");
+
+    Application application = Application.of(file, Optional.empty());
+
+    assertThat(application.mainClass()).isEqualTo("Job");
+    assertThat(application.classPath().get(0).resolve("Job.class")).exists();
+    assertThat(directory).isDirectoryNotContaining("glob:**.class");
   }
 
   @Test
@@ -210,18 +222,6 @@ class ApplicationTest {
     assertThat(run(application)).endsWith("/needed.jar").doesNotContain(directory.toString());
     assertThat(application.classPath()).hasSize(2).doesNotContain(jar);
     assertThat(ClassPath.parse(List.of(jar.toString()))).isEqualTo(application.classPath());
-  }
-
-  @Test
-  void deletesUnpackedFilesThatWereNotUsedForAMonth() throws IOException {
-    Path used = jar("1a2b/used.jar", Map.of(), Map.of());
-    Path old = jar("3c4d/old.jar", Map.of(), Map.of());
-    Files.setLastModifiedTime(old, FileTime.from(Instant.now().minus(Duration.ofDays(31))));
-
-    ApplicationJar.deleteOld(directory);
-
-    assertThat(used).exists();
-    assertThat(old.getParent()).doesNotExist();
   }
 
   @Test

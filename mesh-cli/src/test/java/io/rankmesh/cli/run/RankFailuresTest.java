@@ -6,14 +6,14 @@ import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.ProcTermination;
-import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.ShutdownReport.ProcTermination;
+import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.internal.rootcause.RootCauses;
-import io.rankmesh.topology.Incarnation;
-import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class RankFailuresTest {
   private static final WorldId TRAIN = new WorldId("train");
   private static final WorldSpec SPEC =
-      WorldSpec.named("train").shape("slot=3").program("train.sh");
+      WorldSpec.named("train").withShape("slot=3").withProgram("train.sh");
 
   private final List<String> said = new ArrayList<>();
   private final List<Runnable> later = new ArrayList<>();
@@ -139,7 +139,7 @@ class RankFailuresTest {
 
   @Test
   void reportsAJointRestartOnce() {
-    RankFailures failures = new RankFailures(SPEC.restartAll(), false, said::add, later::add);
+    RankFailures failures = new RankFailures(SPEC.withRestartAll(), false, said::add, later::add);
     String node = "akka://mesh@10.0.0.1:1";
     ProcAddress agent = new ProcAddress(node + "/system/mesh-proc#1");
 

@@ -1,10 +1,11 @@
 package io.rankmesh.internal.ask;
 
+import akka.actor.typed.ActorRef;
 import io.rankmesh.Gathered;
 import io.rankmesh.MeshException;
 import io.rankmesh.Reply;
 import io.rankmesh.StopReport;
-import io.rankmesh.actor.FailureKind;
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.Status;
 import io.rankmesh.actor.StatusMesh;
 import io.rankmesh.internal.client.ClientSettings;
@@ -12,13 +13,15 @@ import io.rankmesh.internal.client.Placement;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.proc.core.ActorLedger;
-import io.rankmesh.protocol.Timeouts;
-import io.rankmesh.protocol.proc.GspawnResult;
-import io.rankmesh.protocol.proc.IntrospectMessage;
-import io.rankmesh.protocol.proc.IntrospectReply;
+import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
+import io.rankmesh.protocol.proc.MeshAgentMessage.GspawnResult;
+import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.proc.StopActorResult;
+import io.rankmesh.protocol.proc.ResourceMessage;
+import io.rankmesh.protocol.proc.ResourceMessage.RankStatus;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceState;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Slice;
@@ -31,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -120,7 +124,8 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
   }
 
   private static boolean isSilent(Reply<?> reply) {
-    return reply instanceof Reply.Failure<?> failure && failure.kind() == FailureKind.NO_REPLY;
+    return reply instanceof Reply.Failure<?> failure
+        && failure.cause() instanceof FailureCause.NoReply;
   }
 
   private CompletableFuture<Gathered<StopReport.Outcome>> stop(
@@ -141,7 +146,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
 
   private static Reply<StopReport.Outcome> outcome(Reply<StopActorResult> reply) {
     if (reply instanceof Reply.Failure<StopActorResult> failure) {
-      return new Reply.Failure<>(failure.kind(), failure.rank(), failure.cause());
+      return new Reply.Failure<>(failure.rank(), failure.cause(), failure.message());
     }
     StopActorResult result = ((Reply.Value<StopActorResult>) reply).value();
     if (result instanceof StopActorResult.Timeout) {
@@ -168,47 +173,49 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
 
   /** Returns the status of the actor according to the agents of these ranks, in rank order. */
   public CompletableFuture<StatusMesh> status(IntStream ranks) {
-    Duration timeout = world.settings().inspectTimeout();
-    return known(ranks)
+    return query(ranks, RankStatus.class, ResourceMessage.GetRankStatus::new)
         .thenApply(
-            known -> {
+            replies -> {
               List<Status> all = new ArrayList<>();
-              known.forEach((actor, reply) -> all.add(status(actor, reply, timeout)));
+              replies.forEach((actor, reply) -> all.add(status(actor, reply)));
               return new StatusMesh(ValueMesh.of(all.size(), all::get));
             });
   }
 
-  /** Returns what the agents of these ranks know about the actor, in rank order. */
-  CompletableFuture<Map<ActorId, Reply<IntrospectReply>>> known(IntStream ranks) {
+  /** Returns the state of the actor according to the agents of these ranks, in rank order. */
+  CompletableFuture<Map<ActorId, Reply<ResourceState>>> states(IntStream ranks) {
+    return query(ranks, ResourceState.class, ResourceMessage.GetState::new);
+  }
+
+  private <R> CompletableFuture<Map<ActorId, Reply<R>>> query(
+      IntStream ranks, Class<R> replies, BiFunction<ResourceName, ActorRef<R>, ProcMessage> query) {
     Recipients agents = agents(world, ranks);
-    AskMessages<ProcMessage, IntrospectReply> query =
-        new AskMessages.OfEach<>(
-            IntrospectReply.class,
-            (i, replyTo) -> new IntrospectMessage.Query(agents.proc(i).actor(name, 0), replyTo));
-    return ask(agents, query, world.settings().inspectTimeout())
+    ResourceName resource = new ResourceName(name);
+    return ask(
+            agents,
+            new AskMessages.OfAll<>(replies, replyTo -> query.apply(resource, replyTo)),
+            world.settings().inspectTimeout())
         .thenApply(
             gathered -> {
-              Map<ActorId, Reply<IntrospectReply>> known = new LinkedHashMap<>();
+              Map<ActorId, Reply<R>> byActor = new LinkedHashMap<>();
               for (int i = 0; i < agents.size(); i++) {
-                known.put(agents.proc(i).actor(name, 0), gathered.replies().get(i));
+                byActor.put(agents.proc(i).actor(name, 0), gathered.replies().get(i));
               }
-              return known;
+              return byActor;
             });
   }
 
-  private static Status status(ActorId actor, Reply<IntrospectReply> known, Duration timeout) {
-    if (known instanceof Reply.Failure<IntrospectReply> failure) {
-      return failure.kind() == FailureKind.NO_REPLY
-          ? new Status.Timeout(timeout)
-          : new Status.Failed(failure.cause());
+  private Status status(ActorId actor, Reply<RankStatus> reply) {
+    if (reply instanceof Reply.Failure<RankStatus> failure) {
+      return failure.cause() instanceof FailureCause.NoReply
+          ? new Status.Timeout(world.settings().inspectTimeout())
+          : new Status.Failed(failure.message());
     }
-    if (((Reply.Value<IntrospectReply>) known).value() instanceof IntrospectReply.ActorNode node) {
-      Status status = node.info().status();
-      return status instanceof Status.Failed failed
-          ? new Status.Failed(failed.reason() + " in " + actor)
-          : status;
-    }
-    return new Status.NotExist();
+    var runs = ((Reply.Value<RankStatus>) reply).value().overlay().runs();
+    Status status = runs.isEmpty() ? new Status.NotExist() : runs.get(0).value();
+    return status instanceof Status.Failed failed
+        ? new Status.Failed(failed.reason() + " in " + actor)
+        : status;
   }
 
   private <R> CompletableFuture<Gathered<R>> ask(

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.ask;
 
-import io.rankmesh.protocol.Timeouts;
+import io.rankmesh.internal.protocol.Timeouts;
 import java.time.Duration;
 
 /**

@@ -1,19 +1,18 @@
 package io.rankmesh.internal.ask;
 
 import io.rankmesh.Reply;
-import io.rankmesh.actor.FailureKind;
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.Status;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.client.WorldClient;
-import io.rankmesh.protocol.proc.IntrospectReply;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceState;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -65,44 +64,38 @@ record FailureDiagnosis(WorldClient world, Recipients recipients) {
    * client, but the first query may be ahead of the notification in its mailbox. After the first
    * reply the agent has processed the notification.
    */
-  private CompletionStage<Map<ActorId, Reply<IntrospectReply>>> queryAgents(int[] failed) {
+  private CompletionStage<Map<ActorId, Reply<ResourceState>>> queryAgents(int[] failed) {
     ActorCalls agents = new ActorCalls(world, recipients.group().actor());
     int[] ranks = IntStream.of(failed).map(i -> recipients.ranks()[i]).toArray();
     return agents
-        .known(IntStream.of(ranks))
-        .thenCompose(first -> agents.known(IntStream.of(ranks)));
+        .states(IntStream.of(ranks))
+        .thenCompose(first -> agents.states(IntStream.of(ranks)));
   }
 
   private <R> Map<Integer, Reply.Failure<R>> explained(
       SortedMap<Integer, Reply.Failure<R>> unexplained,
       int[] failed,
       Map<ProcId, ProcHealth> dead,
-      Map<ActorId, Reply<IntrospectReply>> agents) {
+      Map<ActorId, Reply<ResourceState>> agents) {
     Map<Integer, Reply.Failure<R>> explained = new HashMap<>();
     for (int position : failed) {
       ActorId member = recipients.group().member(recipients.ranks()[position]);
       Reply.Failure<R> failure = unexplained.get(position);
       ProcHealth health = dead.get(member.owner());
       if (health != null) {
-        String effect = "\n  so " + failure.cause();
-        String cause = "proc " + member.owner() + " " + health + effect;
-        FailureKind kind =
-            health instanceof ProcHealth.Unreachable ? failure.kind() : FailureKind.PROC_LOST;
-        explained.put(position, new Reply.Failure<>(kind, failure.rank(), cause));
-      } else {
-        failureOf(member, agents.get(member))
-            .map(cause -> new Reply.Failure<R>(FailureKind.ACTOR_TERMINATED, failure.rank(), cause))
-            .ifPresent(precise -> explained.put(position, precise));
+        String effect = "\n  so " + failure.message();
+        String message = "proc " + member.owner() + " " + health + effect;
+        FailureCause cause =
+            health instanceof ProcHealth.Unreachable
+                ? failure.cause()
+                : health.loss(member.owner());
+        explained.put(position, new Reply.Failure<>(failure.rank(), cause, message));
+      } else if (agents.get(member) instanceof Reply.Value<ResourceState> state
+          && state.value().status() instanceof Status.Failed crash) {
+        FailureCause cause = new FailureCause.ActorTerminated("failed: " + crash.reason());
+        explained.put(position, new Reply.Failure<>(failure.rank(), cause, member + ": " + cause));
       }
     }
     return explained;
-  }
-
-  private static Optional<String> failureOf(ActorId member, Reply<IntrospectReply> fromAgent) {
-    return fromAgent instanceof Reply.Value<IntrospectReply> value
-            && value.value() instanceof IntrospectReply.ActorNode node
-            && node.info().status() instanceof Status.Failed failed
-        ? Optional.of(member + ": failed: " + failed.reason())
-        : Optional.empty();
   }
 }

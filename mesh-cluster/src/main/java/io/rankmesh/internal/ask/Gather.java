@@ -5,16 +5,20 @@ import akka.actor.typed.ActorSystem;
 import io.rankmesh.Reply;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent.ProcLost;
-import io.rankmesh.internal.cast.ReplyRefs;
-import io.rankmesh.internal.cast.SentCast;
 import io.rankmesh.internal.client.Losses;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.protocol.cast.Replies;
-import io.rankmesh.protocol.time.AwakeClock;
-import io.rankmesh.protocol.wire.PayloadCodec;
+import io.rankmesh.internal.messaging.ReplyRefs;
+import io.rankmesh.internal.messaging.Router;
+import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.internal.wire.PayloadCodec;
+import io.rankmesh.protocol.routing.AskFailure;
+import io.rankmesh.protocol.routing.MessageEnvelope;
+import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
+import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
 import java.util.List;
@@ -25,16 +29,18 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
  * Sends one request to many recipients. Completes when each recipient has replied, been lost or
- * timed out. Nodes report the replies and terminations of their own members; the {@link WorldWatch}
- * reports lost procs.
+ * timed out. Nodes report their members that will not reply; the {@link WorldWatch} reports lost
+ * procs.
  *
  * <p>This is not an actor, because starting, watching and stopping one takes more messages than a
- * small request does. Events are handled one at a time and in order, as a chain of tasks: on the
- * default dispatcher, or on {@code mesh.serialization-dispatcher} if they contain large replies.
+ * small request does. Events are handled one at a time and in order, from a queue: on the default
+ * dispatcher, or on {@code mesh.serialization-dispatcher} if they contain large replies.
  */
 public final class Gather<R> implements Losses.Listener {
   /** Size from which deserializing and combining replies would delay other actors. */
@@ -46,10 +52,9 @@ public final class Gather<R> implements Losses.Listener {
   private final Recipients recipients;
   private final CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> settled;
   private final Queue<Cancellable> timers = new ConcurrentLinkedQueue<>();
-  private final CompletableFuture<Void> started = new CompletableFuture<>();
-  private CompletableFuture<Void> lastTask = started; // guarded by this
-  private Deadlines deadlines; // set before the first task
-  private long transferBytes; // likewise
+  private final Queue<Event> events = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger unhandled = new AtomicInteger(1); // one more until it has started
+  private Deadlines deadlines; // set before the first event is handled
   private boolean isAwaitingCauses;
 
   /**
@@ -74,6 +79,8 @@ public final class Gather<R> implements Losses.Listener {
    * @param lateReports how long replies and causes may arrive after a loss is known
    */
   record Timing(LongSupplier clock, Duration lateReports) {}
+
+  private record Event(Runnable change, boolean isLarge) {}
 
   /** Creates a gather that completes {@code settled} with the failures whose cause is unknown. */
   Gather(
@@ -122,7 +129,9 @@ public final class Gather<R> implements Losses.Listener {
       } else {
         send(request, world.losses());
       }
-      started.complete(null);
+      if (unhandled.decrementAndGet() > 0) {
+        handleLater(false);
+      }
     } catch (RuntimeException | Error e) { // such as an OutOfMemoryError for a large request
       settled.completeExceptionally(e);
     }
@@ -134,45 +143,58 @@ public final class Gather<R> implements Losses.Listener {
     if (!state.hasAllProcs() || state.isComplete()) {
       enqueue(state::failAbsent);
     }
-    refs.open(id, this::onMessage);
+    Consumer<Object> handler = this::onMessage;
+    refs.open(id, handler);
     losses.add(this);
     settled.whenComplete(
         (failures, error) -> {
-          refs.close(id);
+          refs.close(id, handler);
           losses.remove(this);
           timers.forEach(Cancellable::cancel);
         });
-    request.messages().send(new AskMessages.Sender<>(system, request, id, this::onSent));
+    Router router = Router.get(system);
+    AskMessages.Prepared messages =
+        request.messages().prepare(new AskMessages.Caller(router, refs, recipients, id));
+    long bytes = messages.cast().transferBytes();
+    Duration timeout = request.timeout().forSize(bytes);
     long now = timing.clock().getAsLong();
-    deadlines =
-        new Deadlines(
-            request.timeout().forSize(transferBytes),
-            request.idleTimeout().forSize(transferBytes),
-            now);
+    deadlines = new Deadlines(timeout, request.idleTimeout().forSize(bytes), now);
+    ReplyAddress replyTo =
+        new ReplyAddress(
+            router.links().self(), id, messages.slot(), timeout, request.timeout().isLongRunning());
+    messages
+        .cast()
+        .send(
+            request.caller().orElse(Router.CLIENT),
+            Optional.of(replyTo),
+            returned -> onReturned(refs, id, returned));
     checkDeadlinesAfter(deadlines.remaining(now));
   }
 
-  private void onSent(SentCast requests) {
-    transferBytes = requests.transferBytes();
+  /**
+   * A request may wait in a mailbox long after the ask has ended, and must not keep its replies.
+   */
+  private static void onReturned(ReplyRefs refs, String id, ReturnedMessage request) {
+    int rank = request.destination().owner().owner().rank().value();
+    refs.ref(id).tell(AskFailure.undeliverable(rank, request.cause()));
   }
 
   private void onMessage(Object message) {
-    if (message instanceof Replies replies) {
-      enqueue(() -> onReplies(replies), executorFor(replies));
-
+    if (message instanceof MessageEnvelope reply) {
+      Payload payload = reply.body().payload().orElseThrow();
+      int rank = reply.sender().owner().rank().value();
+      enqueue(
+          new Event(
+              () -> onResult(() -> state.onReply(rank, payload)), payload.size() >= LARGE_BYTES));
+    } else if (message instanceof AskFailure failure) {
+      enqueue(() -> onResult(() -> state.onFailure(failure)));
     } else {
       system.log().debug("ignored a reply from an unknown sender: {}", message.getClass());
     }
   }
 
-  private Executor executorFor(Replies replies) {
-    return replies.sizeBytes() < LARGE_BYTES
-        ? system.executionContext()
-        : system.dispatchers().lookup(Links.SERIALIZATION_DISPATCHER);
-  }
-
-  private void onReplies(Replies replies) {
-    state.onReplies(replies);
+  private void onResult(Runnable record) {
+    record.run();
     deadlines.onReply(timing.clock().getAsLong());
     if (state.hasHeldBack() && !isAwaitingCauses) {
       isAwaitingCauses = true;
@@ -242,11 +264,32 @@ public final class Gather<R> implements Losses.Listener {
   }
 
   private void enqueue(Runnable change) {
-    enqueue(change, system.executionContext());
+    enqueue(new Event(change, false));
   }
 
-  private synchronized void enqueue(Runnable change, Executor executor) {
-    lastTask = lastTask.thenRunAsync(() -> apply(change), executor);
+  private void enqueue(Event event) {
+    events.add(event);
+    if (unhandled.getAndIncrement() == 0) {
+      handleLater(event.isLarge());
+    }
+  }
+
+  private void handleLater(boolean mayBeLarge) {
+    Executor executor =
+        mayBeLarge
+            ? system.dispatchers().lookup(Links.SERIALIZATION_DISPATCHER)
+            : system.executionContext();
+    executor.execute(() -> handle(mayBeLarge));
+  }
+
+  private void handle(boolean mayBeLarge) {
+    do {
+      if (events.element().isLarge() && !mayBeLarge) {
+        handleLater(true);
+        return;
+      }
+      apply(events.remove().change());
+    } while (unhandled.decrementAndGet() > 0);
   }
 
   /**

@@ -1,14 +1,12 @@
 package io.rankmesh.internal.ask;
 
 import io.rankmesh.Reply;
-import io.rankmesh.actor.FailureKind;
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.internal.cast.NodeMembers;
 import io.rankmesh.internal.client.TerminationCause;
-import io.rankmesh.protocol.cast.Replies;
-import io.rankmesh.protocol.cast.Replies.Failure;
-import io.rankmesh.protocol.cast.Replies.Piece;
-import io.rankmesh.protocol.wire.PayloadCodec;
+import io.rankmesh.internal.wire.PayloadCodec;
+import io.rankmesh.protocol.routing.AskFailure;
+import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import java.util.BitSet;
@@ -53,47 +51,33 @@ final class GatherState<R> {
 
   /** Returns true if the rank of each recipient had a proc when the placement was read. */
   boolean hasAllProcs() {
-    return recipients.group().nodes().stream().mapToInt(node -> node.members().size()).sum()
-        == recipients.size();
+    return recipients.group().size() == recipients.size();
   }
 
   /** Fails the recipients whose rank had no proc when the placement was read. */
   void failAbsent() {
     BitSet there = new BitSet();
-    for (NodeMembers node : recipients.group().nodes()) {
-      node.members().ranks().map(recipients.positions()).forEach(there::set);
-    }
+    recipients.group().ranks().map(recipients.positions()).forEach(there::set);
     for (int i = there.nextClearBit(0); i < recipients.size(); i = there.nextClearBit(i + 1)) {
-      settle(i, failure(i, FailureKind.PROC_LOST, "no proc runs on this rank"));
+      FailureCause absent = new FailureCause.ProcLost(recipients.proc(i), "is not running");
+      settle(i, failure(i, absent, "no proc runs on this rank"));
     }
   }
 
-  /** Records the replies that a node reports. */
-  void onReplies(Replies replies) {
-    replies.pieces().forEach(this::onPiece);
-    replies.failures().forEach((failure, rank) -> fail(recipients.positionOf(rank), failure));
-  }
-
-  /** Deserializes the reply for each recipient, so that they share no mutable value. */
-  private void onPiece(Piece piece) {
-    for (int position : positionsOf(piece.ranks()).filter(this::isNew).toArray()) {
-      decode(piece).ifPresent(value -> settle(position, new Reply.Value<>(value)));
+  /** Deserializes and records the reply of a rank in the world. */
+  void onReply(int rank, Payload reply) {
+    int position = recipients.positions().applyAsInt(rank);
+    if (!isNew(position)) {
+      return;
     }
-  }
-
-  /** Returns the value of a piece, or fails its recipients. */
-  private Optional<R> decode(Piece piece) {
+    R value;
     try {
-      return Optional.of(codec.decode(piece.value(), type));
+      value = codec.decode(reply, type);
     } catch (IllegalArgumentException | OutOfMemoryError e) {
-      positionsOf(piece.ranks()).forEach(position -> fail(position, Failure.invalidReply(e)));
-      return Optional.empty();
+      onFailure(AskFailure.invalid(rank, e));
+      return;
     }
-  }
-
-  /** Converts the ranks in a message from a node to positions. */
-  private IntStream positionsOf(IntStream ranks) {
-    return ranks.map(recipients::positionOf);
+    settle(position, new Reply.Value<>(value));
   }
 
   /** Returns whether a proc has a recipient that has neither replied nor failed. */
@@ -105,10 +89,9 @@ final class GatherState<R> {
   void onLost(ProcId proc, ProcHealth health) {
     int position = recipients.positions().applyAsInt(proc.rank().value());
     if (isNew(position)) {
-      String cause = TerminationCause.ofProc(proc, health, recipients.member(position));
-      FailureKind kind =
-          health.isStoppedOnRequest() ? FailureKind.STOPPED_ON_REQUEST : FailureKind.PROC_LOST;
-      settle(position, new Reply.Failure<>(kind, recipients.ranks()[position], cause));
+      String message = TerminationCause.ofProc(proc, health, recipients.member(position));
+      settle(
+          position, new Reply.Failure<>(recipients.ranks()[position], health.loss(proc), message));
     }
   }
 
@@ -130,7 +113,7 @@ final class GatherState<R> {
   void onTimeout(int position, String why) {
     Reply.Failure<R> failure = heldBack.remove(position);
     if (failure == null) {
-      failure = failure(position, FailureKind.NO_REPLY, why);
+      failure = failure(position, new FailureCause.NoReply(why), why);
       unexplained.put(position, failure);
     }
     settle(position, failure);
@@ -161,20 +144,21 @@ final class GatherState<R> {
    * An agent terminates with its proc. Its failure is held back, because the cause of the proc's
    * loss follows soon and explains more.
    */
-  private void fail(int position, Failure reported) {
+  void onFailure(AskFailure reported) {
+    int position = recipients.positions().applyAsInt(reported.rank());
     if (!isNew(position)) {
       return;
     }
     ActorId member = recipients.group().member(recipients.ranks()[position]);
+    FailureCause cause = reported.cause();
     Reply.Failure<R> failure =
-        new Reply.Failure<>(
-            reported.kind(), recipients.ranks()[position], member + ": " + reported.cause());
-    if (failure.kind() == FailureKind.INVALID_REPLY || failure.kind() == FailureKind.REPLY_LOST) {
+        new Reply.Failure<>(reported.rank(), cause, member + ": " + reported.message());
+    if (cause instanceof FailureCause.InvalidReply || cause instanceof FailureCause.ReplyLost) {
       settle(position, failure);
     } else if (recipients.areAgents()) {
       heldBack.put(position, failure);
       termination.ifPresent(this::onWorldTerminated);
-    } else if (failure.kind() == FailureKind.STOPPED_ON_REQUEST) {
+    } else if (cause.isPlanned()) {
       settle(position, failure);
     } else {
       unexplained.put(position, failure);
@@ -182,15 +166,15 @@ final class GatherState<R> {
     }
   }
 
-  private Reply.Failure<R> failure(int position, FailureKind kind, String why) {
+  private Reply.Failure<R> failure(int position, FailureCause cause, String why) {
     return new Reply.Failure<>(
-        kind, recipients.ranks()[position], recipients.member(position) + ": " + why);
+        recipients.ranks()[position], cause, recipients.member(position) + ": " + why);
   }
 
   private Reply.Failure<R> failure(int position, TerminationCause cause) {
     return new Reply.Failure<>(
-        FailureKind.WORLD_TERMINATED,
         recipients.ranks()[position],
+        new FailureCause.WorldTerminated(cause.how()),
         cause.of(recipients.member(position)));
   }
 

@@ -1,10 +1,10 @@
 package io.rankmesh.internal.ask;
 
 import akka.Done;
+import io.rankmesh.Ask.ReplyConsumer;
 import io.rankmesh.Gathered;
 import io.rankmesh.Reduced;
 import io.rankmesh.Reply;
-import io.rankmesh.ReplyConsumer;
 import io.rankmesh.topology.ValueMesh;
 import java.util.Map;
 import java.util.Objects;

@@ -3,8 +3,8 @@ package io.rankmesh.internal.client;
 import com.typesafe.config.Config;
 import io.rankmesh.Restarts;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.protocol.host.OutputSelection;
-import io.rankmesh.protocol.settings.Settings;
+import io.rankmesh.internal.settings.Settings;
+import io.rankmesh.protocol.host.HostMessage.OutputSelection;
 import io.rankmesh.topology.Labels;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +37,8 @@ import java.util.Map;
  * @param labels labels of every world that the client creates, including its output reader
  * @param isOwnMesh whether the mesh ends with this client
  * @param code class path that JVM procs get if their world does not set one
+ * @param files files that all worlds get in addition to their own
+ * @param variables names of the variables of this process that all worlds get
  * @param debugging how the worlds that the client creates are debugged
  */
 public record ClientSettings(
@@ -62,6 +64,8 @@ public record ClientSettings(
     boolean stopWithCreator,
     boolean isOwnMesh,
     List<Path> code,
+    List<Path> files,
+    List<String> variables,
     Debugging debugging) {
   /**
    * Ratio of the total timeout to the idle timeout of a request whose replies arrive gradually. A
@@ -80,10 +84,10 @@ public record ClientSettings(
   public WorldSpec applyTo(WorldSpec spec) {
     WorldSpec labelled = spec;
     for (Map.Entry<String, String> label : labels.and(spec.labels()).entries().entrySet()) {
-      labelled = labelled.label(label.getKey(), label.getValue());
+      labelled = labelled.withLabel(label.getKey(), label.getValue());
     }
     boolean isEssential = spec.importance() == WorldSpec.Importance.ESSENTIAL;
-    return stopWithCreator && !isEssential ? labelled.stopWithCreator() : labelled;
+    return stopWithCreator && !isEssential ? labelled.withStopOnCreatorExit() : labelled;
   }
 
   public static ClientSettings from(Config root) {
@@ -111,6 +115,8 @@ public record ClientSettings(
         in.flag("stop-with-creator"),
         in.flag("advanced.own-mesh"),
         in.texts("code").stream().map(Path::of).toList(),
+        in.texts("files").stream().map(Path::of).toList(),
+        in.texts("variables"),
         Debugging.from(root));
   }
 

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.client;
 
 import akka.actor.ActorPath;
+import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -8,24 +9,29 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.Environment.CodeJar;
 import io.rankmesh.internal.code.ClassPathJars;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.ManifestClassPath;
 import io.rankmesh.internal.membership.NodeActors;
-import io.rankmesh.protocol.Refusal;
-import io.rankmesh.protocol.code.CodeMessage;
-import io.rankmesh.protocol.code.CodeMessage.Keepers;
-import io.rankmesh.protocol.code.CodeMessage.Kept;
-import io.rankmesh.protocol.code.CodeMessage.Piece;
-import io.rankmesh.protocol.time.Timers;
-import io.rankmesh.topology.WorldUid;
+import io.rankmesh.internal.protocol.CodeMessage;
+import io.rankmesh.internal.protocol.CodeMessage.Keepers;
+import io.rankmesh.internal.protocol.CodeMessage.Kept;
+import io.rankmesh.internal.protocol.CodeMessage.Piece;
+import io.rankmesh.internal.shell.NativeText;
+import io.rankmesh.internal.shell.UserEnvironment;
+import io.rankmesh.internal.time.Timers;
+import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -58,7 +64,7 @@ public final class CodeUpload {
   private long sentBytes;
   private long reportedBytes;
 
-  private sealed interface Command {}
+  private sealed interface Command extends DeadLetterSuppression {}
 
   private record Received(CodeMessage message) implements Command {}
 
@@ -90,42 +96,79 @@ public final class CodeUpload {
   }
 
   /**
-   * Uploads the code of a world.
+   * Uploads the code and the files of a world.
    *
-   * @return the specification with the code in its environment; unchanged if the world has no code.
-   *     Fails with {@link MeshException} if the code cannot be read or uploaded.
+   * @return the specification with the code, files and variables in its environment. Fails with
+   *     {@link MeshException} if its procs can't use them, or they cannot be read or uploaded.
    */
-  public static CompletableFuture<WorldSpec> send(ControlPlaneClient client, WorldSpec spec) {
-    boolean isJvm = spec.environment() instanceof Environment.Jvm;
-    List<Path> code = isJvm && spec.code().isEmpty() ? client.settings().code() : spec.code();
-    if (code.isEmpty()) {
-      return CompletableFuture.completedFuture(spec);
+  public static CompletableFuture<WorldSpec> send(ControlPlaneClient client, WorldSpec wanted) {
+    WorldSpec spec = withDefaults(wanted, client.settings());
+    Optional<String> refusal = refusal(spec);
+    if (refusal.isPresent()) {
+      return CompletableFuture.failedFuture(
+          new MeshException("world " + spec.id() + ": " + refusal.get()));
     }
-    if (spec.environment() instanceof Environment.Local) {
-      String why =
-          "its procs run inside their hosts' JVMs, which cannot load shipped code; add jvm() to its"
-              + " specification, or start the hosts with the code";
-      return CompletableFuture.failedFuture(new MeshException("world " + spec.id() + ": " + why));
+    if (spec.code().isEmpty() && spec.files().isEmpty()) {
+      return CompletableFuture.completedFuture(complete(spec, List.of()));
     }
     CompletableFuture<WorldSpec> sent = client.pending();
     client
         .system()
         .dispatchers()
         .lookup(CodeAgent.DISPATCHER)
-        .execute(() -> start(client, spec, code, sent));
+        .execute(() -> start(client, spec, sent));
     return sent;
   }
 
+  private static WorldSpec withDefaults(WorldSpec wanted, ClientSettings settings) {
+    WorldSpec spec = wanted;
+    if (spec.environment() instanceof Environment.Jvm && spec.code().isEmpty()) {
+      spec = spec.withCode(settings.code().toArray(Path[]::new));
+    }
+    for (Path file : settings.files()) {
+      spec = spec.withFile(file);
+    }
+    for (String name : settings.variables()) {
+      String value = UserEnvironment.variables().get(name);
+      if (value != null && !spec.variables().containsKey(name)) {
+        spec = spec.withVariable(NativeText.toPortable(name), NativeText.toPortable(value));
+      }
+    }
+    return spec;
+  }
+
+  private static Optional<String> refusal(WorldSpec spec) {
+    if (spec.environment() instanceof Environment.Exec && !spec.code().isEmpty()) {
+      return Optional.of("programs have no class path; ship their files with withFile(..)");
+    }
+    if (!(spec.environment() instanceof Environment.Local)) {
+      return Optional.empty();
+    }
+    String why =
+        "its procs run inside their hosts' JVMs, which cannot %s; add withJvmProcs() to its specification, or %s";
+    if (!spec.code().isEmpty()) {
+      return Optional.of(why.formatted("load shipped code", "start the hosts with the code"));
+    }
+    if (!spec.files().isEmpty()) {
+      return Optional.of(
+          why.formatted(
+              "get the files " + spec.files(), "read them from a path that the hosts have"));
+    }
+    return spec.variables().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            why.formatted(
+                "get the variables " + spec.variables().keySet(), "start the hosts with them"));
+  }
+
   private static void start(
-      ControlPlaneClient client,
-      WorldSpec spec,
-      List<Path> paths,
-      CompletableFuture<WorldSpec> sent) {
+      ControlPlaneClient client, WorldSpec spec, CompletableFuture<WorldSpec> sent) {
     try {
-      boolean isClassPath = spec.environment() instanceof Environment.Jvm;
-      ClassPathJars code = ClassPathJars.of(isClassPath ? ManifestClassPath.expand(paths) : paths);
+      List<Path> paths = new ArrayList<>(ManifestClassPath.expand(spec.code()));
+      paths.addAll(spec.files());
+      ClassPathJars code = ClassPathJars.of(paths);
       try {
-        WorldSpec ready = spec.environment(with(spec.environment(), code.jars()));
+        WorldSpec ready = complete(spec, code.jars());
         Optional<Refusal> oversize =
             client.worldRequest(ready, WorldUid.NONE, Optional.empty()).oversize();
         if (oversize.isPresent()) {
@@ -150,10 +193,32 @@ public final class CodeUpload {
     }
   }
 
-  private static Environment with(Environment environment, List<CodeJar> code) {
-    return environment instanceof Environment.Jvm jvm
-        ? new Environment.Jvm(jvm.options(), code, jvm.debuggedRank())
-        : ((Environment.Exec) environment).files(code);
+  /**
+   * Returns the specification with its code, files and variables in its environment.
+   *
+   * @param shipped the class path, followed by the files
+   */
+  private static WorldSpec complete(WorldSpec spec, List<CodeJar> shipped) {
+    int firstFile = shipped.size() - spec.files().size();
+    List<CodeJar> files =
+        spec.files().isEmpty()
+            ? spec.environment().files()
+            : shipped.subList(firstFile, shipped.size());
+    if (spec.environment() instanceof Environment.Jvm jvm) {
+      List<CodeJar> classPath = firstFile == 0 ? jvm.classPath() : shipped.subList(0, firstFile);
+      Map<String, String> variables = new HashMap<>(jvm.variables());
+      variables.putAll(spec.variables());
+      return spec.withEnvironment(
+          new Environment.Jvm(
+              jvm.options(), classPath, jvm.debuggedRank(), variables, files, jvm.procsPerJvm()));
+    }
+    if (spec.environment() instanceof Environment.Exec program) {
+      for (Map.Entry<String, String> variable : spec.variables().entrySet()) {
+        program = program.withVariable(variable.getKey(), variable.getValue());
+      }
+      return spec.withEnvironment(program.withFiles(files));
+    }
+    return spec;
   }
 
   private static Behavior<Command> create(

@@ -16,38 +16,37 @@ import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.client.RetriedRequest.Request;
-import io.rankmesh.protocol.Timeouts;
+import io.rankmesh.internal.protocol.Timeouts;
+import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.system.Change;
-import io.rankmesh.protocol.system.ChangeReply;
-import io.rankmesh.protocol.system.Generation;
+import io.rankmesh.protocol.system.Change.ChangeReply;
+import io.rankmesh.protocol.system.Change.Generation;
+import io.rankmesh.protocol.system.Change.Progress;
 import io.rankmesh.protocol.system.HistoryQuery;
-import io.rankmesh.protocol.system.HistoryReply;
-import io.rankmesh.protocol.system.ProcLifecycle;
-import io.rankmesh.protocol.system.Progress;
-import io.rankmesh.protocol.system.Recovery;
-import io.rankmesh.protocol.system.StopReply;
-import io.rankmesh.protocol.system.StopScope;
+import io.rankmesh.protocol.system.HistoryQuery.HistoryReply;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.UpsertWorldReply;
-import io.rankmesh.protocol.system.WorldComparison;
+import io.rankmesh.protocol.system.SystemMessage.StopReply;
+import io.rankmesh.protocol.system.SystemMessage.StopScope;
+import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
+import io.rankmesh.protocol.system.SystemMessage.WorldComparison;
 import io.rankmesh.protocol.system.WorldRequest;
-import io.rankmesh.protocol.wire.PayloadCodec;
-import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
+import io.rankmesh.protocol.system.WorldRequest.Recovery;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldRef;
-import io.rankmesh.topology.WorldUid;
+import io.rankmesh.topology.WorldId.WorldRef;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -64,9 +63,6 @@ public final class ControlPlaneClient {
   /** Matches no world, which gives the shortest reply. */
   private static final SnapshotFilter NOTHING = SnapshotFilter.world(WorldId.SYSTEM);
 
-  /** Maximum number of worlds for which {@link #whyMissing} remembers a stop. */
-  private static final int MAX_STOPPED = 1_000;
-
   /**
    * Shared by the JVM, because actor names must be unique and an ActorSystem may be attached
    * several times.
@@ -79,8 +75,7 @@ public final class ControlPlaneClient {
   private final ClientSettings settings;
   private final Outage outage;
   private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
-  private final Set<WorldRef> stopped = new LinkedHashSet<>(); // guarded by itself
-  private volatile boolean hasStoppedAll;
+  private final RequestedStops stops = new RequestedStops();
   private final Set<WorldRef> owned = ConcurrentHashMap.newKeySet();
   private volatile boolean isTerminated;
 
@@ -264,7 +259,7 @@ public final class ControlPlaneClient {
       return CompletableFuture.completedFuture(
           new UpsertWorldReply.Refused(world.oversize().get()));
     }
-    hasStoppedAll = false;
+    stops.onCreation();
     return request(
             new Request<>(
                 "the request to create a world",
@@ -289,7 +284,7 @@ public final class ControlPlaneClient {
   /** Compares a specification with the existing world of its name. */
   CompletableFuture<WorldComparison> compare(WorldSpec spec) {
     Optional<ActorRef<WorldEvent>> anyOwner =
-        spec.stopsWithCreator() ? Optional.of(system.ignoreRef()) : Optional.empty();
+        spec.stopsOnCreatorExit() ? Optional.of(system.ignoreRef()) : Optional.empty();
     WorldRequest world = worldRequest(spec, WorldUid.random(), anyOwner);
     if (world.oversize().isPresent()) {
       return CompletableFuture.completedFuture(new WorldComparison.Absent()); // none was admitted
@@ -356,7 +351,7 @@ public final class ControlPlaneClient {
    * @param gracePeriod replaces the grace periods of the worlds
    */
   private CompletableFuture<ShutdownReport> stop(StopScope scope, Optional<Duration> gracePeriod) {
-    rememberStop(scope);
+    stops.add(scope);
     Request<StopReply> stop =
         new Request<>(
             "the stop request",
@@ -445,15 +440,14 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * Returns why a world is missing, as far as this client knows. If the control plane fails over
-   * during a stop, there may be no event that says why the world terminated.
+   * Returns why a world is missing from the reply to a query for it. After a failover, the control
+   * plane may not know, but this client knows its own stops.
    */
-  TerminationCause whyMissing(WorldRef world) {
-    synchronized (stopped) {
-      return hasStoppedAll || stopped.contains(world)
-          ? TerminationCause.STOPPED
-          : TerminationCause.GONE;
-    }
+  TerminationCause whyMissing(WorldRef world, SystemSnapshot state) {
+    return state.ended().stream()
+        .findFirst()
+        .flatMap(ended -> TerminationCause.accordingTo(ended.event()))
+        .orElseGet(() -> stops.include(world) ? TerminationCause.STOPPED : TerminationCause.GONE);
   }
 
   /** Returns the worlds that have a {@link WorldOwner} in this client. */
@@ -469,19 +463,6 @@ public final class ControlPlaneClient {
     return owned.contains(world)
         ? Collections.max(List.of(settings.actorLease(), settings.silentCreatorTimeout()))
         : settings.actorLease();
-  }
-
-  private void rememberStop(StopScope scope) {
-    synchronized (stopped) {
-      if (scope instanceof StopScope.Worlds some) {
-        stopped.addAll(some.worlds());
-        while (stopped.size() > MAX_STOPPED) {
-          stopped.remove(stopped.iterator().next());
-        }
-      } else {
-        hasStoppedAll = true;
-      }
-    }
   }
 
   /** Returns the error for a request that was sent at {@code since} and has timed out. */

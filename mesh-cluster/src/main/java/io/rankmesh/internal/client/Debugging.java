@@ -3,9 +3,9 @@ package io.rankmesh.internal.client;
 import com.typesafe.config.Config;
 import io.rankmesh.MeshException;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.admin.DebugTarget;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.protocol.settings.Settings;
+import io.rankmesh.internal.settings.DebugTarget;
+import io.rankmesh.internal.settings.Settings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,12 +42,20 @@ public record Debugging(boolean isEnabled, Optional<DebugTarget> target) {
     }
     List<String> options = new ArrayList<>(jvm.options());
     options.add(LONG_TIMEOUTS);
-    return spec.environment(new Environment.Jvm(options, jvm.code(), here.map(DebugTarget::rank)));
+    return spec.withEnvironment(
+        new Environment.Jvm(
+            options,
+            jvm.classPath(),
+            here.map(DebugTarget::rank),
+            jvm.variables(),
+            jvm.files(),
+            jvm.procsPerJvm()));
   }
 
   private static void check(WorldSpec spec, DebugTarget target) {
     if (spec.environment() instanceof Environment.Local) {
-      throw refusal(spec, target, "it runs inside its host's JVM; add jvm() to the WorldSpec");
+      throw refusal(
+          spec, target, "it runs inside its host's JVM; add withJvmProcs() to the WorldSpec");
     }
     if (spec.environment() instanceof Environment.Exec) {
       throw refusal(spec, target, "it is a program, not a JVM proc");

@@ -1,14 +1,15 @@
 package io.rankmesh.internal.client;
 
 import akka.Done;
+import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.client.WorldSubscription.Update;
-import io.rankmesh.protocol.time.Timers;
-import io.rankmesh.protocol.time.WallClock;
+import io.rankmesh.internal.time.Timers;
+import io.rankmesh.internal.time.WallClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -27,7 +28,7 @@ public final class EventStream {
   private final CompletableFuture<Done> terminated;
   private boolean hasState;
 
-  public sealed interface Command {}
+  public sealed interface Command extends DeadLetterSuppression {}
 
   /** Cancels the subscription. */
   public record Close() implements Command {}
@@ -64,8 +65,9 @@ public final class EventStream {
                 timers -> {
                   WorldSubscription<Command> subscription =
                       new WorldSubscription<>(context, timers, client, filter, Received::new);
-                  context.pipeToSelf(
-                      subscription.whenEnded(), (done, failure) -> new Ended(failure));
+                  subscription
+                      .whenEnded()
+                      .whenComplete((done, failure) -> context.getSelf().tell(new Ended(failure)));
                   return new EventStream(timers, subscription, stateTimeout, consumer, terminated)
                       .start();
                 }));

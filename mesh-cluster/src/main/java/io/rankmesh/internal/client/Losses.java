@@ -2,23 +2,23 @@ package io.rankmesh.internal.client;
 
 import io.rankmesh.admin.WorldEvent.ProcLost;
 import io.rankmesh.topology.ProcId;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * The lost procs of a world and its termination, as its {@link WorldWatch} has reported them.
  * Requests listen here, so that a request costs no message to the watch. Thread-safe.
  */
 public final class Losses {
-  private final Set<Listener> listeners = new HashSet<>();
-  private final Map<ProcId, ProcLost> lost = new TreeMap<>();
-  private Optional<TerminationCause> termination = Optional.empty();
+  private final Set<Listener> listeners = ConcurrentHashMap.newKeySet();
+  private final Map<ProcId, ProcLost> lost = new ConcurrentSkipListMap<>();
+  private volatile Optional<TerminationCause> termination = Optional.empty();
 
-  /** Receives losses, on any thread. Must not block. */
+  /** Receives losses, on any thread, possibly twice. Must not block. */
   public interface Listener {
     void onLost(List<ProcLost> procs);
 
@@ -26,7 +26,7 @@ public final class Losses {
   }
 
   /** Adds a listener, and reports the current losses to it. */
-  public synchronized void add(Listener listener) {
+  public void add(Listener listener) {
     listeners.add(listener);
     if (!lost.isEmpty()) {
       listener.onLost(List.copyOf(lost.values()));
@@ -35,11 +35,11 @@ public final class Losses {
   }
 
   /** Forgets the loss of a proc. Call it before requests can address the new incarnation. */
-  synchronized void replaced(ProcId proc) {
+  void replaced(ProcId proc) {
     lost.remove(proc);
   }
 
-  public synchronized void remove(Listener listener) {
+  public void remove(Listener listener) {
     listeners.remove(listener);
   }
 
@@ -49,17 +49,17 @@ public final class Losses {
    * @param current those of {@code news} whose procs are still lost
    * @param news the losses since the last call, including procs that have been replaced since
    */
-  public synchronized void update(List<ProcLost> current, List<ProcLost> news) {
+  public void update(List<ProcLost> current, List<ProcLost> news) {
 
     current.forEach(loss -> lost.put(loss.proc(), loss));
     if (!news.isEmpty()) {
-      List.copyOf(listeners).forEach(listener -> listener.onLost(news));
+      listeners.forEach(listener -> listener.onLost(news));
     }
   }
 
   /** Records that the world has terminated. */
-  public synchronized void terminate(TerminationCause cause) {
+  public void terminate(TerminationCause cause) {
     termination = Optional.of(cause);
-    List.copyOf(listeners).forEach(listener -> listener.onTerminated(cause));
+    listeners.forEach(listener -> listener.onTerminated(cause));
   }
 }

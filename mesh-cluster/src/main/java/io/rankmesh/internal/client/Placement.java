@@ -1,18 +1,21 @@
 package io.rankmesh.internal.client;
 
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
-import io.rankmesh.internal.cast.Caster.Group;
-import io.rankmesh.internal.cast.NodeMembers;
+import io.rankmesh.internal.link.NodeLost;
+import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.messaging.Receivers;
+import io.rankmesh.internal.messaging.Route;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.Run;
 import io.rankmesh.topology.Slice;
-import io.rankmesh.topology.ValueOverlay;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,16 +28,11 @@ public final class Placement {
 
   private final WorldId world;
   private final ProcInfo[] procs; // by rank; null for a rank without a proc
-  private final String self;
+  private final Map<Integer, ProcLost> lost; // the ranks whose node is gone
 
-  /**
-   * Creates the placement from a snapshot of the world.
-   *
-   * @param self address of this node
-   */
-  Placement(WorldSnapshot snapshot, String self) {
+  Placement(WorldSnapshot snapshot) {
     this.world = snapshot.world();
-    this.self = self;
+    this.lost = Map.of();
     int ranks = snapshot.procs().stream().mapToInt(Placement::rank).max().orElse(-1) + 1;
     this.procs = new ProcInfo[ranks];
     snapshot.procs().forEach(proc -> procs[rank(proc)] = proc);
@@ -42,7 +40,8 @@ public final class Placement {
 
   private Placement(Placement before, ProcInfo newer) {
     this.world = before.world;
-    this.self = before.self;
+    this.lost = new HashMap<>(before.lost);
+    this.lost.remove(rank(newer));
     this.procs = Arrays.copyOf(before.procs, Math.max(before.procs.length, rank(newer) + 1));
     this.procs[rank(newer)] = newer;
   }
@@ -68,6 +67,19 @@ public final class Placement {
             new ProcHealth.Alive(),
             Optional.empty(),
             List.of()));
+  }
+
+  /** Returns the placement in which messages to a node that is gone are returned. */
+  Placement after(NodeLost node) {
+    Optional<ProcInfo> known =
+        proc(node.why().proc().rank().value())
+            .filter(it -> it.incarnation().nodeUid() == node.uid());
+    if (known.isEmpty()) {
+      return this;
+    }
+    Placement next = new Placement(this, known.get());
+    next.lost.put(rank(known.get()), node.why());
+    return next;
   }
 
   /** Returns the existing procs in rank order. */
@@ -106,40 +118,37 @@ public final class Placement {
   }
 
   /** Returns the actors of the given name on a slice of the world, even on ranks without a proc. */
-  public Group group(String actor, Slice slice) {
+  public Receivers group(String actor, Slice slice) {
     return group(actor, Optional.of(slice), slice.baseRanks());
   }
 
   /** Returns the actors of the given name on those of these ranks that have a proc. */
-  public Group group(String actor, IntStream ranks) {
+  public Receivers group(String actor, IntStream ranks) {
     return group(actor, Optional.empty(), ranks);
   }
 
-  private Group group(String actor, Optional<Slice> slice, IntStream ranks) {
-    Map<String, List<Run<Long>>> runs = new LinkedHashMap<>();
-    int[] sorted = ranks.toArray();
-    Arrays.sort(sorted);
-    for (int rank : sorted) {
-      if (rank < procs.length && procs[rank] != null) {
-        long incarnation = procs[rank].incarnation().start();
-        append(
-            runs.computeIfAbsent(procs[rank].node(), node -> new ArrayList<>()), rank, incarnation);
-      } else if (slice.isPresent()) {
-        append(runs.computeIfAbsent(self, node -> new ArrayList<>()), rank, Group.NO_PROC);
+  private Receivers group(String actor, Optional<Slice> slice, IntStream ranks) {
+    Map<Route, List<Target>> byRoute = new LinkedHashMap<>();
+    String lane = Target.lane(world, actor);
+    for (int rank : ranks.sorted().toArray()) {
+      Optional<ProcInfo> proc = proc(rank);
+      if (proc.isPresent() || slice.isPresent()) {
+        long start = proc.map(it -> it.incarnation().start()).orElse(Target.ANY_INCARNATION);
+        byRoute
+            .computeIfAbsent(route(rank), first -> new ArrayList<>())
+            .add(new Target(world.proc(rank).actor(actor, 0).inbox(), start, lane));
       }
     }
-    List<NodeMembers> members = new ArrayList<>();
-    runs.forEach((node, lived) -> members.add(new NodeMembers(node, new ValueOverlay<>(lived))));
-    return new Group(world, actor, slice, members);
+    return new Receivers(world, actor, slice, byRoute);
   }
 
-  private static void append(List<Run<Long>> runs, int rank, long incarnation) {
-    int end = runs.size() - 1;
-    if (end >= 0 && runs.get(end).end() == rank && runs.get(end).value() == incarnation) {
-      runs.set(end, new Run<>(runs.get(end).start(), rank + 1, incarnation));
-    } else {
-      runs.add(new Run<>(rank, rank + 1, incarnation));
+  private Route route(int rank) {
+    if (proc(rank).isEmpty()) {
+      return new Route.Back(new FailureCause.NoSuchName(world.proc(rank)));
     }
+    return lost.containsKey(rank)
+        ? new Route.Back(lost.get(rank))
+        : new Route.ToNode(procs[rank].node());
   }
 
   private static int rank(ProcInfo proc) {

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.client;
 
 import akka.actor.typed.ActorSystem;
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
+import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldEvent.ProcJoined;
@@ -10,21 +10,30 @@ import io.rankmesh.internal.link.NodeLost;
 import io.rankmesh.topology.ProcId;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
- * The running procs of a world that have a node to themselves. Closes the link to such a node when
- * its proc is lost, so that casts are returned with the cause instead of timing out. A node that is
- * shared outlives its procs, and returns their casts itself.
+ * The running procs of a world whose node ends with them. Closes the link to such a node when its
+ * proc is lost, so that casts are returned with the cause instead of timing out. The node of a host
+ * outlives its procs, and returns their casts itself.
  *
- * <p>A link never reopens for the same node. A loss therefore applies only to the incarnation that
+ * <p>Nothing is sent to such a node again. A loss therefore applies only to the incarnation that
  * the same stream of events has announced, and only if that incarnation can't return.
  */
 final class ProcNodes {
   private final Links links;
   private final Map<ProcId, ProcJoined> running = new HashMap<>();
 
-  ProcNodes(ActorSystem<?> system) {
+  private final Consumer<NodeLost> onLost;
+
+  /**
+   * Creates the nodes of a world without procs.
+   *
+   * @param onLost stops sending to a node, whose link is soon discarded
+   */
+  ProcNodes(ActorSystem<?> system, Consumer<NodeLost> onLost) {
     this.links = Links.get(system);
+    this.onLost = onLost.andThen(links::procLost);
   }
 
   /** Applies the next change of the world. */
@@ -34,14 +43,14 @@ final class ProcNodes {
     } else if (change instanceof WorldEvent.ProcLost lost && isFinal(lost.health())) {
       ProcJoined last = running.remove(lost.proc());
       if (last != null) {
-        links.procLost(nodeLost(last, lost.health().loss(last.proc()), lost.health().hasExited()));
+        onLost.accept(nodeLost(last, lost.health().loss(last.proc()), lost.health().hasExited()));
       }
     }
   }
 
   /** Closes the links to the remaining procs, whose processes may still be exiting. */
   void onTerminated(TerminationCause cause) {
-    running.values().forEach(last -> links.procLost(nodeLost(last, cause.ofItsProcs(), false)));
+    running.values().forEach(last -> onLost.accept(nodeLost(last, cause.ofItsProcs(), false)));
     running.clear();
   }
 
@@ -49,7 +58,7 @@ final class ProcNodes {
     long node = joined.incarnation().nodeUid();
     ProcJoined before = running.put(joined.proc(), joined);
     if (before != null && before.incarnation().nodeUid() != node) {
-      links.procLost(nodeLost(before, "was replaced by a newer incarnation", false));
+      onLost.accept(nodeLost(before, "was replaced by a newer incarnation", false));
     }
     links.known(joined.node(), node);
   }

@@ -1,11 +1,10 @@
 package io.rankmesh.internal.client;
 
-import io.rankmesh.admin.EndedWorld;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.SystemSnapshot.EndedWorld;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.client.Verdict.Failed;
@@ -18,7 +17,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The goal that all programs of a world have exited, even if it was removed since. */
@@ -27,16 +26,14 @@ final class ProgramExits implements Goal<SystemSnapshot, ValueMesh<ProcExit>> {
   private static final ProcExit UNKNOWN = new ProcExit(new Outcome.Forgotten(), List.of());
 
   private final WorldId world;
-
-  private final Supplier<TerminationCause> termination;
+  private final Function<SystemSnapshot, TerminationCause> whyMissing;
 
   /**
-   * @param termination why the world is missing, as far as this client knows
+   * @param whyMissing why the world is missing from a state
    */
-  ProgramExits(WorldId world, Supplier<TerminationCause> termination) {
+  ProgramExits(WorldId world, Function<SystemSnapshot, TerminationCause> whyMissing) {
     this.world = world;
-
-    this.termination = termination;
+    this.whyMissing = whyMissing;
   }
 
   @Override
@@ -56,18 +53,7 @@ final class ProgramExits implements Goal<SystemSnapshot, ValueMesh<ProcExit>> {
     if (!state.worlds().isEmpty()) {
       return new Pending<>(List.of());
     }
-    return new Failed<>(
-        error(
-            state.ended().stream()
-                .findFirst()
-                .map(ProgramExits::how)
-                .orElseGet(() -> termination.get().how())));
-  }
-
-  private static String how(EndedWorld ended) {
-    return ended.event() instanceof WorldEvent.Evicted evicted
-        ? "was evicted" + TerminationCause.lines(evicted.causes().lines())
-        : TerminationCause.STOPPED.how();
+    return new Failed<>(error(whyMissing.apply(state).how()));
   }
 
   private static ValueMesh<ProcExit> exits(WorldSnapshot over) {

@@ -4,7 +4,7 @@ import io.rankmesh.internal.client.Verdict.Failed;
 import io.rankmesh.internal.client.Verdict.Pending;
 import io.rankmesh.internal.client.Verdict.Reached;
 import io.rankmesh.internal.client.WaitLimits.Timeout;
-import io.rankmesh.protocol.system.Progress;
+import io.rankmesh.protocol.system.Change.Progress;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.client;
 
+import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,30 +25,34 @@ import org.slf4j.LoggerFactory;
  * The goal that ranks run, and that messages of this client reach their procs. It has no deadline,
  * and fails as soon as a rank can't return.
  */
-final class RunningRanks implements Goal<Optional<WorldSnapshot>, WorldSnapshot> {
+final class RunningRanks implements Goal<SystemSnapshot, WorldSnapshot> {
   private static final Logger LOG = LoggerFactory.getLogger(RunningRanks.class);
   private static final Duration REMINDER = Duration.ofSeconds(30);
 
   private final WorldId world;
   private final Ranks ranks;
   private final Supplier<Placement> placement;
-  private final Supplier<TerminationCause> termination;
+  private final Function<SystemSnapshot, TerminationCause> whyMissing;
+  private final Supplier<TerminationCause> watchEnd;
   private Instant remindedAt;
 
   /**
    * @param placement where this client sends its messages
-   * @param termination why the world has terminated, as far as this client knows
+   * @param whyMissing why the world is missing from a state
+   * @param watchEnd why the watch of the world has stopped
    */
   RunningRanks(
       WorldId world,
       Ranks ranks,
       Supplier<Placement> placement,
-      Supplier<TerminationCause> termination,
+      Function<SystemSnapshot, TerminationCause> whyMissing,
+      Supplier<TerminationCause> watchEnd,
       Instant now) {
     this.world = world;
     this.ranks = ranks;
     this.placement = placement;
-    this.termination = termination;
+    this.whyMissing = whyMissing;
+    this.watchEnd = watchEnd;
     this.remindedAt = now;
   }
 
@@ -56,24 +62,25 @@ final class RunningRanks implements Goal<Optional<WorldSnapshot>, WorldSnapshot>
   }
 
   @Override
-  public Verdict<WorldSnapshot> onState(Optional<WorldSnapshot> state, Instant now) {
-    if (state.isEmpty()) {
-      return terminated();
+  public Verdict<WorldSnapshot> onState(SystemSnapshot state, Instant now) {
+    if (state.worlds().isEmpty()) {
+      return failed("it " + whyMissing.apply(state).how());
     }
-    List<String> missing = ranks.missing(state.get());
-    Optional<String> obstacle = obstacle(state.get(), ranks);
+    WorldSnapshot current = state.worlds().get(0);
+    List<String> missing = ranks.missing(current);
+    Optional<String> obstacle = obstacle(current, ranks);
     if (obstacle.isPresent()) {
       return failed(obstacle.get() + TerminationCause.lines(missing));
     }
-    return missing.isEmpty() && ranks.joined(state.get()).stream().allMatch(this::isPlaced)
-        ? new Reached<>(state.get())
+    return missing.isEmpty() && ranks.joined(current).stream().allMatch(this::isPlaced)
+        ? new Reached<>(current)
         : await(missing, now);
   }
 
   @Override
   public Verdict<WorldSnapshot> onChange(WorldEvent.Change change, Instant now) {
     if (change instanceof WorldEvent.Stopped) {
-      return terminated();
+      return failed("it " + watchEnd.get().how());
     }
     boolean isRelevant =
         change instanceof WorldEvent.ProcJoined joined && isAwaited(joined.proc())
@@ -92,7 +99,7 @@ final class RunningRanks implements Goal<Optional<WorldSnapshot>, WorldSnapshot>
     boolean hasLost =
         ranks.joined(now).stream().map(ProcInfo::health).anyMatch(TerminationCause::isFailure);
     return hasLost && !now.restartsLostRanks()
-        ? Optional.of("it does not restart lost ranks; create it with WorldSpec.respawn()")
+        ? Optional.of("it does not restart lost ranks; create it with WorldSpec.withRespawn()")
         : Optional.empty();
   }
 
@@ -115,10 +122,6 @@ final class RunningRanks implements Goal<Optional<WorldSnapshot>, WorldSnapshot>
       LOG.warn("world {}: still waiting for ranks{}", world, TerminationCause.lines(missing));
     }
     return new Pending<>(missing);
-  }
-
-  private Verdict<WorldSnapshot> terminated() {
-    return failed("it " + termination.get().how());
   }
 
   private Verdict<WorldSnapshot> failed(String why) {

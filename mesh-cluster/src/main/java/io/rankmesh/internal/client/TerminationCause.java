@@ -1,9 +1,11 @@
 package io.rankmesh.internal.client;
 
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -16,8 +18,17 @@ public record TerminationCause(String how) {
   /** The world was stopped on request. */
   public static final TerminationCause STOPPED = new TerminationCause("was stopped");
 
-  /** The world no longer exists, and no event has given the reason. */
+  /** The world no longer exists, and the control plane has forgotten why. */
   public static final TerminationCause GONE = new TerminationCause("no longer exists");
+
+  /** Returns the cause if the event ends its world. */
+  static Optional<TerminationCause> accordingTo(WorldEvent.Change change) {
+    if (change instanceof WorldEvent.Evicted evicted) {
+      String causes = String.join("; ", evicted.causes().lines());
+      return Optional.of(new TerminationCause("was evicted: " + causes));
+    }
+    return change instanceof WorldEvent.Stopped ? Optional.of(STOPPED) : Optional.empty();
+  }
 
   public boolean isRequested() {
     return equals(STOPPED);

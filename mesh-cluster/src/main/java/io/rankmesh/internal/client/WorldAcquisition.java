@@ -6,7 +6,7 @@ import io.rankmesh.internal.client.Verdict.Failed;
 import io.rankmesh.internal.client.Verdict.Pending;
 import io.rankmesh.internal.client.Verdict.Reached;
 import io.rankmesh.internal.client.WaitLimits.Timeout;
-import io.rankmesh.protocol.system.WorldComparison;
+import io.rankmesh.protocol.system.SystemMessage.WorldComparison;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -9,14 +9,15 @@ import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
-import io.rankmesh.internal.cast.Caster.Group;
-import io.rankmesh.protocol.time.WallClock;
+import io.rankmesh.internal.link.NodeLost;
+import io.rankmesh.internal.messaging.Receivers;
+import io.rankmesh.internal.messaging.Router;
+import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueMesh;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldRef;
-import java.util.Optional;
+import io.rankmesh.topology.WorldId.WorldRef;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -34,23 +35,28 @@ import java.util.function.Supplier;
  */
 public final class WorldClient {
   private final ControlPlaneClient controlPlane;
+  private final Router router;
   private final WorldRef ref;
   private final Shape shape;
   private final boolean restartsLostRanks;
   private volatile Placement placement; // many threads read, the watch updates
-  private Optional<WorldWatch.Handle> watch = Optional.empty();
+  private volatile WorldWatch.Handle watch; // null until it is started
 
   public WorldClient(ControlPlaneClient controlPlane, WorldSnapshot snapshot) {
     this.controlPlane = controlPlane;
+    this.router = Router.get(controlPlane.system());
     this.ref = snapshot.ref();
     this.shape = snapshot.shape();
     this.restartsLostRanks = snapshot.restartsLostRanks();
-    String self = controlPlane.system().address().toString();
-    this.placement = new Placement(snapshot, self);
+    this.placement = new Placement(snapshot);
   }
 
   public ControlPlaneClient controlPlaneClient() {
     return controlPlane;
+  }
+
+  public Router router() {
+    return router;
   }
 
   public ClientSettings settings() {
@@ -73,7 +79,7 @@ public final class WorldClient {
     return restartsLostRanks;
   }
 
-  /** Returns where the procs run. The object stays the same until a rank has moved. */
+  /** Returns where the procs run. The object stays the same until a rank has moved or is lost. */
   public Placement placement() {
     return placement;
   }
@@ -87,12 +93,16 @@ public final class WorldClient {
     return placement != before && before.proc(joined.proc().rank().value()).isPresent();
   }
 
-  private record Located(Placement placement, Group group) {}
+  void update(NodeLost lost) {
+    placement = placement.after(lost);
+  }
+
+  private record Located(Placement placement, Receivers group) {}
 
   /**
    * Returns a supplier of the actors' current locations, which are recomputed only after a change.
    */
-  public Supplier<Group> group(Function<Placement, Group> locate) {
+  public Supplier<Receivers> group(Function<Placement, Receivers> locate) {
     Placement first = placement();
     AtomicReference<Located> last = new AtomicReference<>(new Located(first, locate.apply(first)));
     return () -> {
@@ -107,17 +117,21 @@ public final class WorldClient {
   }
 
   /** Returns a supplier of the members of an actor mesh. Starts the watch, which updates them. */
-  public Supplier<Group> members(String actor, Slice slice) {
+  public Supplier<Receivers> members(String actor, Slice slice) {
     watch();
     return group(now -> now.group(actor, slice));
   }
 
   /** Returns the watch of this world. The first call starts it. */
-  public synchronized WorldWatch.Handle watch() {
-    if (watch.isEmpty()) {
-      watch = Optional.of(WorldWatch.start(this));
+  public WorldWatch.Handle watch() {
+    return watch == null ? startWatch() : watch;
+  }
+
+  private synchronized WorldWatch.Handle startWatch() {
+    if (watch == null) {
+      watch = WorldWatch.start(this);
     }
-    return watch.get();
+    return watch;
   }
 
   /**
@@ -143,15 +157,11 @@ public final class WorldClient {
             id(),
             ranks,
             this::placement,
-            () -> termination.getNow(controlPlane.whyMissing(ref)),
+            this::whyMissing,
+            () -> termination.getNow(TerminationCause.GONE),
             WallClock.now());
     CompletableFuture<WorldSnapshot> running =
-        WorldWaiter.follow(
-            this,
-            new WorldWaiter.Wait<>(
-                controlPlane,
-                goal,
-                () -> read().thenApply(all -> all.worlds().stream().findFirst())));
+        WorldWaiter.follow(this, new WorldWaiter.Wait<>(controlPlane, goal, this::read));
     CompletableFuture<Done> result = new CompletableFuture<>();
     running.whenComplete(
         (world, failure) -> {
@@ -167,9 +177,13 @@ public final class WorldClient {
 
   /** Completes when all programs have exited. */
   public CompletableFuture<ValueMesh<ProcExit>> exits() {
-    ProgramExits goal = new ProgramExits(id(), () -> controlPlane.whyMissing(ref));
+    ProgramExits goal = new ProgramExits(id(), this::whyMissing);
     return WorldWaiter.follow(
         SnapshotFilter.world(ref), new WorldWaiter.Wait<>(controlPlane, goal, this::read));
+  }
+
+  private TerminationCause whyMissing(SystemSnapshot state) {
+    return controlPlane.whyMissing(ref, state);
   }
 
   private CompletableFuture<SystemSnapshot> read() {

@@ -9,7 +9,7 @@ import io.rankmesh.internal.client.Verdict.Pending;
 import io.rankmesh.internal.client.Verdict.Reached;
 import io.rankmesh.internal.client.WaitLimits.Timeout;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldId.WorldRef;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -75,13 +75,18 @@ public record WorldLookup(ControlPlaneClient client) {
   /** Returns the world's snapshot. Fails with {@link MeshException} if the world has terminated. */
   CompletableFuture<WorldSnapshot> find(WorldRef world) {
     return client
-        .snapshot(world)
+        .snapshot(SnapshotFilter.world(world))
         .thenApply(
-            found ->
-                found.orElseThrow(
-                    () ->
-                        new MeshException(
-                            "world " + world + ": it " + client.whyMissing(world).how())));
+            state ->
+                state.worlds().stream()
+                    .findFirst()
+                    .orElseThrow(
+                        () ->
+                            new MeshException(
+                                "world "
+                                    + world
+                                    + ": it "
+                                    + client.whyMissing(world, state).how())));
   }
 
   private CompletableFuture<MeshException> missing(WorldId world) {

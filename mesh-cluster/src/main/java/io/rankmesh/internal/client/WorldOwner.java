@@ -6,7 +6,7 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldId.WorldRef;
 import java.util.Optional;
 import java.util.function.Function;
 

@@ -11,10 +11,11 @@ import io.rankmesh.MeshException;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.protocol.system.MeshShutDown;
-import io.rankmesh.protocol.system.ReplyInTransit;
+import io.rankmesh.internal.protocol.MeshShutDown;
+import io.rankmesh.internal.protocol.ReplyInTransit;
+import io.rankmesh.internal.protocol.Unavailable;
+import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
@@ -56,6 +57,9 @@ public final class WorldSubscription<C> {
   private record Happened(WorldEvent event) implements Message {}
 
   private record Replied() implements Message {}
+
+  /** The control plane can't serve requests yet, so the renewals go on. */
+  private record Deferred() implements Message {}
 
   private record ShutDown() implements Message {}
 
@@ -132,6 +136,7 @@ public final class WorldSubscription<C> {
             SnapshotFilter.world(WorldId.SYSTEM),
             context.messageAdapter(SystemSnapshot.class, nothing -> wrap.apply(new Replied())));
     context.messageAdapter(ReplyInTransit.class, progress -> wrap.apply(new Progressed()));
+    context.messageAdapter(Unavailable.class, notice -> wrap.apply(new Deferred()));
     context.messageAdapter(MeshShutDown.class, notice -> wrap.apply(new ShutDown()));
     context.spawnAnonymous(unsubscribeOnStop(), DispatcherSelector.sameAsParent());
     controlPlane.tell(subscribe);
@@ -162,7 +167,7 @@ public final class WorldSubscription<C> {
     } else if (message instanceof ShutDown) {
       outage.onShutdown();
       ended.complete(Done.getInstance());
-    } else {
+    } else if (!(message instanceof Deferred)) {
       onContact();
     }
     return message instanceof Happened happened ? onEvent(happened.event()) : Optional.empty();

@@ -2,23 +2,23 @@ package io.rankmesh.internal.client;
 
 import static io.rankmesh.admin.ProcHealth.ConnectionFailure.SUPERSEDED;
 
-import io.rankmesh.admin.EndedWorld;
-import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.SystemSnapshot.EndedWorld;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldEvent.Change;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.FailedActor;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.topology.ActorId;
-import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldRef;
-import io.rankmesh.topology.WorldUid;
+import io.rankmesh.topology.WorldId.WorldRef;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

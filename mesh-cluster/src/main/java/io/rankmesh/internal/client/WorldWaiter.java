@@ -1,5 +1,6 @@
 package io.rankmesh.internal.client;
 
+import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -15,12 +16,12 @@ import io.rankmesh.internal.client.Verdict.Pending;
 import io.rankmesh.internal.client.Verdict.Reached;
 import io.rankmesh.internal.client.WaitLimits.Timeout;
 import io.rankmesh.internal.client.WorldSubscription.Update;
-import io.rankmesh.protocol.time.AwakeClock;
-import io.rankmesh.protocol.time.Timers;
-import io.rankmesh.protocol.time.WallClock;
+import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.internal.time.Timers;
+import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldRef;
-import io.rankmesh.topology.WorldUid;
+import io.rankmesh.topology.WorldId.WorldRef;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -83,7 +84,7 @@ final class WorldWaiter<S, T> {
     }
   }
 
-  private sealed interface Command {}
+  private sealed interface Command extends DeadLetterSuppression {}
 
   private record Requested(Throwable failure) implements Command {}
 
@@ -163,7 +164,9 @@ final class WorldWaiter<S, T> {
             Timers.withTimers(
                 timers -> {
                   WorldWaiter<S, T> waiter = new WorldWaiter<>(context, timers, wait);
-                  context.pipeToSelf(wait.result(), (any, failure) -> new ResultCompleted());
+                  wait.result()
+                      .whenComplete(
+                          (any, failure) -> context.getSelf().tell(new ResultCompleted()));
                   waiter.startDeadlines();
                   return begin.apply(waiter);
                 }));
@@ -205,15 +208,16 @@ final class WorldWaiter<S, T> {
       Function<Optional<ActorRef<WorldEvent>>, CompletableFuture<?>> request) {
     WorldRef world = new WorldRef(spec.id(), uid);
     ActorRef<WorldEvent> subscriber = subscribe(SnapshotFilter.world(world));
-    worldToOwn = Optional.of(world).filter(any -> spec.stopsWithCreator());
+    worldToOwn = Optional.of(world).filter(any -> spec.stopsOnCreatorExit());
     Instant sentAt = WallClock.now();
-    context.pipeToSelf(
-        request.apply(worldToOwn.map(any -> subscriber)), (any, failure) -> new Requested(failure));
+    request
+        .apply(worldToOwn.map(any -> subscriber))
+        .whenComplete((any, failure) -> context.getSelf().tell(new Requested(failure)));
     List<WorldEvent.Change> early = new ArrayList<>();
     return Behaviors.receive(Command.class)
         .onMessage(Received.class, received -> onEarlyChanges(changes(received), early))
         .onMessage(Requested.class, requested -> onRequested(requested, spec, uid, early))
-        .onMessage(Expired.class, over -> onNoReply(spec.id(), sentAt, over.timeout()))
+        .onMessage(Expired.class, over -> onFailure(spec.id(), sentAt, over.timeout()))
         .onMessage(ResultCompleted.class, completed -> Behaviors.stopped())
         .build();
   }
@@ -235,7 +239,7 @@ final class WorldWaiter<S, T> {
     return onChanges(early).orElseGet(this::waiting);
   }
 
-  private Behavior<Command> onNoReply(WorldId world, Instant sentAt, Timeout timeout) {
+  private Behavior<Command> onFailure(WorldId world, Instant sentAt, Timeout timeout) {
     String what = "reply to the request to create it";
     return fail(
         "world " + world + ": " + ControlPlaneClient.silence(what, sentAt, timeout.after()));
@@ -285,7 +289,9 @@ final class WorldWaiter<S, T> {
   private Behavior<Command> read() {
     if (!isReading) {
       isReading = true;
-      context.pipeToSelf(wait.read().get(), StateRead::new);
+      wait.read()
+          .get()
+          .whenComplete((state, failure) -> context.getSelf().tell(new StateRead(state, failure)));
     }
     return Behaviors.same();
   }

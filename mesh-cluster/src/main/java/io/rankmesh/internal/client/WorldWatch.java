@@ -3,6 +3,7 @@ package io.rankmesh.internal.client;
 import static io.rankmesh.admin.ProcHealth.ConnectionFailure.SUPERSEDED;
 
 import akka.Done;
+import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
@@ -14,7 +15,7 @@ import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.client.WorldSubscription.Update;
-import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.internal.time.Timers;
 import io.rankmesh.topology.ProcId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -63,7 +64,7 @@ public final class WorldWatch {
       Losses losses) {}
 
   /** Messages of the watch. */
-  public sealed interface Command {}
+  public sealed interface Command extends DeadLetterSuppression {}
 
   /** Subscribes an actor to {@link News} until the actor stops, starting with past changes. */
   public record Listen(ActorRef<News> listener) implements Command {}
@@ -87,7 +88,7 @@ public final class WorldWatch {
    * WorldEvent.ProcJoined} if it replaces an earlier incarnation, and {@link
    * WorldEvent.ActorFailed}. The {@link Placement} of the world is already updated.
    */
-  public record News(List<WorldEvent.Change> changes) {
+  public record News(List<WorldEvent.Change> changes) implements DeadLetterSuppression {
     public News {
       changes = List.copyOf(changes);
     }
@@ -99,7 +100,7 @@ public final class WorldWatch {
     this.timers = timers;
     this.world = world;
     this.handle = handle;
-    this.nodes = new ProcNodes(context.getSystem());
+    this.nodes = new ProcNodes(context.getSystem(), world::update);
     this.subscription =
         new WorldSubscription<>(
             context,
@@ -107,7 +108,9 @@ public final class WorldWatch {
             world.controlPlaneClient(),
             SnapshotFilter.world(world.ref()),
             Received::new);
-    context.pipeToSelf(subscription.whenEnded(), (done, failure) -> new Ended(failure));
+    subscription
+        .whenEnded()
+        .whenComplete((done, failure) -> context.getSelf().tell(new Ended(failure)));
   }
 
   /** Starts the watch of a world. */
@@ -228,7 +231,7 @@ public final class WorldWatch {
       } else if (change instanceof WorldEvent.ActorFailed) {
         news.add(change);
       } else if (update.state().isEmpty()) {
-        termination = terminationAccordingTo(change);
+        termination = TerminationCause.accordingTo(change);
       }
     }
     publish(news, update.changes());
@@ -306,16 +309,6 @@ public final class WorldWatch {
     }
   }
 
-  private Optional<TerminationCause> terminationAccordingTo(WorldEvent.Change change) {
-    if (change instanceof WorldEvent.Stopped) {
-      return Optional.of(TerminationCause.STOPPED);
-    }
-    return change instanceof WorldEvent.Evicted evicted
-        ? Optional.of(
-            new TerminationCause("was evicted: " + String.join("; ", evicted.causes().lines())))
-        : Optional.empty();
-  }
-
   /**
    * A world that is missing from a state has terminated; on request, if this client stopped it. The
    * exception is a mesh that was restarted from scratch: it may learn of the world later, and the
@@ -323,7 +316,7 @@ public final class WorldWatch {
    */
   private Optional<TerminationCause> terminationAccordingTo(SystemSnapshot state) {
     if (!state.ended().isEmpty()) {
-      return terminationAccordingTo(state.ended().get(0).event());
+      return TerminationCause.accordingTo(state.ended().get(0).event());
     }
     boolean isThere = state.worlds().stream().anyMatch(w -> w.world().equals(world.id()));
     if (isThere) {
@@ -332,7 +325,7 @@ public final class WorldWatch {
     if (isThere || lastSeenIn.filter(run -> !run.equals(state.executionId())).isPresent()) {
       return Optional.empty();
     }
-    return Optional.of(world.controlPlaneClient().whyMissing(world.ref()));
+    return Optional.of(world.controlPlaneClient().whyMissing(world.ref(), state));
   }
 
   private Behavior<Command> onExitsOverdue(Set<ProcId> procs) {

@@ -1,8 +1,8 @@
 package io.rankmesh.internal.diagnosis;
 
 import io.rankmesh.MeshException;
-import io.rankmesh.admin.HostProcs;
 import io.rankmesh.admin.Inspection;
+import io.rankmesh.admin.Inspection.HostProcs;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
@@ -11,7 +11,7 @@ import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.ProcStart;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

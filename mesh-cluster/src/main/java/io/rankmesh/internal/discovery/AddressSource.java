@@ -62,7 +62,7 @@ public final class AddressSource {
   /**
    * Returns the source with this name.
    *
-   * @throws IllegalArgumentException if the text has another form
+   * @throws IllegalArgumentException if the text has another form, or if Akka Discovery is missing
    */
   public static AddressSource parse(String text) {
     Matcher form = FORM.matcher(text);
@@ -76,11 +76,15 @@ public final class AddressSource {
     }
     Method method = Method.valueOf(form.group(1).toUpperCase(Locale.ROOT));
     String name = form.group(2);
-    Lookup lookup =
-        method == Method.DNS && Lookup.isValidSrv(name)
-            ? Lookup.parseSrv(name)
-            : Lookup.create(name);
-    return new AddressSource(text, method, lookup, port);
+    try {
+      Lookup lookup =
+          method == Method.DNS && Lookup.isValidSrv(name)
+              ? Lookup.parseSrv(name)
+              : Lookup.create(name);
+      return new AddressSource(text, method, lookup, port);
+    } catch (NoClassDefFoundError e) {
+      throw new IllegalArgumentException(text + " needs akka-discovery; add that dependency", e);
+    }
   }
 
   /**

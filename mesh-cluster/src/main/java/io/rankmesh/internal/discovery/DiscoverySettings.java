@@ -3,7 +3,7 @@ package io.rankmesh.internal.discovery;
 import com.typesafe.config.Config;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.downing.MeshDowning;
-import io.rankmesh.protocol.settings.Settings;
+import io.rankmesh.internal.settings.Settings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

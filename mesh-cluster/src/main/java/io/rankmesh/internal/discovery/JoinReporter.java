@@ -9,7 +9,7 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.internal.time.Timers;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

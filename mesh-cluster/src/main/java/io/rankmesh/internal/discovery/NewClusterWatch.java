@@ -9,7 +9,7 @@ import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.internal.time.Timers;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.StreamSupport;

@@ -16,7 +16,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.internal.downing.ProcessProbe;
 import io.rankmesh.internal.downing.ProcessProbe.Result;
-import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.internal.time.AwakeClock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

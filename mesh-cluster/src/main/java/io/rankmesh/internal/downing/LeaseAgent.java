@@ -1,6 +1,8 @@
 package io.rankmesh.internal.downing;
 
+import akka.Done;
 import akka.actor.ActorRef;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -14,12 +16,13 @@ import akka.cluster.Member;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
 import io.rankmesh.protocol.ProtocolMessage;
-import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -52,6 +55,7 @@ final class LeaseAgent {
   private final Map<ClusterNode, Long> releasedNs = new HashMap<>();
   private ClusterView view;
   private int majority;
+  private boolean isExiting;
 
   sealed interface Command {}
 
@@ -74,6 +78,9 @@ final class LeaseAgent {
 
   private record NextRound() implements Command {}
 
+  /** The cluster is about to terminate, and would log further requests as dead letters. */
+  private record Exiting(CompletableFuture<Done> handled) implements Command {}
+
   private record ClusterChanged(Object event) implements Command {}
 
   private LeaseAgent(
@@ -90,6 +97,16 @@ final class LeaseAgent {
     this.subscriber = Adapter.toClassic(context.messageAdapter(Object.class, ClusterChanged::new));
     cluster.subscribe(
         subscriber, ClusterEvent.MemberEvent.class, ClusterEvent.ReachabilityEvent.class);
+    var agent = context.getSelf();
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseClusterExiting(),
+            NAME,
+            () -> {
+              Exiting exiting = new Exiting(new CompletableFuture<>());
+              agent.tell(exiting);
+              return exiting.handled;
+            });
   }
 
   static Behavior<Command> create(LeaseSettings settings, Consumer<Leases.State> publish) {
@@ -111,13 +128,23 @@ final class LeaseAgent {
     return Behaviors.receive(Command.class)
         .onMessage(NextRound.class, round -> onNextRound())
         .onMessage(ClusterChanged.class, this::onClusterChanged)
+        .onMessage(Exiting.class, this::onExiting)
         .onMessage(Confirm.class, this::onConfirm)
         .onMessage(Confirmed.class, this::onConfirmed)
         .onMessage(Released.class, this::onReleased)
         .build();
   }
 
+  private Behavior<Command> onExiting(Exiting exiting) {
+    isExiting = true;
+    exiting.handled.complete(Done.getInstance());
+    return Behaviors.same();
+  }
+
   private Behavior<Command> onNextRound() {
+    if (isExiting) {
+      view = ClusterView.of(cluster.state());
+    }
     Set<String> asked = ask();
     missed.keySet().retainAll(asked);
     lostByVoters.keySet().retainAll(asked);
@@ -126,9 +153,13 @@ final class LeaseAgent {
     return publish();
   }
 
-  /** Requests a snapshot for each event, because {@code cluster.state()} may lag behind it. */
+  /**
+   * Requests a snapshot for each event, because {@code cluster.state()} may lag behind it. An
+   * exiting node reads that state instead, now and in each round.
+   */
   private Behavior<Command> onClusterChanged(ClusterChanged changed) {
-    if (!(changed.event instanceof CurrentClusterState state)) {
+    Object event = isExiting ? cluster.state() : changed.event;
+    if (!(event instanceof CurrentClusterState state)) {
       cluster.sendCurrentClusterState(subscriber);
       return Behaviors.same();
     }

@@ -3,7 +3,7 @@ package io.rankmesh.internal.downing;
 import com.typesafe.config.Config;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.host.FailureDetection;
-import io.rankmesh.protocol.settings.Settings;
+import io.rankmesh.internal.settings.Settings;
 import java.time.Duration;
 
 /**

@@ -8,7 +8,7 @@ import akka.cluster.UniqueAddress;
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
 import io.rankmesh.internal.host.HostLease;
 import io.rankmesh.internal.proc.ProcSettings;
-import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

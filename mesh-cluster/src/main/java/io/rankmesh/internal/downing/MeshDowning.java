@@ -4,7 +4,7 @@ import akka.actor.ActorSystem;
 import akka.actor.Props;
 import akka.cluster.DowningProvider;
 import com.typesafe.config.Config;
-import io.rankmesh.protocol.settings.Settings;
+import io.rankmesh.internal.settings.Settings;
 import java.time.Duration;
 import scala.Option;
 import scala.Some;

@@ -6,7 +6,8 @@ import akka.event.EventStream;
 import akka.remote.FailureDetector;
 import akka.remote.PhiAccrualFailureDetector;
 import com.typesafe.config.Config;
-import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.internal.time.AwakeClock;
+import java.lang.reflect.Field;
 import java.util.concurrent.TimeUnit;
 import scala.Option;
 import scala.concurrent.duration.FiniteDuration;
@@ -57,9 +58,8 @@ public final class ProbingFailureDetector extends PhiAccrualFailureDetector {
     if (!isMonitoring()) {
       return true;
     }
-    Address node = AddressFromURIString.parse(address());
     if (probe == null) {
-      probe = ProcessProbe.of(node);
+      probe = ProcessProbe.of(monitoredNode());
     }
     boolean isRefused = probe.ask() == ProcessProbe.Result.REFUSED;
     boolean hasHeartbeat = super.isAvailable();
@@ -67,6 +67,20 @@ public final class ProbingFailureDetector extends PhiAccrualFailureDetector {
       lastHeartbeatNs = AwakeClock.nanos();
     }
     return !isRefused && (hasHeartbeat || canBePaused());
+  }
+
+  /** Reads a private field, because only some versions of Akka have an accessor for it. */
+  private Address monitoredNode() {
+    try {
+      Field address = PhiAccrualFailureDetector.class.getDeclaredField("address");
+      address.setAccessible(true);
+      return AddressFromURIString.parse((String) address.get(this));
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(
+          "ProbingFailureDetector does not work with this version of Akka; set implementation-class to "
+              + PhiAccrualFailureDetector.class.getName(),
+          e);
+    }
   }
 
   /** No network separates nodes on one machine, so a silent one is paused or starved of CPU. */

@@ -7,6 +7,7 @@ import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.internal.os.PortReservation;
 import java.util.Optional;
 import java.util.function.Function;
+import org.slf4j.LoggerFactory;
 
 /** Chooses the port of a proc or client. */
 public final class NodePort {
@@ -23,6 +24,7 @@ public final class NodePort {
    * @throws MeshException if no port in the range is free
    */
   public static <T> T start(Config config, Optional<PortRange> range, Function<Config, T> start) {
+    LoggerFactory.getILoggerFactory(); // SLF4J warns if several threads of Akka initialize it
     if (range.isEmpty() || config.getInt(PORT) != 0) {
       return start.apply(config);
     }

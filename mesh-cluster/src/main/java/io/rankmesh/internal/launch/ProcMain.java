@@ -4,34 +4,41 @@ import akka.Done;
 import akka.actor.ActorSelection;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import io.rankmesh.internal.host.HostAgent;
+import io.rankmesh.agent.ProcAgent;
+import io.rankmesh.internal.host.Command.Heartbeat;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.os.Signals;
+import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.internal.process.ParentWatch;
 import io.rankmesh.internal.process.environment.ProcConfig;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
+import io.rankmesh.internal.process.output.RankFrames;
+import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.ProcStart;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
+import java.io.FileOutputStream;
 import java.io.InputStream;
+import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Entry point of a proc with its own JVM. Runs a ProcAgent, which reaches the control plane through
- * the host that started it. Its node is a member of the cluster only if {@code
+ * Entry point of the JVM of one or more procs. Runs a ProcAgent for each, which reaches the control
+ * plane through the host that started it. Its node is a member of the cluster only if {@code
  * mesh.proc.cluster-member} is on.
  *
- * <p>Exits with the exit code of the agent. Exits immediately when the host has exited. After
- * SIGTERM or SIGINT, the actors stop first. A member also exits with 1 when it is removed from the
- * cluster, even if some actors do not stop.
+ * <p>When one agent terminates, the others stop too. Exits with the highest of their exit codes.
+ * Exits immediately when the host has exited. After SIGTERM or SIGINT, the actors stop first. A
+ * member also exits with 1 when it is removed from the cluster, even if some actors do not stop.
  */
 public final class ProcMain {
   private static final int FAILED = 1;
@@ -42,13 +49,8 @@ public final class ProcMain {
    */
   private static final long TERMINATION_TIMEOUT_S = 2;
 
-  /**
-   * System.exit must exit the JVM immediately. With Akka's shutdown hook the JVM would wait for the
-   * actor that called System.exit, and that actor can't stop. The control plane removes the node
-   * when the host reports the exit.
-   */
-  private static final Config NO_SHUTDOWN_HOOK =
-      ConfigFactory.parseString("akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off");
+  /** Time for the other procs of a JVM to receive their own request to stop, with its reason. */
+  private static final Duration OWN_STOP_ARRIVES = Duration.ofSeconds(2);
 
   private ProcMain() {}
 
@@ -68,23 +70,31 @@ public final class ProcMain {
     Signals.handle("USR2", () -> {});
     try {
       ProcEnvironment environment = ProcEnvironment.from(System.getenv());
+      List<ProcId> procs = environment.procsOfJvm(System.getenv());
+      if (procs.size() > 1) {
+        System.setOut(framed(FileDescriptor.out));
+        System.setErr(framed(FileDescriptor.err));
+      }
       ActorSystem<Void> system = start(environment);
       ActorRef<HostMessage> hostAgent = NodeActors.hostAgent(system, environment.host().address());
       sendHeartbeat.set(heartbeatSender(system, hostAgent, environment));
-      run(system, environment);
+      run(system, environment, procs);
     } catch (IllegalArgumentException e) {
       System.err.println("proc: " + e.getMessage() + "; this program is started by a mesh host");
       System.exit(FAILED);
     }
   }
 
+  private static PrintStream framed(FileDescriptor pipe) {
+    return new PrintStream(
+        new RankFrames.Writer(
+            new FileOutputStream(pipe),
+            () -> LocalProcs.currentActor().map(actor -> actor.owner().rank().value())));
+  }
+
   private static ActorSystem<Void> start(ProcEnvironment environment) {
     try {
-      return ProcNode.start(
-          environment.host(),
-          NO_SHUTDOWN_HOOK
-              .withFallback(ProcConfig.ofHost(System.getenv()))
-              .withFallback(ConfigFactory.defaultApplication()));
+      return ProcNode.start(environment.host(), ProcConfig.ofHost(System.getenv()));
     } catch (RuntimeException e) {
       System.err.println(
           "proc "
@@ -99,23 +109,33 @@ public final class ProcMain {
   private static Runnable heartbeatSender(
       ActorSystem<?> system, ActorRef<HostMessage> hostAgent, ProcEnvironment environment) {
     ActorSelection host = system.classicSystem().actorSelection(hostAgent.path());
-    HostAgent.Heartbeat heartbeat =
-        new HostAgent.Heartbeat(new ProcStart(environment.proc(), environment.start()));
+    Heartbeat heartbeat = new Heartbeat(new ProcStart(environment.proc(), environment.start()));
     return () -> host.tell(heartbeat, akka.actor.ActorRef.noSender());
   }
 
-  private static void run(ActorSystem<Void> system, ProcEnvironment environment) {
+  private static void run(
+      ActorSystem<Void> system, ProcEnvironment environment, List<ProcId> procs) {
     environment.variables().forEach(System::setProperty);
     CompletableFuture<Integer> exitCode = new CompletableFuture<>();
     NodeTermination termination =
         NodeTermination.of(system, Duration.ofSeconds(TERMINATION_TIMEOUT_S));
     CompletableFuture<Done> over = termination.whenOver().toCompletableFuture();
-    ActorRef<ProcMessage> agent =
-        ProcNode.startAgent(
-            system,
-            environment,
-            code -> {
-              exitCode.complete(code);
+    List<ActorRef<ProcMessage>> agents = new ArrayList<>();
+    List<CompletableFuture<Integer>> codes = new ArrayList<>();
+    for (ProcId proc : procs) {
+      CompletableFuture<Integer> code = new CompletableFuture<>();
+      agents.add(ProcNode.startAgent(system, environment, proc, code::complete));
+      codes.add(code);
+    }
+    CompletableFuture<?>[] ended = codes.toArray(CompletableFuture<?>[]::new);
+    CompletableFuture.anyOf(ended)
+        .thenCompose(first -> AwakeClock.after(OWN_STOP_ARRIVES))
+        .thenRun(() -> agents.forEach(ProcAgent::stopWithJvm));
+    CompletableFuture.allOf(ended)
+        .thenRun(
+            () -> {
+              exitCode.complete(
+                  codes.stream().mapToInt(CompletableFuture::join).max().orElseThrow());
               system.terminate();
               // Actors that do not stop keep an ActorSystem from terminating.
               over.completeOnTimeout(Done.getInstance(), TERMINATION_TIMEOUT_S, TimeUnit.SECONDS);
@@ -124,7 +144,8 @@ public final class ProcMain {
         system,
         environment.proc(),
         () -> {
-          agent.tell(new ResourceMessage.StopAll("its process received a signal"));
+          agents.forEach(
+              agent -> agent.tell(new ResourceMessage.StopAll("its process received a signal")));
           over.join();
         });
     over.join();

@@ -10,33 +10,31 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
+import io.rankmesh.agent.ProcAgent;
 import io.rankmesh.internal.host.HostSettings;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
-import io.rankmesh.internal.proc.agent.ProcAgent;
-import io.rankmesh.internal.process.environment.ProcConfig;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
-import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.internal.time.WallClock;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.time.AwakeClock;
-import io.rankmesh.protocol.time.WallClock;
-import io.rankmesh.topology.Incarnation;
-import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 
-/** The ActorSystem and the agent of a proc with its own JVM. */
+/** The ActorSystem and the agents of the procs of a JVM. */
 final class ProcNode {
   private static final String CLUSTER_MEMBER = "mesh.proc.cluster-member";
-  private static final String EXTENSIONS = "akka.extensions";
 
   private ProcNode() {}
 
@@ -49,7 +47,7 @@ final class ProcNode {
       // Members get ephemeral ports. Akka would consider a proc at that of a removed one dead.
       return create(host, NodeConfig.detached(), Optional.of(PortRange.DEFAULT), application);
     }
-    NodeConfig config = NodeConfig.withRoles(MeshRoles.PROC).seeds(List.of(host.address()));
+    NodeConfig config = NodeConfig.withRoles(MeshRoles.PROC).withSeeds(List.of(host.address()));
     ActorSystem<Void> system = create(host, config, Optional.empty(), application);
     CompletableFuture<Void> up = new CompletableFuture<>();
     Cluster.get(system).registerOnMemberUp(() -> up.complete(null));
@@ -59,20 +57,15 @@ final class ProcNode {
   }
 
   /**
-   * Uses the hostname of the host, because the proc runs on the same machine, and the transport of
-   * the host instead of the user's keys.
+   * Uses the hostname of the host, because the proc runs on the same machine.
    *
    * @param defaultRange the ports to use if no range is configured
    */
   private static ActorSystem<Void> create(
       ClusterNode host, NodeConfig config, Optional<PortRange> defaultRange, Config application) {
     Address address = AddressFromURIString.parse(host.address());
-    config.address(address.getHost().orElseThrow(), 0);
     Config all =
-        withoutBootstrap(
-            ProcConfig.transport(application)
-                .withFallback(config.insecure().over(application))
-                .resolve());
+        InheritedSettings.of(config.withAddress(address.getHost().orElseThrow(), 0), application);
     return NodePort.start(
         all,
         PortRange.from(all).or(() -> defaultRange),
@@ -84,28 +77,16 @@ final class ProcNode {
                     BootstrapSetup.create(bound), new ProcHost(host.address()))));
   }
 
-  /**
-   * A proc inherits the extensions of an embedding application. Cluster Bootstrap would terminate
-   * it, because the management port is taken and the proc forms no cluster.
-   */
-  private static Config withoutBootstrap(Config config) {
-    List<String> others =
-        config.getStringList(EXTENSIONS).stream()
-            .filter(name -> !name.startsWith("akka.management."))
-            .toList();
-    return config.withValue(EXTENSIONS, ConfigValueFactory.fromIterable(others));
-  }
-
-  /** Starts the agent of the proc. {@code onTerminated} receives the exit code. */
+  /** Starts the agent of a proc of this JVM. {@code onTerminated} receives the exit code. */
   static ActorRef<ProcMessage> startAgent(
-      ActorSystem<?> system, ProcEnvironment environment, IntConsumer onTerminated) {
+      ActorSystem<?> system, ProcEnvironment environment, ProcId proc, IntConsumer onTerminated) {
     Config config = system.settings().config();
     ProcSettings settings = ProcSettings.from(config);
     String node = system.address().toString();
     long uid = Links.get(system).uid();
     ProcSetup setup =
         new ProcSetup(
-            environment.proc(),
+            proc,
             settings.mode(),
             new Incarnation(environment.start(), uid),
             node,
@@ -120,7 +101,8 @@ final class ProcNode {
             WallClock::now,
             AwakeClock::instant,
             onTerminated);
+    String suffix = proc.equals(environment.proc()) ? "" : "-" + proc.rank();
     return system.systemActorOf(
-        ProcAgent.create(setup), ProcAddress.SOLE_AGENT, ProcSettings.AGENT_DISPATCHER);
+        ProcAgent.create(setup), ProcAddress.JVM_AGENT + suffix, ProcSettings.AGENT_DISPATCHER);
   }
 }

@@ -8,11 +8,12 @@ import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.downing.Leases;
-import io.rankmesh.protocol.host.ClusterNode;
-import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +24,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class ControlPlaneMembers {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneMembers.class);
+
+  /** Number of intervals for which it is normal to wait for nodes that start or stop in turn. */
+  private static final int PATIENCE = 6;
 
   private final ActorSystem<?> system;
   private final Cluster cluster;
@@ -104,12 +108,18 @@ public final class ControlPlaneMembers {
       nextWarningNanos = AwakeClock.nanos() + interval.toNanos();
       Set<Member> unreachable = cluster.state().getUnreachable();
       List<Member> all = controlPlane();
-      LOG.warn(
-          "system: waiting until a majority of the control plane nodes is up and can write to"
-              + " disk; needed: {}; members: {}; unreachable: {}",
-          awaited.isEmpty() ? quorum() : "more of " + awaited,
-          all.stream().map(ControlPlaneMembers::text).toList(),
-          all.stream().filter(unreachable::contains).map(ControlPlaneMembers::text).toList());
+      boolean isNormal =
+          unreachable.isEmpty() && waited.compareTo(interval.multipliedBy(PATIENCE)) < 0;
+      Consumer<String> log = isNormal ? LOG::info : LOG::warn;
+      log.accept(
+          "system: waiting until a majority of the control plane nodes is up and can write to disk; needed: %s; members: %s; unreachable: %s"
+              .formatted(
+                  awaited.isEmpty() ? quorum() : "more of " + awaited,
+                  all.stream().map(ControlPlaneMembers::text).toList(),
+                  all.stream()
+                      .filter(unreachable::contains)
+                      .map(ControlPlaneMembers::text)
+                      .toList()));
     }
   }
 

@@ -4,7 +4,7 @@ import akka.actor.ActorSelection;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
-import io.rankmesh.protocol.code.CodeMessage;
+import io.rankmesh.internal.protocol.CodeMessage;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.system.SystemMessage;
 

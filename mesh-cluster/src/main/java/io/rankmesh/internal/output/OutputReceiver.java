@@ -1,6 +1,7 @@
 package io.rankmesh.internal.output;
 
 import akka.Done;
+import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -19,10 +20,10 @@ import io.rankmesh.internal.client.WorldSubscription;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.output.HostPoll.Health;
 import io.rankmesh.internal.output.HostPoll.State;
+import io.rankmesh.internal.time.Timers;
+import io.rankmesh.protocol.host.HostMessage.OutputBatch;
 import io.rankmesh.protocol.host.HostMessage.ReadOutput;
 import io.rankmesh.protocol.host.HostMessage.ReadOutput.Mode;
-import io.rankmesh.protocol.host.OutputBatch;
-import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -66,7 +67,7 @@ final class OutputReceiver {
   private boolean mustSearch;
   private boolean isDraining;
 
-  sealed interface Command {}
+  sealed interface Command extends DeadLetterSuppression {}
 
   /** Ends the subscription after the last output of the procs that have been started. */
   record Drain() implements Command {}
@@ -196,8 +197,11 @@ final class OutputReceiver {
       unknownWorld = Optional.empty();
       output.forEach(event -> unreported.remove(event.proc()));
       backlog++;
-      context.pipeToSelf(
-          consumer.deliver(output), (done, failure) -> new Consumed(Optional.ofNullable(failure)));
+      consumer
+          .deliver(output)
+          .whenComplete(
+              (done, failure) ->
+                  context.getSelf().tell(new Consumed(Optional.ofNullable(failure))));
     }
   }
 
@@ -268,9 +272,10 @@ final class OutputReceiver {
   private void search() {
     mustSearch = false;
     searches++;
-    context.pipeToSelf(
-        client.snapshot(SnapshotFilter.all()),
-        (state, failure) -> new Found(Optional.ofNullable(state)));
+    client
+        .snapshot(SnapshotFilter.all())
+        .whenComplete(
+            (state, failure) -> context.getSelf().tell(new Found(Optional.ofNullable(state))));
   }
 
   private Behavior<Command> onFound(Found found) {
@@ -318,7 +323,10 @@ final class OutputReceiver {
     events =
         Optional.of(
             new WorldSubscription<>(context, timers, client, scope.filter(), Received::new));
-    context.pipeToSelf(events.get().whenEnded(), (done, failure) -> new EventsEnded(failure));
+    events
+        .get()
+        .whenEnded()
+        .whenComplete((done, failure) -> context.getSelf().tell(new EventsEnded(failure)));
   }
 
   private Behavior<Command> onReceived(Received received) {

@@ -1,12 +1,12 @@
 package io.rankmesh.internal.recorder;
 
-import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.FinishedWorld.Outcome;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.FailedActor;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.history.WorldHistory;
 import io.rankmesh.topology.WorldId;

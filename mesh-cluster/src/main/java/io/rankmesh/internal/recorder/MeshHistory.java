@@ -1,15 +1,15 @@
 package io.rankmesh.internal.recorder;
 
 import io.rankmesh.admin.FinishedWorld;
-import io.rankmesh.admin.Usage;
-import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldUsage.Usage;
 import io.rankmesh.internal.history.WorldHistory;
+import io.rankmesh.internal.protocol.LastState;
 import io.rankmesh.protocol.system.HistoryQuery;
-import io.rankmesh.protocol.system.HistoryReply;
-import io.rankmesh.protocol.system.LastState;
+import io.rankmesh.protocol.system.HistoryQuery.HistoryReply;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.SliceName;

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.recorder;
 
-import io.rankmesh.admin.Usage;
-import io.rankmesh.protocol.host.HostUsage;
+import io.rankmesh.admin.WorldUsage.Usage;
+import io.rankmesh.protocol.host.HostMessage.HostUsage;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.rankmesh.internal.store;
 
 import io.rankmesh.internal.controlplane.WorldStore;
+import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.RecordVersion;
-import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.protocol.Epoch.RecordVersion;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.Collection;

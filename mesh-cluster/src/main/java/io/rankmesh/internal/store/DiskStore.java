@@ -8,7 +8,7 @@ import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
 import io.rankmesh.MeshException;
 import io.rankmesh.internal.membership.MeshVersion;
-import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.internal.time.Timers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.store;
 
+import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -11,11 +12,11 @@ import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.proc.ProcSettings;
+import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.RecordCopy;
-import io.rankmesh.protocol.system.WorldRecord;
-import io.rankmesh.protocol.wire.PayloadCodec;
+import io.rankmesh.protocol.host.HostMessage.RecordCopy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -50,7 +51,7 @@ final class RecordCollector {
    */
   record Found(List<WorldRecord> records, Epoch newest, Set<String> systems) {}
 
-  private record Timeout(Duration after, int attemptsLeft) {}
+  private record Timeout(Duration after, int attemptsLeft) implements DeadLetterSuppression {}
 
   private RecordCollector(
       ActorContext<Object> context, Set<String> awaited, CompletableFuture<Found> result) {

@@ -8,7 +8,7 @@ import akka.pattern.Patterns;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
 import io.rankmesh.internal.store.Replica.Quorum;
 import io.rankmesh.internal.store.StoredData.Name;
-import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.internal.time.AwakeClock;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

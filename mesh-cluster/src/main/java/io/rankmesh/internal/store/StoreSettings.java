@@ -1,7 +1,7 @@
 package io.rankmesh.internal.store;
 
 import com.typesafe.config.Config;
-import io.rankmesh.protocol.settings.Settings;
+import io.rankmesh.internal.settings.Settings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.store;
 
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.RecordVersion;
+import io.rankmesh.protocol.Epoch.RecordVersion;
 import java.util.List;
 import java.util.stream.Stream;
 

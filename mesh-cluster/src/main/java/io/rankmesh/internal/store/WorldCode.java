@@ -1,9 +1,9 @@
 package io.rankmesh.internal.store;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.admin.CodeJar;
+import io.rankmesh.admin.Environment.CodeJar;
 import io.rankmesh.internal.code.CodeAgent;
-import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.topology.WorldId;
 import java.util.HashMap;
 import java.util.List;

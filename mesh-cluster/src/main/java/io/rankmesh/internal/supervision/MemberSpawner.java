@@ -1,21 +1,23 @@
 package io.rankmesh.internal.supervision;
 
 import akka.actor.Cancellable;
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.MeshException;
 import io.rankmesh.Ownership;
 import io.rankmesh.internal.ask.ActorCalls;
 import io.rankmesh.internal.ask.Recipients;
-import io.rankmesh.internal.cast.Caster;
-import io.rankmesh.internal.cast.Caster.Group;
-import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.Placement;
 import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.messaging.Cast;
+import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.proc.core.ActorLedger;
-import io.rankmesh.protocol.Timeouts;
-import io.rankmesh.protocol.proc.GspawnResult;
-import io.rankmesh.protocol.proc.MeshAgentMessage;
+import io.rankmesh.internal.protocol.Timeouts;
+import io.rankmesh.protocol.proc.MeshAgentMessage.GspawnResult;
+import io.rankmesh.protocol.proc.ResourceMessage;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceState;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Slice;
@@ -57,7 +59,7 @@ public record MemberSpawner(
   private SupervisorHandle supervise(List<MeshMember> members) {
     ClientSettings settings = world.settings();
     return MeshSupervisor.start(
-        world.controlPlaneClient(),
+        this,
         new MeshSupervisor.Settings(
             world.id() + "." + name,
             members,
@@ -108,12 +110,15 @@ public record MemberSpawner(
 
   /** Renewals reach the agents in any incarnation of their procs. */
   private Consumer<Duration> renewal(int[] ranks) {
-    Supplier<Group> agents =
+    Supplier<Receivers> agents =
         world.group(placement -> placement.group(ActorLedger.AGENT, IntStream.of(ranks)));
-    // Undelivered renewals need no handling, because the world watch reports lost procs.
-    Caster caster = Casts.get(world.controlPlaneClient().system()).caster();
-    return length ->
-        caster.cast(agents.get(), new MeshAgentMessage.KeepAlive(name, spawnId, length));
+    // The world watch reports failures, so neither replies nor undelivered renewals are needed.
+    ActorRef<ResourceState> nobody = world.controlPlaneClient().system().ignoreRef();
+    return length -> {
+      var renewal =
+          new ResourceMessage.KeepaliveGetState(new ResourceName(name), spawnId, length, nobody);
+      Cast.ofAll(world.router(), agents.get(), renewal).send(returned -> {});
+    };
   }
 
   /** First stops whatever is left of the predecessor. */

@@ -1,9 +1,9 @@
 package io.rankmesh.internal.supervision;
 
-import io.rankmesh.FailurePolicy;
 import io.rankmesh.MemberFailure;
 import io.rankmesh.MemberReplacement;
 import io.rankmesh.MeshFailure;
+import io.rankmesh.Ownership.FailurePolicy;
 import io.rankmesh.Restarts;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.client.TerminationCause;

@@ -1,31 +1,33 @@
 package io.rankmesh.internal.supervision;
 
-import static io.rankmesh.FailurePolicy.FAIL_MESH;
+import static io.rankmesh.Ownership.FailurePolicy.FAIL_MESH;
 
 import akka.Done;
+import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.FailurePolicy;
 import io.rankmesh.MemberFailure;
 import io.rankmesh.MemberReplacement;
 import io.rankmesh.MeshException;
 import io.rankmesh.MeshFailure;
 import io.rankmesh.Ownership;
+import io.rankmesh.Ownership.FailurePolicy;
 import io.rankmesh.Restarts;
-import io.rankmesh.internal.client.ControlPlaneClient;
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.client.WorldWatch;
-import io.rankmesh.protocol.Timeouts;
-import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.internal.protocol.Timeouts;
+import io.rankmesh.internal.time.Timers;
+import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
@@ -48,7 +50,7 @@ public final class MeshSupervisor {
   private final CompletableFuture<Done> terminated;
   private final MeshSupervision mesh;
   private final MemberRestarts restarts;
-  private final List<Consumer<MemberFailure>> failureListeners = new ArrayList<>();
+  private final Optional<Consumer<MemberFailure>> failureListener;
   private final List<CompletableFuture<List<MemberFailure>>> queries = new ArrayList<>();
   private final MemberCalls calls;
   private final Consumer<Duration> renewal;
@@ -56,35 +58,30 @@ public final class MeshSupervisor {
   private boolean hasStopped;
 
   /** Messages of the supervisor. */
-  public sealed interface Command {}
-
-  record ListenToFailures(Consumer<MemberFailure> listener) implements Command {}
-
-  record ListenToReplacements(Consumer<MemberReplacement> listener) implements Command {}
+  public sealed interface Command extends DeadLetterSuppression {}
 
   record GetFailures(CompletableFuture<List<MemberFailure>> result) implements Command {}
 
   /**
    * A stop of the mesh has been requested. Members that terminate because of it have not failed.
    */
-  record Stops(Supplier<CompletableFuture<?>> stop) implements Command {}
+  record Stops(CompletableFuture<?> stop) implements Command {}
 
-  /** The continuation of a request or timer. It returns the new failures of members. */
-  record Step(Supplier<List<MemberFailure>> action) implements Command {
-    static Step of(Runnable action) {
-      return new Step(
-          () -> {
-            action.run();
-            return List.of();
-          });
-    }
-  }
+  record Restarted(MeshMember successor) implements Command {}
+
+  record RestartFailed(ProcId proc, Throwable why) implements Command {}
+
+  record BackoffElapsed(ProcId proc) implements Command {}
+
+  private record OwnerTerminated() implements Command {}
+
+  private record StopIsSlow(MemberFailure first) implements Command {}
 
   private record Changed(WorldWatch.News news) implements Command {}
 
   private record Renew() implements Command {}
 
-  private record Stopped() implements Command {}
+  private record Stopped(Optional<Throwable> error) implements Command {}
 
   private record WatchTerminated() implements Command {}
 
@@ -128,19 +125,24 @@ public final class MeshSupervisor {
     this.failure = failure;
     this.terminated = terminated;
     this.calls = settings.calls();
+    this.failureListener = settings.ownership().failureListener();
     this.renewal = calls.renewal();
     FailurePolicy policy = settings.ownership().policy();
     this.mesh =
         new MeshSupervision(
             settings.mesh(), policy, settings.members(), settings.restarts(), System::nanoTime);
-    this.restarts = new MemberRestarts(context, timers, mesh, settings);
+    this.restarts = new MemberRestarts(context.getSelf(), timers, mesh, settings);
   }
 
-  static SupervisorHandle start(ControlPlaneClient client, Settings settings) {
+  static SupervisorHandle start(MemberSpawner spawner, Settings settings) {
     CompletableFuture<MeshFailure> failure = new CompletableFuture<>();
     CompletableFuture<Done> terminated = new CompletableFuture<>();
-    return new SupervisorHandle(
-        client.start(create(settings, failure, terminated), "supervisor"), failure, terminated);
+    ActorRef<Command> ref =
+        spawner
+            .world()
+            .controlPlaneClient()
+            .start(create(settings, failure, terminated), "supervisor");
+    return new SupervisorHandle(spawner, ref, failure, terminated);
   }
 
   /** Creates the behavior. It completes the futures as {@link SupervisorHandle} describes. */
@@ -164,17 +166,21 @@ public final class MeshSupervisor {
     settings
         .ownership()
         .owner()
-        .ifPresent(owner -> context.watchWith(owner, new Stops(this::stopWithOwner)));
+        .ifPresent(owner -> context.watchWith(owner, new OwnerTerminated()));
     timers.startTimerWithFixedDelay(Renew.class, new Renew(), Duration.ZERO, settings.renewal());
     return Behaviors.receive(Command.class)
         .onMessage(Renew.class, renew -> onRenew())
         .onMessage(Changed.class, changed -> advance(mesh.changed(changed.news().changes())))
-        .onMessage(Step.class, step -> advance(step.action().get()))
-        .onMessage(ListenToFailures.class, listen -> onListen(listen.listener()))
-        .onMessage(ListenToReplacements.class, listen -> onListenToReplacements(listen.listener()))
+        .onMessage(Restarted.class, restarted -> onRestarted(restarted.successor()))
+        .onMessage(RestartFailed.class, failed -> advance(restarts.onFailed(failed)))
+        .onMessage(
+            BackoffElapsed.class,
+            elapsed -> advance(mesh.update(elapsed.proc(), SupervisedRank::backoffElapsed)))
+        .onMessage(OwnerTerminated.class, signal -> onOwnerTerminated())
+        .onMessage(StopIsSlow.class, slow -> onStopIsSlow(slow.first()))
         .onMessage(GetFailures.class, this::onGetFailures)
         .onMessage(Stops.class, this::onStops)
-        .onMessage(Stopped.class, stopped -> then(mesh.afterStop()))
+        .onMessage(Stopped.class, this::onStopped)
         .onMessage(WatchTerminated.class, signal -> onWatchTerminated())
         .onSignal(PostStop.class, stopped -> onPostStop())
         .build();
@@ -199,13 +205,10 @@ public final class MeshSupervisor {
     MeshSupervision.Next next = mesh.afterFailures();
     if (next == MeshSupervision.Next.STOP_REST) {
       MemberFailure first = mesh.failures().get(0);
-      timers.startSingleTimer(
-          Step.of(
-              () -> log.warn("{}: still stopping its members after {}", settings.mesh(), first)),
-          settings.retry());
+      timers.startSingleTimer(new StopIsSlow(first), settings.retry());
       await(calls.stop());
     } else if (next == MeshSupervision.Next.CONTINUE
-        && failureListeners.isEmpty()
+        && failureListener.isEmpty()
         && settings.ownership().policy() != FAIL_MESH) {
       failures.forEach(failure -> log.error("{}", failure));
     }
@@ -217,28 +220,43 @@ public final class MeshSupervisor {
     return then(next);
   }
 
-  private void report(List<MemberFailure> failures) {
-    failures.forEach(failure -> failureListeners.forEach(listener -> call(listener, failure)));
-  }
-
-  /** An exception from a listener does not affect the mesh. */
-  private <T> void call(Consumer<T> listener, T event) {
-    try {
-      listener.accept(event);
-    } catch (RuntimeException e) {
-      log.error("{}: a listener threw an exception for {}", settings.mesh(), event, e);
+  /** A member that was started while the mesh was stopping is stopped by {@link #await}. */
+  private Behavior<Command> onRestarted(MeshMember successor) {
+    restarts.onStarted(successor.proc());
+    if (!mesh.isKeptAlive()) {
+      return advance(List.of());
     }
+    MemberReplacement replacement = mesh.replacement(successor.proc());
+    log.info("{}", replacement);
+    call(settings.ownership().replacementListener(), replacement);
+    return advance(mesh.restarted(successor));
   }
 
-  private Behavior<Command> onListen(Consumer<MemberFailure> listener) {
-    failureListeners.add(listener);
-    mesh.failures().forEach(failure -> call(listener, failure));
+  private Behavior<Command> onStopIsSlow(MemberFailure first) {
+    if (!isExpected()) {
+      log.warn("{}: still stopping its members after {}", settings.mesh(), first);
+    }
     return Behaviors.same();
   }
 
-  private Behavior<Command> onListenToReplacements(Consumer<MemberReplacement> listener) {
-    restarts.addListener(replacement -> call(listener, replacement));
-    return advance(List.of());
+  /** Returns whether all failures are planned stops of procs, and the owner has been told. */
+  private boolean isExpected() {
+    return failureListener.isPresent()
+        && mesh.failures().stream()
+            .allMatch(one -> one.proc().filter(ProcHealth::isStoppedOnRequest).isPresent());
+  }
+
+  private void report(List<MemberFailure> failures) {
+    failures.forEach(failure -> call(failureListener, failure));
+  }
+
+  /** An exception from a listener does not affect the mesh. */
+  private <T> void call(Optional<Consumer<T>> listener, T event) {
+    try {
+      listener.ifPresent(its -> its.accept(event));
+    } catch (RuntimeException e) {
+      log.error("{}: a listener threw an exception for {}", settings.mesh(), event, e);
+    }
   }
 
   private Behavior<Command> onGetFailures(GetFailures get) {
@@ -246,14 +264,17 @@ public final class MeshSupervisor {
     return advance(List.of());
   }
 
-  private CompletableFuture<?> stopWithOwner() {
-    log.info("{}: the owner has terminated; stopping the actor mesh", settings.mesh());
-    return calls.stop();
+  private Behavior<Command> onOwnerTerminated() {
+    if (mesh.stopping()) {
+      log.info("{}: the owner has terminated; stopping the actor mesh", settings.mesh());
+      await(calls.stop());
+    }
+    return Behaviors.same();
   }
 
   private Behavior<Command> onStops(Stops stops) {
     if (mesh.stopping()) {
-      await(stops.stop().get());
+      await(stops.stop());
     }
     return Behaviors.same();
   }
@@ -272,20 +293,22 @@ public final class MeshSupervisor {
               .thenCompose(first -> first.handle((any, failure) -> calls.stop()))
               .thenCompose(again -> again.thenApply(any -> null));
     }
-    restarts.then(stopped, any -> onStopEnded(), this::onStopFailed);
+    ActorRef<Command> self = context.getSelf();
+    stopped.whenComplete(
+        (any, error) ->
+            self.tell(new Stopped(Optional.ofNullable(error).map(MemberRestarts::cause))));
   }
 
-  private List<MemberFailure> onStopFailed(Throwable failed) {
-    log.warn(
-        "{}: the stop failed; remaining members stop when their leases expire: {}",
-        settings.mesh(),
-        failed.toString());
-    return onStopEnded();
-  }
-
-  private List<MemberFailure> onStopEnded() {
-    context.getSelf().tell(new Stopped());
-    return List.of();
+  private Behavior<Command> onStopped(Stopped stopped) {
+    stopped
+        .error()
+        .ifPresent(
+            error ->
+                log.warn(
+                    "{}: the stop failed; remaining members stop when their leases expire: {}",
+                    settings.mesh(),
+                    error.toString()));
+    return then(mesh.afterStop());
   }
 
   /** If the actor mesh has not stopped, the ActorSystem is terminating. */
@@ -316,7 +339,11 @@ public final class MeshSupervisor {
       }
       case FAIL -> {
         MeshFailure failed = mesh.failure();
-        log.error("{}", failed.getMessage());
+        if (isExpected()) {
+          log.info("{}", failed.getMessage());
+        } else {
+          log.error("{}", failed.getMessage());
+        }
         failure.complete(failed);
         settings.ownership().owner().ifPresent(owner -> owner.tell(failed));
         yield Behaviors.stopped();

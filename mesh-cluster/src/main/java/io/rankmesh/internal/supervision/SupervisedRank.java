@@ -3,9 +3,12 @@ package io.rankmesh.internal.supervision;
 import static io.rankmesh.admin.ProcHealth.ConnectionFailure.SUPERSEDED;
 
 import io.rankmesh.MemberFailure;
-import io.rankmesh.admin.FailedActor;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.ActorTerminated;
+import io.rankmesh.actor.FailureCause.WorldTerminated;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot.FailedActor;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,7 +96,7 @@ final class SupervisedRank {
       return List.of();
     }
     stage = Stage.DUE;
-    return fail("failed: " + failed.cause(), Optional.empty(), failed.at());
+    return fail(new ActorTerminated("failed: " + failed.cause()), Optional.empty(), failed.at());
   }
 
   private List<MemberFailure> lost(ProcHealth health) {
@@ -104,8 +107,7 @@ final class SupervisedRank {
     }
     Optional<Instant> at =
         health instanceof ProcHealth.Exited exited ? exited.exit().at() : Optional.empty();
-    return fail(
-        "proc " + latest.proc() + " " + health, Optional.of(health), at.orElseGet(lastFailureAt));
+    return fail(health.loss(latest.proc()), Optional.of(health), at.orElseGet(lastFailureAt));
   }
 
   /** A newer incarnation implies the loss of a running member. */
@@ -123,7 +125,7 @@ final class SupervisedRank {
   List<MemberFailure> worldTerminated(String how) {
     return failure.isPresent()
         ? List.of()
-        : fail("the world " + how, Optional.empty(), lastFailureAt.get());
+        : fail(new WorldTerminated(how), Optional.empty(), lastFailureAt.get());
   }
 
   /** Begins the start of a member that is due. */
@@ -158,7 +160,8 @@ final class SupervisedRank {
     }
     stage = Stage.DUE;
     return startError
-        .map(why -> fail("could not be restarted: " + why, Optional.empty(), lastFailureAt.get()))
+        .map(why -> new ActorTerminated("could not be restarted: " + why))
+        .map(cause -> fail(cause, Optional.empty(), lastFailureAt.get()))
         .orElse(List.of());
   }
 
@@ -173,7 +176,7 @@ final class SupervisedRank {
     return restarts && health.isStoppedOnRequest();
   }
 
-  private List<MemberFailure> fail(String cause, Optional<ProcHealth> proc, Instant at) {
+  private List<MemberFailure> fail(FailureCause cause, Optional<ProcHealth> proc, Instant at) {
     failure = Optional.of(new MemberFailure(latest.actor(), cause, proc, at));
     return List.of(failure.get());
   }

@@ -3,20 +3,15 @@ package io.rankmesh.internal.supervision;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.MemberFailure;
-import io.rankmesh.MemberReplacement;
 import io.rankmesh.MeshFailure;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.supervision.MeshSupervisor.GetFailures;
-import io.rankmesh.internal.supervision.MeshSupervisor.ListenToFailures;
-import io.rankmesh.internal.supervision.MeshSupervisor.ListenToReplacements;
 import io.rankmesh.internal.supervision.MeshSupervisor.Stops;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 /**
- * The {@link MeshSupervisor} of an actor mesh that this node owns. Thread-safe. Listeners run on
- * the supervisor's thread, and must not block.
+ * The {@link MeshSupervisor} of an actor mesh that this node owns. Thread-safe.
  *
  * @param ref stops when the actor mesh terminates, for any reason
  * @param failure completes when the actor mesh fails, and never if it stops gracefully; fails if
@@ -24,29 +19,20 @@ import java.util.function.Consumer;
  * @param terminated completes when the supervisor has stopped
  */
 public record SupervisorHandle(
+    MemberSpawner spawner,
     ActorRef<MeshSupervisor.Command> ref,
     CompletableFuture<MeshFailure> failure,
     CompletableFuture<Done> terminated) {
-
-  /** Calls the listener once per member failure, starting with past failures. */
-  public void onFailure(Consumer<MemberFailure> listener) {
-    ref.tell(new ListenToFailures(listener));
-  }
-
-  /** Calls the listener for each successor from now on. */
-  public void onReplaced(Consumer<MemberReplacement> listener) {
-    ref.tell(new ListenToReplacements(listener));
-  }
 
   /**
    * Returns the failures of the members that are down, once the supervisor has handled all that its
    * watch knows. The list is empty if the supervisor has terminated.
    */
-  public CompletableFuture<List<MemberFailure>> failures(WorldWatch.Handle world) {
+  public CompletableFuture<List<MemberFailure>> failures() {
     CompletableFuture<List<MemberFailure>> result = new CompletableFuture<>();
     CompletableFuture<Done> flushed = new CompletableFuture<>();
     flushed.thenRun(() -> ref.tell(new GetFailures(result)));
-    world.watch().tell(new WorldWatch.Flush(flushed));
+    spawner.world().watch().watch().tell(new WorldWatch.Flush(flushed));
     return CompletableFuture.anyOf(result, terminated).thenApply(any -> result.getNow(List.of()));
   }
 
@@ -54,8 +40,7 @@ public record SupervisorHandle(
    * Notifies the supervisor that {@code stop} stops the whole mesh gracefully. The supervisor then
    * no longer renews the leases.
    */
-  public <T> CompletableFuture<T> stopsBy(CompletableFuture<T> stop) {
-    ref.tell(new Stops(() -> stop));
-    return stop;
+  public void stopsBy(CompletableFuture<?> stop) {
+    ref.tell(new Stops(stop));
   }
 }

@@ -13,16 +13,15 @@ import io.rankmesh.Reply;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.WorldEvent.ProcLost;
 import io.rankmesh.internal.SynchronousKits;
-import io.rankmesh.internal.cast.Caster.Group;
-import io.rankmesh.internal.cast.NodeMembers;
 import io.rankmesh.internal.client.Events;
 import io.rankmesh.internal.client.Losses;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.internal.client.WorldWatch;
+import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.messaging.Receivers;
+import io.rankmesh.internal.messaging.Route;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.Run;
-import io.rankmesh.topology.ValueOverlay;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -301,14 +300,16 @@ class GatherTest {
   }
 
   /** Returns the actors with this name, starting at this rank. */
-  private static Group group(String actor, int first) {
-    ValueOverlay<Long> lives = new ValueOverlay<>(List.of(new Run<>(first, 2, ProbeProc.LIFE)));
-    String here = KIT.system().address().toString();
-    return new Group(
-        rank(0).world(), actor, Optional.empty(), List.of(new NodeMembers(here, lives)));
+  private static Receivers group(String actor, int first) {
+    List<Target> inboxes =
+        IntStream.range(first, 2)
+            .mapToObj(i -> new Target(rank(i).actor(actor, 0).inbox(), ProbeProc.LIFE))
+            .toList();
+    Route here = new Route.ToNode(KIT.system().address().toString());
+    return new Receivers(rank(0).world(), actor, Optional.empty(), Map.of(here, inboxes));
   }
 
-  private void ask(Group group, Duration idleTimeout) {
+  private void ask(Receivers group, Duration idleTimeout) {
     AskMessages<Ask, String> inquiry =
         new AskMessages.OfAll<>(String.class, replyTo -> new Ask(data, replyTo));
     Gather.Request<String, Gathered<String>> request =

@@ -16,15 +16,16 @@ import io.rankmesh.internal.client.Events;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.supervision.MemberSpawner;
-import io.rankmesh.protocol.proc.GspawnResult;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
-import io.rankmesh.protocol.proc.MeshAgentMessage.KeepAlive;
+import io.rankmesh.protocol.proc.MeshAgentMessage.GspawnResult;
 import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.proc.ResourceMessage.KeepaliveGetState;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Slice;
 import java.time.Duration;
@@ -55,7 +56,8 @@ class SlowSpawnTest {
     Gspawn first = fast.probe.expectMessageClass(Gspawn.class);
     Gspawn last = slow.probe.expectMessageClass(Gspawn.class);
     Duration lease = first.expiresAfter().orElseThrow();
-    KeepAlive renewal = new KeepAlive("a", SPAWN, lease);
+    var renewal =
+        new KeepaliveGetState(new ResourceName("a"), SPAWN, lease, kit.system().ignoreRef());
     confirm(first, 0);
 
     for (int i = 0; i < 4; i++) {

@@ -5,18 +5,22 @@ import static io.rankmesh.internal.client.Events.TRAIN;
 import static io.rankmesh.internal.client.Events.rank;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.internal.cast.Caster.Group;
-import io.rankmesh.internal.cast.NodeMembers;
-import io.rankmesh.topology.Incarnation;
+import io.rankmesh.internal.link.NodeLost;
+import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.messaging.Receivers;
+import io.rankmesh.internal.messaging.Route;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
@@ -29,16 +33,18 @@ class MovedRanksTest {
       "SA-14: a restarted rank has its new address and incarnation; other ranks are unchanged")
   void aRestartedRankHasMoved() {
     Placement first = placement(3, "akka://n1/system/mesh-proc#7");
-    Group before = first.group("a", Slice.all(Shape.of(3)));
 
     Placement moved = first.after(joined(1, 9, "akka://new"));
 
-    Group after = moved.group("a", Slice.all(Shape.of(3)));
-    assertThat(after.nodes())
-        .extracting(NodeMembers::node)
-        .containsExactly("akka://n0", "akka://new", "akka://n2");
-    assertThat(after.nodes().get(1).members().get(1)).contains(9L);
-    assertThat(after.nodes().get(0)).isEqualTo(before.nodes().get(0));
+    Receivers after = moved.group("a", Slice.all(Shape.of(3)));
+    assertThat(after.byRoute())
+        .containsExactly(
+            Map.entry(
+                new Route.ToNode("akka://n0"), List.of(new Target(after.member(0).inbox(), 1))),
+            Map.entry(
+                new Route.ToNode("akka://new"), List.of(new Target(after.member(1).inbox(), 9))),
+            Map.entry(
+                new Route.ToNode("akka://n2"), List.of(new Target(after.member(2).inbox(), 1))));
     assertThat(moved.procs()).extracting(ProcInfo::pid).containsExactly(1L, 200L, 1L);
   }
 
@@ -48,6 +54,20 @@ class MovedRanksTest {
     Placement placement = placement(2, "akka://n1/system/mesh-proc#7");
     assertThat(placement.after(joined(1, 1, "akka://old"))).isSameAs(placement);
     assertThat(placement.after(joined(1, 0, "akka://old"))).isSameAs(placement);
+  }
+
+  @Test
+  @DisplayName("RT-5: messages to a lost node are returned until its rank runs on another one")
+  void aLostNodeHasNoRoute() {
+    ProcLost why = new ProcLost(rank(0), "was killed");
+    NodeLost node = new NodeLost("akka://n0", 1, why, true);
+    Slice all = Slice.all(Shape.of(1));
+
+    Placement lost = placement(1, "akka://n0/system/mesh-proc#7").after(node);
+    Placement replaced = lost.after(joined(0, 9, "akka://new")).after(node);
+
+    assertThat(lost.group("a", all).byRoute()).containsOnlyKeys(new Route.Back(why));
+    assertThat(replaced.group("a", all).byRoute()).containsOnlyKeys(new Route.ToNode("akka://new"));
   }
 
   private static WorldEvent.ProcJoined joined(int rank, long life, String node) {
@@ -71,7 +91,7 @@ class MovedRanksTest {
             List.of(),
             procs,
             List.of());
-    return new Placement(world, "akka://self");
+    return new Placement(world);
   }
 
   private static ProcInfo proc(int rank, String agent) {

@@ -8,15 +8,15 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.internal.cast.Caster.Group;
-import io.rankmesh.topology.Incarnation;
+import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.messaging.Receivers;
+import io.rankmesh.internal.messaging.Route;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcAddress;
-import io.rankmesh.topology.Run;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
-import io.rankmesh.topology.ValueOverlay;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -28,14 +28,14 @@ class PlacementTest {
   private static final Slice ALL = Slice.all(SHAPE);
 
   @Test
-  @DisplayName(
-      "AM-3: adjacent members on one node are one run if their procs have the same incarnation")
-  void membersOnANodeAreOneRun() {
-    Group group = placement().group("a", ALL);
+  @DisplayName("AM-3: the members on one node share a route")
+  void membersOnANodeShareARoute() {
+    Receivers group = placement().group("a", ALL);
 
-    assertThat(group.nodes()).hasSize(10);
-    assertThat(group.nodes().get(1).members())
-        .isEqualTo(new ValueOverlay<>(List.of(new Run<>(2, 4, 7L))));
+    assertThat(group.byRoute()).hasSize(10);
+    assertThat(group.byRoute().get(new Route.ToNode("n1")))
+        .containsExactly(
+            new Target(group.member(2).inbox(), 7), new Target(group.member(3).inbox(), 7));
   }
 
   @Test
@@ -59,7 +59,7 @@ class PlacementTest {
     WorldSnapshot snapshot =
         new WorldSnapshot(
             TRAIN, SHAPE, new WorldStatus.Live(), Labels.none(), List.of(), procs, List.of());
-    return new Placement(snapshot, "elsewhere");
+    return new Placement(snapshot);
   }
 
   private static ProcInfo proc(int rank, int perNode) {

@@ -7,9 +7,9 @@ import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
-import io.rankmesh.admin.LinkStats;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.ProcLost;
+import io.rankmesh.admin.MeshLinks.LinkStats;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldEvent.ProcJoined;
@@ -17,9 +17,11 @@ import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
-import io.rankmesh.protocol.wire.PayloadCodec;
-import io.rankmesh.topology.Incarnation;
-import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.internal.messaging.Router;
+import io.rankmesh.protocol.routing.MessageEnvelope;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
@@ -34,7 +36,7 @@ class ProcNodesTest {
   private final ActorTestKit kit = SynchronousKits.create();
 
   private final Links links = Links.get(kit.system());
-  private final ProcNodes nodes = new ProcNodes(kit.system());
+  private final ProcNodes nodes = new ProcNodes(kit.system(), lost -> {});
 
   @Test
   @DisplayName("RT-5: messages to a killed proc are returned with the cause until it is replaced")
@@ -77,16 +79,16 @@ class ProcNodesTest {
         new ProcJoined(rank(0), new Incarnation(life, life), NODE, 100, agent, Optional.empty()));
   }
 
-  private CompletableFuture<UndeliverableReason> post() {
-    CompletableFuture<UndeliverableReason> reason = new CompletableFuture<>();
+  private CompletableFuture<FailureCause> post() {
+    CompletableFuture<FailureCause> reason = new CompletableFuture<>();
     Target target = new Target(rank(0).actor("a", 0).inbox(), Target.ANY_INCARNATION);
+    MessageEnvelope envelope =
+        MessageEnvelope.of(
+            Router.CLIENT, target.port(), Router.get(kit.system()).serialize("text"));
     links
         .to(NODE)
         .post(
-            new Outgoing(
-                target,
-                new PayloadCodec(kit.system()).encode("text"),
-                (message, why) -> reason.complete(why)));
+            List.of(new Outgoing(envelope, target, returned -> reason.complete(returned.cause()))));
     return reason;
   }
 

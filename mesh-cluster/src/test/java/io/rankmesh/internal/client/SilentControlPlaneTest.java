@@ -101,8 +101,8 @@ class SilentControlPlaneTest {
                 .mesh()
                 .createWorld(
                     WorldSpec.named("quiet")
-                        .shape("slot=1")
-                        .program("sh", "-c", script, directory.toString())));
+                        .withShape("slot=1")
+                        .withProgram("sh", "-c", script, directory.toString())));
     CompletableFuture<Done> ended =
         OutputFeed.ofRanks(client(), SliceName.all(world.id()), 0, true, this::add)
             .whenTerminated();
@@ -120,7 +120,7 @@ class SilentControlPlaneTest {
   }
 
   private CompletableFuture<List<ProcInfo>> restart(String world) {
-    Waiting.get(LOCAL.mesh().createWorld(WorldSpec.named(world).shape("slot=2")));
+    Waiting.get(LOCAL.mesh().createWorld(WorldSpec.named(world).withShape("slot=2")));
     last = message -> message instanceof SystemMessage.ApplyChange;
     return new Rollouts(client()).restart(SliceName.parse(world + "[1]"), Change.Restart::new);
   }

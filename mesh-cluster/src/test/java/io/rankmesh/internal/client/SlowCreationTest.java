@@ -18,13 +18,13 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.SynchronousKits;
-import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.UpsertWorldReply;
+import io.rankmesh.protocol.system.SystemMessage.StopReply;
+import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
-import io.rankmesh.topology.WorldUid;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -53,7 +53,7 @@ class SlowCreationTest {
   void aCreationMayTakeAsLongAsItMakesProgress() {
     KIT.spawn(
         new WorldCreator(new ControlPlaneClient(KIT.system(), controlPlane.ref()))
-            .creation(WorldSpec.named("train").shape("slot=3"), result));
+            .creation(WorldSpec.named("train").withShape("slot=3"), result));
     ActorRef<WorldEvent> events =
         controlPlane.expectMessageClass(SystemMessage.Subscribe.class).subscriber();
     controlPlane

@@ -23,19 +23,19 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.rootcause.RootCauses;
-import io.rankmesh.protocol.Refusal;
-import io.rankmesh.protocol.system.Recovery;
-import io.rankmesh.protocol.system.StopReply;
-import io.rankmesh.protocol.system.StopScope;
+import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.UpsertWorldReply;
+import io.rankmesh.protocol.system.SystemMessage.StopReply;
+import io.rankmesh.protocol.system.SystemMessage.StopScope;
+import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
+import io.rankmesh.protocol.system.WorldRequest.Recovery;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldId.WorldRef;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -56,7 +56,7 @@ class WorldCreationTest {
           FIRST, new ProcHealth.Exited(new ProcExit(new ProcExit.Outcome.Exited(1), List.of())));
 
   private static final WorldSpec SPEC =
-      WorldSpec.named("train").shape("slot=1").within(Waiting.LIMIT);
+      WorldSpec.named("train").withShape("slot=1").withTimeout(Waiting.LIMIT);
 
   @AutoClose("shutdownTestKit")
   private static final ActorTestKit KIT = SynchronousKits.create();
@@ -131,7 +131,7 @@ class WorldCreationTest {
   @Test
   @DisplayName("SA-22: a creation without a reply fails in time and stops no other world")
   void noAnswerStopsNothing() {
-    begin(SPEC.within(Duration.ofMillis(300)));
+    begin(SPEC.withTimeout(Duration.ofMillis(300)));
     TIME.timePasses(Duration.ofMillis(300));
     assertThatThrownBy(() -> get(result))
         .hasMessageStartingWith(
@@ -146,7 +146,7 @@ class WorldCreationTest {
   @Test
   @DisplayName("a world that is created after its creation has failed is stopped")
   void aLateWorldIsStopped() {
-    begin(SPEC.within(Duration.ofMillis(300)));
+    begin(SPEC.withTimeout(Duration.ofMillis(300)));
     TIME.timePasses(Duration.ofMillis(300));
     assertThatThrownBy(() -> get(result)).hasMessageContaining("did not reply to the request");
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
@@ -159,7 +159,7 @@ class WorldCreationTest {
       "SA-22: a world that is not LIVE in time is stopped, and the error contains the state"
           + " of each missing rank")
   void aLateWorldReportsItsMissingRanks() {
-    begin(SPEC.within(Duration.ofMillis(300)));
+    begin(SPEC.withTimeout(Duration.ofMillis(300)));
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
     var waiting = new WorldSnapshot.PendingRanks(FIRST, 1, "waiting for a host");
 
@@ -177,7 +177,7 @@ class WorldCreationTest {
   @Test
   @DisplayName("a world that is LIVE at the timeout is not stopped, even if no event said so")
   void aLiveWorldIsNotStopped() {
-    begin(SPEC.within(Duration.ofMillis(300)));
+    begin(SPEC.withTimeout(Duration.ofMillis(300)));
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
 
     TIME.timePasses(Duration.ofMillis(300));
@@ -226,7 +226,7 @@ class WorldCreationTest {
   @DisplayName(
       "SA-14, SA-22: a creation waits for restarted ranks, and its error has the causes of the termination")
   void restartedRanksAreAwaited() {
-    begin(SPEC.respawn(2, Duration.ofMinutes(1)));
+    begin(SPEC.withRespawn(2, Duration.ofMinutes(1)));
     assertThat(upsert.request().recovery())
         .isEqualTo(new Recovery.Respawn(2, Duration.ofMinutes(1), false));
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
@@ -247,7 +247,7 @@ class WorldCreationTest {
   @Test
   @DisplayName("SA-22: the error of a creation starts with the cause, which is reported late")
   void theCauseIsAwaited() {
-    begin(SPEC.shape("slot=3"));
+    begin(SPEC.withShape("slot=3"));
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
     RankFailure victim = failed(0, "java.net.ConnectException: Connection refused");
     lose(WorldProblems.of(victim));
@@ -285,7 +285,7 @@ class WorldCreationTest {
   @DisplayName(
       "SA-3: the creator of a world that stops with it renews its subscription until the world terminates")
   void theCreatorKeepsItsSubscription() {
-    begin(SPEC.stopWithCreator());
+    begin(SPEC.withStopOnCreatorExit());
     String subscriber =
         ActorRefResolver.get(KIT.system()).toSerializationFormat(subscription.subscriber());
     assertThat(upsert.request().owner()).contains(new ProcAddress(subscriber));
@@ -304,7 +304,7 @@ class WorldCreationTest {
   @Test
   @DisplayName("a world is created whose programs fail before the others run")
   void failedProgramsAreAResult() {
-    begin(SPEC.shape("slot=2").program("false"));
+    begin(SPEC.withShape("slot=2").withProgram("false"));
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
     List.of(
             Events.joined(0),
@@ -321,7 +321,7 @@ class WorldCreationTest {
   @Test
   @DisplayName("a world can't be created with a program that can't be started")
   void aProgramMustRun() {
-    begin(SPEC.shape("slot=2").program("flase"));
+    begin(SPEC.withShape("slot=2").withProgram("flase"));
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
     subscription.subscriber().tell(Events.joined(1));
     ProcExit exit = new ProcExit(new ProcExit.Outcome.NotStarted("no such program"), List.of());

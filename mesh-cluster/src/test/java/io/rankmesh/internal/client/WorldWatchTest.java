@@ -16,12 +16,13 @@ import static io.rankmesh.internal.client.Events.stopped;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.Done;
-import akka.actor.DeadLetter;
+import akka.actor.SuppressedDeadLetter;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
@@ -32,8 +33,8 @@ import io.rankmesh.internal.client.WorldWatch.Command;
 import io.rankmesh.internal.client.WorldWatch.Listen;
 import io.rankmesh.internal.client.WorldWatch.News;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.topology.WorldRef;
-import io.rankmesh.topology.WorldUid;
+import io.rankmesh.topology.WorldId.WorldRef;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -183,7 +184,11 @@ class WorldWatchTest {
     ActorRef<News> gone = ended.ref();
     ended.stop();
     other.expectTerminated(gone);
-    TestProbe<DeadLetter> dead = KIT.createDeadLetterProbe();
+    TestProbe<SuppressedDeadLetter> dead = KIT.createTestProbe();
+    KIT.system()
+        .classicSystem()
+        .eventStream()
+        .subscribe(Adapter.toClassic(dead.ref()), SuppressedDeadLetter.class);
 
     events.tell(lost(0, KILLED));
 

@@ -77,7 +77,7 @@ class NewClusterWatchTest {
         ActorSystem.create(
             Behaviors.empty(),
             NodeConfig.SYSTEM_NAME,
-            NodeConfig.withRoles(role).address("127.0.0.1", 0).over(settings));
+            NodeConfig.withRoles(role).withAddress("127.0.0.1", 0).over(settings));
     nodes.add(node);
     return node;
   }

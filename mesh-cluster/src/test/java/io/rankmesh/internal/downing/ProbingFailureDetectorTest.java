@@ -3,6 +3,7 @@ package io.rankmesh.internal.downing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.remote.DefaultFailureDetectorRegistry;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.testing.ReservedPorts;
@@ -51,8 +52,8 @@ class ProbingFailureDetectorTest {
                 KIT.system().settings().config().getConfig("akka.cluster.failure-detector"));
     ProbingFailureDetector detector =
         new ProbingFailureDetector(config, KIT.system().classicSystem().eventStream());
-    detector.address_$eq("akka://mesh@127.0.0.1:" + process.getLocalPort());
-    detector.heartbeat();
+    new DefaultFailureDetectorRegistry<String>(() -> detector)
+        .heartbeat("akka://mesh@127.0.0.1:" + process.getLocalPort());
     return detector;
   }
 }

@@ -11,13 +11,13 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
-import io.rankmesh.protocol.host.ClusterNode;
-import io.rankmesh.protocol.proc.ConfigureReply;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
+import io.rankmesh.protocol.proc.MeshAgentMessage.ConfigureReply;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Rank;
 import io.rankmesh.topology.Shape;
 import java.util.Map;
@@ -35,7 +35,7 @@ class ConfiguredProcTest {
             Behaviors.empty(),
             NodeConfig.SYSTEM_NAME,
             NodeConfig.detached()
-                .address("127.0.0.1", 0)
+                .withAddress("127.0.0.1", 0)
                 .over(
                     ConfigFactory.parseString("mesh.proc.advanced.join = off")
                         .withFallback(ConfigFactory.defaultApplication())));
@@ -49,7 +49,7 @@ class ConfiguredProcTest {
               Shape.parse("slot=2"),
               0,
               false);
-      ProcNode.startAgent(system, environment, code -> {});
+      ProcNode.startAgent(system, environment, environment.proc(), code -> {});
       ActorRef<ProcMessage> agent =
           ActorRefResolver.get(system).resolveActorRef(address + "/system/mesh-proc");
 

@@ -16,9 +16,9 @@ import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
 import io.rankmesh.internal.store.StoreNodes;
-import io.rankmesh.protocol.system.StopReply;
-import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.SystemMessage.StopReply;
+import io.rankmesh.protocol.system.SystemMessage.StopScope;
 import io.rankmesh.testing.Waiting;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,7 +82,7 @@ class ControlPlaneNodeTest {
         ActorSystem.create(
             Behaviors.empty(),
             NodeConfig.SYSTEM_NAME,
-            NodeConfig.withRoles(MeshRoles.SYSTEM).address("127.0.0.1", 0).load());
+            NodeConfig.withRoles(MeshRoles.SYSTEM).withAddress("127.0.0.1", 0).load());
     systems.add(system);
     MeshNode node = MeshNode.get(system);
     Cluster cluster = Cluster.get(system);

@@ -19,8 +19,8 @@ class NodeConfigTest {
   void settingsOfTheProgramOverrideTheApplication() {
     Config config =
         NodeConfig.withRoles(MeshRoles.HOST)
-            .address("127.0.0.1", 4711)
-            .seeds(List.of("akka://mesh@127.0.0.1:25520"))
+            .withAddress("127.0.0.1", 4711)
+            .withSeeds(List.of("akka://mesh@127.0.0.1:25520"))
             .over(ConfigFactory.parseString("akka.remote.artery.canonical.port = 1"));
     assertThat(config.getInt("akka.remote.artery.canonical.port")).isEqualTo(4711);
     assertThat(config.getStringList("akka.cluster.roles")).containsExactly("mesh-host");
@@ -60,9 +60,9 @@ class NodeConfigTest {
     NodeConfig system = NodeConfig.withRoles(MeshRoles.SYSTEM);
 
     assertThat(system.load().hasPath(needed)).isFalse();
-    assertThat(system.discover("dns:mesh").load().getInt(needed)).isEqualTo(2);
+    assertThat(system.withDiscovery("dns:mesh").load().getInt(needed)).isEqualTo(2);
     assertThat(system.over(five).getInt(needed)).isEqualTo(3);
-    assertThat(system.seeds(List.of()).over(five).getInt(needed)).isEqualTo(3);
+    assertThat(system.withSeeds(List.of()).over(five).getInt(needed)).isEqualTo(3);
   }
 
   @Test
@@ -75,8 +75,8 @@ class NodeConfigTest {
 
   private static int nodes(String... seeds) {
     return NodeConfig.withRoles(MeshRoles.SYSTEM)
-        .address("self", 1)
-        .seeds(List.of(seeds))
+        .withAddress("self", 1)
+        .withSeeds(List.of(seeds))
         .load()
         .getInt("mesh.control-plane-nodes");
   }
@@ -89,12 +89,12 @@ class NodeConfigTest {
     assertThat(host.over(ConfigFactory.empty()).getDuration(interval))
         .isEqualTo(Duration.ofMillis(200));
 
-    host.discover("dns:mesh");
+    host = host.withDiscovery("dns:mesh");
     assertThat(host.over(ConfigFactory.empty()).getDuration(interval))
         .isEqualTo(Duration.ofSeconds(1));
     Config own = ConfigFactory.parseString(interval + " = 2s");
     assertThat(host.over(own).getDuration(interval)).isEqualTo(Duration.ofSeconds(2));
-    assertThat(host.fast().over(ConfigFactory.empty()).getDuration(interval))
+    assertThat(host.withFastFailureDetection().over(ConfigFactory.empty()).getDuration(interval))
         .isEqualTo(Duration.ofMillis(200));
   }
 
@@ -102,7 +102,7 @@ class NodeConfigTest {
   @DisplayName("one setting selects fast detection")
   void fastDetectionIsOneSetting() {
     Config normal = NodeConfig.withRoles(MeshRoles.HOST).load();
-    Config fast = NodeConfig.withRoles(MeshRoles.HOST).fast().load();
+    Config fast = NodeConfig.withRoles(MeshRoles.HOST).withFastFailureDetection().load();
     Config said =
         NodeConfig.withRoles(MeshRoles.HOST)
             .over(ConfigFactory.parseString("mesh.detection = fast"));
@@ -125,7 +125,9 @@ class NodeConfigTest {
   @Test
   void theApplicationOverridesFastDetection() {
     Config config =
-        NodeConfig.withRoles().fast().over(ConfigFactory.parseString(STABLE_AFTER + " = 3s"));
+        NodeConfig.withRoles()
+            .withFastFailureDetection()
+            .over(ConfigFactory.parseString(STABLE_AFTER + " = 3s"));
 
     assertThat(config.getDuration(STABLE_AFTER)).isEqualTo(Duration.ofSeconds(3));
   }
@@ -154,8 +156,8 @@ class NodeConfigTest {
 
   private static Duration seedTimeout(int port, List<String> seeds) {
     return NodeConfig.withRoles(MeshRoles.SYSTEM)
-        .address("127.0.0.1", port)
-        .seeds(seeds)
+        .withAddress("127.0.0.1", port)
+        .withSeeds(seeds)
         .load()
         .getDuration("akka.cluster.seed-node-timeout");
   }

@@ -33,7 +33,7 @@ class NodeTerminationTest {
           guardian(),
           NodeConfig.SYSTEM_NAME,
           NodeConfig.withRoles(MeshRoles.CLIENT)
-              .address("127.0.0.1", 0)
+              .withAddress("127.0.0.1", 0)
               .over(
                   ConfigFactory.parseString(
                           """

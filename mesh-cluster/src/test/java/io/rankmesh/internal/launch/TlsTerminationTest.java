@@ -41,6 +41,7 @@ class TlsTerminationTest {
   }
 
   private static ActorSystem<Void> start(TlsKeys keys) {
-    return ActorSystem.create(Behaviors.empty(), "node", NodeConfig.detached().tls(keys).load());
+    return ActorSystem.create(
+        Behaviors.empty(), "node", NodeConfig.detached().withTls(keys).load());
   }
 }

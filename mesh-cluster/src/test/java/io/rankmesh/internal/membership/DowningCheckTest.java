@@ -21,7 +21,8 @@ class DowningCheckTest {
   @DisplayName("SY-3: the default settings of the mesh's programs pass the check")
   void theProgramsOwnSettingsAreFine() {
     assertThat(DowningCheck.complaints(NodeConfig.withRoles().load())).isEmpty();
-    assertThat(DowningCheck.complaints(NodeConfig.withRoles().fast().load())).isEmpty();
+    assertThat(DowningCheck.complaints(NodeConfig.withRoles().withFastFailureDetection().load()))
+        .isEmpty();
   }
 
   @Test
@@ -55,7 +56,7 @@ class DowningCheckTest {
             NodeConfig.SYSTEM_NAME,
             TestKits.patient(
                 NodeConfig.withRoles(MeshRoles.CLIENT)
-                    .address("127.0.0.1", 0)
+                    .withAddress("127.0.0.1", 0)
                     .over(
                         ConfigFactory.parseString("akka.cluster.downing-provider-class = \"\"")
                             .withFallback(ConfigFactory.defaultApplication()))));
@@ -74,7 +75,7 @@ class DowningCheckTest {
         ActorTestKit.create(
             NodeConfig.SYSTEM_NAME,
             TestKits.patient(
-                NodeConfig.withRoles(MeshRoles.CLIENT).address("127.0.0.1", 0).load()));
+                NodeConfig.withRoles(MeshRoles.CLIENT).withAddress("127.0.0.1", 0).load()));
     try {
       assertThat(Cluster.get(node.system()).downingProvider().downRemovalMargin().toMillis())
           .isBetween(1L, 500L);

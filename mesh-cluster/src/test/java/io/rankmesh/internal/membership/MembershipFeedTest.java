@@ -20,7 +20,7 @@ import io.rankmesh.internal.controlplane.MembershipEvent.NodeUnreachable;
 import io.rankmesh.internal.downing.LeaseSettings;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.host.HostLease;
-import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
@@ -34,6 +34,9 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.event.Level;
 
 class MembershipFeedTest {
   private final List<ActorTestKit> kits = new ArrayList<>();
@@ -119,19 +122,21 @@ class MembershipFeedTest {
     assertThat(new ControlPlaneMembers(first, Duration.ofDays(1)).quorum()).isEqualTo(2);
   }
 
-  @Test
-  void onlyALongWaitForAMajorityIsLogged() {
+  @ParameterizedTest
+  @CsvSource({"1, INFO", "6, WARN"})
+  void onlyALongWaitForAMajorityIsLogged(int intervals, Level level) {
     ActorSystem<Void> node = node(MeshRoles.SYSTEM, "");
     ControlPlaneMembers members = new ControlPlaneMembers(node, Duration.ofDays(1));
 
-    members.missed(Duration.ofSeconds(1)); // a warning would suppress the next one
+    members.missed(Duration.ofSeconds(1)); // a message would suppress the next one
 
-    LoggingTestKit.warn("waiting until a majority")
+    LoggingTestKit.messageContains("waiting until a majority")
+        .withLogLevel(level)
         .withCheckExcess(false)
         .expect(
             node,
             () -> {
-              members.missed(Duration.ofDays(1));
+              members.missed(Duration.ofDays(intervals));
               return members;
             });
   }
@@ -142,7 +147,7 @@ class MembershipFeedTest {
     ActorTestKit kit =
         ActorTestKit.create(
             NodeConfig.SYSTEM_NAME,
-            NodeConfig.withRoles(role).address("127.0.0.1", ReservedPorts.next()).over(own));
+            NodeConfig.withRoles(role).withAddress("127.0.0.1", ReservedPorts.next()).over(own));
     kits.add(kit);
     Cluster cluster = Cluster.get(kit.system());
     cluster.join(Cluster.get(kits.get(0).system()).selfAddress());

@@ -71,7 +71,7 @@ class ResolverCheckTest {
 
   private static Config host(String name, String setting) {
     return NodeConfig.withRoles(MeshRoles.HOST)
-        .seeds(List.of("akka://" + name + "@10.0.0.1:25520"))
+        .withSeeds(List.of("akka://" + name + "@10.0.0.1:25520"))
         .over(ConfigFactory.parseString("mesh.tls = off, akka.cluster { " + setting + " }"));
   }
 }

@@ -2,8 +2,8 @@ package io.rankmesh.internal.recorder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.Usage;
-import io.rankmesh.protocol.host.HostUsage;
+import io.rankmesh.admin.WorldUsage.Usage;
+import io.rankmesh.protocol.host.HostMessage.HostUsage;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;

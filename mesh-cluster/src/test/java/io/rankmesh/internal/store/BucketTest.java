@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.internal.controlplane.WorldStore;
+import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -17,7 +17,7 @@ import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.controlplane.WorldStore.StoredState;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
 import io.rankmesh.internal.membership.MeshVersion;
-import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.internal.protocol.WorldRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -108,7 +108,8 @@ class DiskStoreTest {
                       "mesh.store.advanced.host-copies",
                       0))
               .withFallback(ConfigFactory.defaultApplication());
-      Config config = NodeConfig.withRoles(MeshRoles.SYSTEM).address("127.0.0.1", 0).over(settings);
+      Config config =
+          NodeConfig.withRoles(MeshRoles.SYSTEM).withAddress("127.0.0.1", 0).over(settings);
       return ActorSystem.create(Behaviors.empty(), NodeConfig.SYSTEM_NAME, config);
     }
 

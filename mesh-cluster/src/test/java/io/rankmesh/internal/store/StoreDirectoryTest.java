@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Files on a real disk, some of them damaged. */
@@ -111,12 +113,13 @@ class StoreDirectoryTest {
   void aDirectoryThatCannotBeUsedIsRefused() throws IOException {
     path = Files.writeString(parent.resolve("file"), "").resolve("node");
     refuses(": " + parent.resolve("file"));
-    path = Path.of("/proc/rankmesh"); // nobody can create it, not even root
+    path = Path.of("/dev/fd/rankmesh"); // nobody can create it, not even root
     refuses("use another directory, or `off` to store nothing on disk");
   }
 
   @Test
   @DisplayName("SA-19: values that do not fit on the disk are written when there is room again")
+  @EnabledOnOs(OS.LINUX)
   void aFullDiskRecovers() throws IOException {
     try (StoreDirectory store = open()) {
       put(store, "one", "a");

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.Done;
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
+import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -119,8 +119,9 @@ class StoreMajorityTest {
     return directory.resolve("store-" + node);
   }
 
+  /** Makes the writes of a node fail. */
   private void fillDisk(int node) throws IOException {
-    Files.createSymbolicLink(store(node).resolve(BUCKET + ".tmp"), Path.of("/dev/full"));
+    Files.createDirectory(store(node).resolve(BUCKET + ".tmp"));
   }
 
   private void freeDisk(int node) throws IOException {

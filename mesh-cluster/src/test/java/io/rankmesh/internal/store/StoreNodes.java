@@ -8,15 +8,10 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
 import akka.cluster.typed.Leave;
-import akka.remote.RARP;
-import akka.remote.testkit.Blackhole$;
-import akka.remote.testkit.Direction;
-import akka.remote.testkit.SetThrottle;
-import akka.remote.testkit.ThrottleMode;
-import akka.remote.testkit.Unthrottled$;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.MeshRoles;
+import io.rankmesh.Network;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
 import io.rankmesh.testing.Waiting;
@@ -28,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
 
 /**
@@ -69,8 +65,10 @@ public final class StoreNodes implements AutoCloseable {
   int add() {
     Config own = ConfigFactory.parseMap(settings.apply(systems.size())).withFallback(SETTINGS);
     NodeConfig roles = NodeConfig.withRoles(MeshRoles.SYSTEM);
-    own.getStringList("akka.cluster.roles").forEach(roles::role);
-    Config config = roles.address("127.0.0.1", 0).over(own);
+    for (String role : own.getStringList("akka.cluster.roles")) {
+      roles = roles.withRole(role);
+    }
+    Config config = roles.withAddress("127.0.0.1", 0).over(own);
     ActorSystem<Void> system =
         ActorSystem.create(Behaviors.empty(), NodeConfig.SYSTEM_NAME, config);
     systems.add(system);
@@ -133,29 +131,21 @@ public final class StoreNodes implements AutoCloseable {
 
   /** Cuts the connections between this node and the others. */
   void cut(int node) {
-    throttle(node, Blackhole$.MODULE$);
+    onEachLink(node, Network::disconnect);
   }
 
   /** Restores all connections. */
   void heal(int node) {
-    throttle(node, Unthrottled$.MODULE$);
+    onEachLink(node, Network::reconnect);
   }
 
-  private void throttle(int node, ThrottleMode mode) {
+  private void onEachLink(int node, BiConsumer<ActorSystem<?>, Address> change) {
     for (int other = 0; other < systems.size(); other++) {
       if (other != node) {
-        throttle(node, other, mode);
-        throttle(other, node, mode);
+        change.accept(systems.get(node), address(other));
+        change.accept(systems.get(other), address(node));
       }
     }
-  }
-
-  private void throttle(int node, int other, ThrottleMode mode) {
-    RARP remote = (RARP) RARP.get(systems.get(node).classicSystem());
-    remote
-        .provider()
-        .transport()
-        .managementCommand(new SetThrottle(address(other), Direction.bothDirection(), mode));
   }
 
   private Address address(int node) {

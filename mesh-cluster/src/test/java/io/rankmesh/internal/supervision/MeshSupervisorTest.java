@@ -8,11 +8,11 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
-import io.rankmesh.FailurePolicy;
 import io.rankmesh.MemberFailure;
 import io.rankmesh.MeshException;
 import io.rankmesh.MeshFailure;
 import io.rankmesh.Ownership;
+import io.rankmesh.Ownership.FailurePolicy;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.TerminationCause;
 import java.time.Duration;
@@ -41,7 +41,7 @@ class MeshSupervisorTest {
       mesh.renewals.expectMessage(LEASE);
     }
 
-    supervisor.tell(new MeshSupervisor.Stops(() -> mesh.stopped));
+    supervisor.tell(new MeshSupervisor.Stops(mesh.stopped));
     mesh.fail(0);
     mesh.settle(supervisor);
     TIME.expectNoMessageFor(Duration.ofMinutes(1), mesh.renewals);
@@ -50,8 +50,8 @@ class MeshSupervisorTest {
   @Test
   @DisplayName("AM-7: FAIL_MESH: the first failure stops the other members, then the mesh fails")
   void theFirstFailureStopsTheRest() {
-    ActorRef<MeshSupervisor.Command> supervisor = mesh.supervise(Ownership.stopAllOnFailure());
-    supervisor.tell(new MeshSupervisor.ListenToFailures(mesh.reported.ref()::tell));
+    ActorRef<MeshSupervisor.Command> supervisor =
+        mesh.superviseWithListeners(Ownership.stopAllOnFailure());
     mesh.fail(1);
     mesh.stops.expectMessage("stop");
     mesh.fail(2);
@@ -71,10 +71,10 @@ class MeshSupervisorTest {
   @Test
   @DisplayName("AM-7: FAIL_RANK: the other members keep running until all have failed")
   void theOthersKeepRunning() {
-    ActorRef<MeshSupervisor.Command> supervisor = mesh.supervise(Ownership.continueOnFailure());
+    ActorRef<MeshSupervisor.Command> supervisor =
+        mesh.superviseWithListeners(Ownership.continueOnFailure());
     mesh.fail(1);
     mesh.lose(0);
-    supervisor.tell(new MeshSupervisor.ListenToFailures(mesh.reported.ref()::tell));
     assertThat(mesh.reported.receiveSeveralMessages(2))
         .extracting(MemberFailure::rank)
         .containsExactly(1, 0);
@@ -95,7 +95,7 @@ class MeshSupervisorTest {
   @DisplayName("AM-6: a stopped mesh terminates its supervisor normally, without a failure")
   void aStopEndsItInOrder() {
     ActorRef<MeshSupervisor.Command> supervisor = mesh.supervise(Ownership.stopAllOnFailure());
-    supervisor.tell(new MeshSupervisor.Stops(() -> mesh.stopped));
+    supervisor.tell(new MeshSupervisor.Stops(mesh.stopped));
     mesh.fail(1);
     mesh.settle(supervisor);
     mesh.stopped.complete(Done.getInstance());
@@ -123,7 +123,13 @@ class MeshSupervisorTest {
   }
 
   private static Ownership ownedBy(FailurePolicy policy, TestProbe<MeshFailure> owner) {
-    return new Ownership(policy, Optional.empty(), Optional.of(owner.ref()));
+    return new Ownership(
+        policy,
+        Optional.empty(),
+        Optional.of(owner.ref()),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   @Test

@@ -35,7 +35,8 @@ class ReplacedMembersTest {
   @DisplayName(
       "AM-7: REPLACE_RANK: a failed member is restarted immediately, and listeners are notified")
   void aFailedMemberIsRestarted() {
-    ActorRef<MeshSupervisor.Command> supervisor = mesh.replace(Ownership.restartOnFailure());
+    ActorRef<MeshSupervisor.Command> supervisor =
+        mesh.superviseWithListeners(Ownership.restartOnFailure());
     mesh.fail(1);
     assertThat(mesh.reported.receiveMessage()).hasToString("train[1].a[0]: failed: boom");
     CompletableFuture<MeshMember> start = mesh.expectStart(1);
@@ -53,7 +54,7 @@ class ReplacedMembersTest {
   @Test
   @DisplayName("SA-14, AM-7: the member of a lost proc is restarted when its rank has joined again")
   void aMemberOfALostProcWaitsForItsRank() {
-    mesh.replace(Ownership.restartOnFailure());
+    mesh.superviseWithListeners(Ownership.restartOnFailure());
     mesh.lose(2);
     mesh.reported.receiveMessage();
     mesh.place(2, 1); // the lost incarnation
@@ -72,7 +73,7 @@ class ReplacedMembersTest {
   @DisplayName(
       "SA-19: a rank that joins in a newer incarnation has lost its member, even without a report")
   void anUnreportedLossIsDetected() {
-    mesh.replace(Ownership.restartOnFailure());
+    mesh.superviseWithListeners(Ownership.restartOnFailure());
     mesh.place(0, 2);
     assertThat(mesh.reported.receiveMessage().proc()).contains(SUPERSEDED);
     mesh.expectStart(0);
@@ -81,7 +82,7 @@ class ReplacedMembersTest {
   @Test
   @DisplayName("AM-7: failures of a restarted member count even before its start is confirmed")
   void earlyFailuresOfARestartedMemberCount() {
-    mesh.replace(Ownership.restartOnFailure());
+    mesh.superviseWithListeners(Ownership.restartOnFailure());
     mesh.fail(0);
     CompletableFuture<MeshMember> start = mesh.expectStart(0);
     mesh.failAt(0, 9); // the restarted member
@@ -101,7 +102,8 @@ class ReplacedMembersTest {
   @Test
   @DisplayName("AM-7: a failed restart is retried after a pause and counts towards the limit")
   void aFailedRestartIsRetried() {
-    var supervisor = mesh.replace(Ownership.restartOnFailure(2, Duration.ofMinutes(1)));
+    var supervisor =
+        mesh.superviseWithListeners(Ownership.restartOnFailure(2, Duration.ofMinutes(1)));
     mesh.fail(1);
     mesh.expectStart(1).completeExceptionally(new MeshException("no room"));
     mesh.reported.receiveMessage();
@@ -122,7 +124,7 @@ class ReplacedMembersTest {
           + "failures")
   void aRankThatFailsTooOftenFailsTheMesh() {
     ActorRef<MeshSupervisor.Command> supervisor =
-        mesh.replace(Ownership.restartOnFailure(1, Duration.ofMinutes(1)));
+        mesh.superviseWithListeners(Ownership.restartOnFailure(1, Duration.ofMinutes(1)));
     mesh.lose(0);
     mesh.fail(1);
     mesh.expectStart(1).complete(member(1, 5));
@@ -146,7 +148,8 @@ class ReplacedMembersTest {
       "AM-7, SA-13: the eviction of the world fails the mesh, and the error starts with the "
           + "first lost rank")
   void anEvictedWorldFailsTheMesh() {
-    ActorRef<MeshSupervisor.Command> supervisor = mesh.replace(Ownership.restartOnFailure());
+    ActorRef<MeshSupervisor.Command> supervisor =
+        mesh.superviseWithListeners(Ownership.restartOnFailure());
     mesh.lose(2);
     mesh.reported.receiveMessage();
     mesh.endOfWorld.complete(new TerminationCause("was evicted: no gpus"));
@@ -166,10 +169,11 @@ class ReplacedMembersTest {
   @DisplayName(
       "AM-6: a member that is being restarted when its mesh is stopped is stopped afterwards")
   void aRestartingMemberIsStopped() {
-    ActorRef<MeshSupervisor.Command> supervisor = mesh.replace(Ownership.restartOnFailure());
+    ActorRef<MeshSupervisor.Command> supervisor =
+        mesh.superviseWithListeners(Ownership.restartOnFailure());
     mesh.fail(1);
     CompletableFuture<MeshMember> start = mesh.expectStart(1);
-    supervisor.tell(new MeshSupervisor.Stops(() -> mesh.stopped));
+    supervisor.tell(new MeshSupervisor.Stops(mesh.stopped));
     mesh.settle(supervisor, 1);
     mesh.stopped.complete(Done.getInstance());
     mesh.stops.expectNoMessage(Duration.ZERO);
@@ -184,7 +188,8 @@ class ReplacedMembersTest {
   @DisplayName(
       "SA-26: a planned stop is no failure, even if it interrupts the start of a successor")
   void plannedStopsDoNotCount() {
-    var supervisor = mesh.replace(Ownership.restartOnFailure(1, Duration.ofMinutes(1)));
+    var supervisor =
+        mesh.superviseWithListeners(Ownership.restartOnFailure(1, Duration.ofMinutes(1)));
     move(2);
     mesh.expectStart(0).completeExceptionally(new MeshException("undeliverable"));
     move(3);
@@ -208,9 +213,9 @@ class ReplacedMembersTest {
   @Test
   @DisplayName("SA-26: a member that does not restart is reported when its proc is moved")
   void aPlannedStopIsReportedWithoutRestarts() {
-    mesh.replace(Ownership.continueOnFailure());
+    mesh.superviseWithListeners(Ownership.continueOnFailure());
     move(2);
-    assertThat(mesh.reported.receiveMessage().cause()).contains("was stopped on request");
+    assertThat(mesh.reported.receiveMessage().message()).contains("was stopped on request");
   }
 
   private void move(long life) {

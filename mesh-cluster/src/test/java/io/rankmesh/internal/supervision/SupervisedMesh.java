@@ -19,6 +19,7 @@ import io.rankmesh.internal.client.Events;
 import io.rankmesh.internal.client.Losses;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.internal.client.WorldWatch;
+import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.time.Instant;
@@ -110,12 +111,12 @@ public final class SupervisedMesh {
     return new MeshMember(rank(rank).actor("a", 0), Instant.ofEpochSecond(life), life);
   }
 
-  /** Starts a supervisor that restarts failed members. */
-  public ActorRef<MeshSupervisor.Command> replace(Ownership ownership) {
-    ActorRef<MeshSupervisor.Command> supervisor = supervise(ownership);
-    supervisor.tell(new MeshSupervisor.ListenToFailures(reported.ref()::tell));
-    supervisor.tell(new MeshSupervisor.ListenToReplacements(replaced.ref()::tell));
-    return supervisor;
+  /** Starts a supervisor whose listeners tell {@link #reported} and {@link #replaced}. */
+  public ActorRef<MeshSupervisor.Command> superviseWithListeners(Ownership ownership) {
+    return supervise(
+        ownership
+            .withFailureListener(reported.ref()::tell)
+            .withReplacementListener(replaced.ref()::tell));
   }
 
   public void lose(int rank) {
@@ -156,17 +157,16 @@ public final class SupervisedMesh {
   }
 
   /**
-   * Waits until the supervisor has handled all earlier messages. It reports known failures to a new
-   * listener.
+   * Waits until the supervisor has handled all earlier messages. At least one member must be down.
    */
   public void settle(ActorRef<MeshSupervisor.Command> supervisor) {
     settle(supervisor, 1);
   }
 
-  /** Like {@link #settle(ActorRef)}, but waits for at least this number of failed members. */
+  /** Like {@link #settle(ActorRef)}, but expects at least this number of failed members. */
   public void settle(ActorRef<MeshSupervisor.Command> supervisor, int failed) {
-    TestProbe<MemberFailure> any = kit.createTestProbe();
-    supervisor.tell(new MeshSupervisor.ListenToFailures(any.ref()::tell));
-    any.receiveSeveralMessages(failed);
+    var failures = new CompletableFuture<List<MemberFailure>>();
+    supervisor.tell(new MeshSupervisor.GetFailures(failures));
+    assertThat(Waiting.get(failures)).hasSizeGreaterThanOrEqualTo(failed);
   }
 }

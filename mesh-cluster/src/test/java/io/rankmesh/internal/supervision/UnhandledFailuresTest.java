@@ -15,7 +15,9 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MemberFailure;
 import io.rankmesh.Ownership;
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.SynchronousKits;
+import io.rankmesh.internal.client.Events;
 import io.rankmesh.testing.Waiting;
 import java.util.List;
 import java.util.Queue;
@@ -25,6 +27,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.event.Level;
 
 /** Failures of meshes without a working handler. */
 class UnhandledFailuresTest {
@@ -115,16 +120,36 @@ class UnhandledFailuresTest {
             });
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, INFO", "false, ERROR"})
+  @DisplayName("AM-7: a mesh that ends by planned stops is logged as an error unless it is heard")
+  void plannedStopsAreNoErrorForAListener(boolean listens, Level level) {
+    ActorRef<MeshSupervisor.Command> supervisor =
+        listens
+            ? mesh.superviseWithListeners(Ownership.stopAllOnFailure())
+            : mesh.supervise(Ownership.stopAllOnFailure());
+    mesh.stopped.complete(Done.getInstance());
+
+    LoggingTestKit.messageContains("was stopped on request")
+        .withLogLevel(level)
+        .expect(
+            KIT.system(),
+            () -> {
+              mesh.tell(Events.lost(1, new ProcHealth.Restarting()));
+              return null;
+            });
+  }
+
   @Test
-  @DisplayName("AM-7: a listener that throws affects neither the supervisor nor other listeners")
-  void aListenerThatThrowsAffectsNoOthers() {
-    ActorRef<MeshSupervisor.Command> supervisor = mesh.supervise(Ownership.continueOnFailure());
-    supervisor.tell(
-        new MeshSupervisor.ListenToFailures(
-            one -> {
-              throw new IllegalStateException("cannot hear");
-            }));
-    supervisor.tell(new MeshSupervisor.ListenToFailures(mesh.reported.ref()::tell));
+  @DisplayName("AM-7: a listener that throws does not affect the supervisor")
+  void aListenerMayThrow() {
+    mesh.supervise(
+        Ownership.continueOnFailure()
+            .withFailureListener(
+                failure -> {
+                  mesh.reported.ref().tell(failure);
+                  throw new IllegalStateException("cannot hear");
+                }));
     mesh.fail(1);
     mesh.fail(2);
 
@@ -158,7 +183,7 @@ class UnhandledFailuresTest {
         KIT.spawn(
             Behaviors.setup(
                 context -> {
-                  ownership.complete(Ownership.stopAllOnFailure().ownedBy(context));
+                  ownership.complete(Ownership.stopAllOnFailure().withOwner(context));
                   return Behaviors.empty();
                 }));
     mesh.supervise(Waiting.get(ownership));
@@ -176,7 +201,7 @@ class UnhandledFailuresTest {
     KIT.spawn(
         Behaviors.<String>setup(
             context -> {
-              ownership.complete(Ownership.stopAllOnFailure().ownedBy(context));
+              ownership.complete(Ownership.stopAllOnFailure().withOwner(context));
               return Behaviors.receive(String.class)
                   .onSignal(
                       ChildFailed.class,

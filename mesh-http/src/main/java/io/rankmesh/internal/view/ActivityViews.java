@@ -1,11 +1,11 @@
 package io.rankmesh.internal.view;
 
-import io.rankmesh.actor.PeerWait;
-import io.rankmesh.admin.Activity;
-import io.rankmesh.admin.RankActivity;
+import io.rankmesh.actor.ActorRuntime.PeerWait;
 import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.stacks.ActorWaits;
-import io.rankmesh.stacks.ProgramWaits;
+import io.rankmesh.admin.WorldStacks.Activity;
+import io.rankmesh.admin.WorldStacks.RankActivity;
+import io.rankmesh.internal.stacks.ActorWaits;
+import io.rankmesh.internal.stacks.ProgramWaits;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;

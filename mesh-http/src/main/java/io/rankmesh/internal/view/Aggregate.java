@@ -1,8 +1,8 @@
 package io.rankmesh.internal.view;
 
-import io.rankmesh.admin.Measure;
-import io.rankmesh.admin.Usage;
 import io.rankmesh.admin.WorldUsage;
+import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.admin.WorldUsage.Usage;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;

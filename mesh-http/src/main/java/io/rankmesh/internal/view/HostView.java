@@ -2,7 +2,7 @@ package io.rankmesh.internal.view;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.rankmesh.admin.FailureGroup;
+import io.rankmesh.admin.RankFailure.FailureGroup;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.topology.HostId;

@@ -2,11 +2,11 @@ package io.rankmesh.internal.view;
 
 import io.rankmesh.Mesh;
 import io.rankmesh.admin.FinishedWorld;
-import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldUsage;
-import io.rankmesh.protocol.time.WallClock;
+import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;

@@ -2,7 +2,7 @@ package io.rankmesh.internal.view;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.rankmesh.admin.MeshLinks;
-import io.rankmesh.admin.NodeLinks;
+import io.rankmesh.admin.MeshLinks.NodeLinks;
 import java.util.List;
 
 /**

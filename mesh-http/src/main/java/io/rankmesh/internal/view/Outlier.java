@@ -1,11 +1,11 @@
 package io.rankmesh.internal.view;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import io.rankmesh.admin.Measure;
-import io.rankmesh.admin.UsageOutlier;
 import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.admin.WorldUsage;
-import io.rankmesh.stacks.StackAnalysis;
+import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.admin.WorldUsage.UsageOutlier;
+import io.rankmesh.internal.stacks.StackAnalysis;
 import io.rankmesh.topology.RankSet;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.rankmesh.internal.view;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldUsage.Measure;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

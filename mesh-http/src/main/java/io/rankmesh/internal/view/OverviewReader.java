@@ -7,7 +7,7 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.internal.feed.ReplyCache;
-import io.rankmesh.protocol.time.WallClock;
+import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;

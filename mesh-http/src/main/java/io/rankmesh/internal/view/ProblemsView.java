@@ -1,7 +1,7 @@
 package io.rankmesh.internal.view;
 
-import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.RankFailure.FailureGroup;
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;

@@ -2,9 +2,9 @@ package io.rankmesh.internal.view;
 
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import io.rankmesh.admin.Measure;
-import io.rankmesh.admin.Usage;
 import io.rankmesh.admin.WorldUsage;
+import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.admin.WorldUsage.Usage;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * The latest values of one rank.
  *
- * @param shared the measures whose values are those of the host's JVM, if the rank is a local proc
+ * @param shared the measures whose values are those of a JVM that the rank shares
  */
 public record RankUsage(@JsonIgnore Map<Measure, Double> values, Set<Measure> shared) {
   static final RankUsage UNKNOWN = new RankUsage(Map.of(), Set.of());

@@ -2,11 +2,11 @@ package io.rankmesh.internal.view;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.rankmesh.admin.Activity;
-import io.rankmesh.admin.AskProgress;
-import io.rankmesh.admin.RankActivity;
 import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.stacks.StackAnalysis;
+import io.rankmesh.admin.WorldStacks.Activity;
+import io.rankmesh.admin.WorldStacks.AskProgress;
+import io.rankmesh.admin.WorldStacks.RankActivity;
+import io.rankmesh.internal.stacks.StackAnalysis;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;

@@ -1,11 +1,11 @@
 package io.rankmesh.internal.view;
 
-import io.rankmesh.admin.ChildState;
-import io.rankmesh.admin.LinkStats;
-import io.rankmesh.admin.Measure;
-import io.rankmesh.admin.NodeLinks;
-import io.rankmesh.admin.ProcTermination;
-import io.rankmesh.admin.TimelineEntry;
+import io.rankmesh.admin.Inspection.ChildState;
+import io.rankmesh.admin.MeshLinks.LinkStats;
+import io.rankmesh.admin.MeshLinks.NodeLinks;
+import io.rankmesh.admin.ShutdownReport.ProcTermination;
+import io.rankmesh.admin.WorldTimeline.TimelineEntry;
+import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;

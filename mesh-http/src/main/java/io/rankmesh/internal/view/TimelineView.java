@@ -1,9 +1,9 @@
 package io.rankmesh.internal.view;
 
-import io.rankmesh.admin.Measure;
-import io.rankmesh.admin.Series;
-import io.rankmesh.admin.TimelineEntry;
 import io.rankmesh.admin.WorldTimeline;
+import io.rankmesh.admin.WorldTimeline.Series;
+import io.rankmesh.admin.WorldTimeline.TimelineEntry;
+import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.topology.WorldId;
 import java.util.EnumMap;
 import java.util.List;

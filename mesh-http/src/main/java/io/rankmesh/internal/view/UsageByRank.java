@@ -1,7 +1,7 @@
 package io.rankmesh.internal.view;
 
-import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.WorldUsage;
+import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * The latest values of all ranks of a world.
  *
  * @param measures for each measure that has samples, a list whose index is the rank
- * @param shared the ranks that have values of their host's JVM
+ * @param shared the ranks that have values of a shared JVM
  */
 public record UsageByRank(
     WorldId world,

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.view;
 
-import io.rankmesh.admin.Measure;
-import io.rankmesh.admin.UsageOutlier;
+import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.admin.WorldUsage.UsageOutlier;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** Renders resource usage and outliers. */
 final class UsageText {
   /** Explains the mark of a shared value. */
-  static final String SHARED_NOTE = "* of the host's JVM, which its local procs share";
+  static final String SHARED_NOTE = "* of a JVM that several ranks share";
 
   /** Number of characters after which a list of ranks is cut short in a table. */
   private static final int MAX_RANKS_TEXT = 12;

@@ -2,10 +2,10 @@ package io.rankmesh.internal.view;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.rankmesh.admin.Measure;
-import io.rankmesh.admin.Usage;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldUsage;
+import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.admin.WorldUsage.Usage;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;

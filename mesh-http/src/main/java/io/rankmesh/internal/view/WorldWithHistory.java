@@ -2,10 +2,10 @@ package io.rankmesh.internal.view;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.rankmesh.admin.Measure;
-import io.rankmesh.admin.TimelineEntry;
 import io.rankmesh.admin.WorldTimeline;
+import io.rankmesh.admin.WorldTimeline.TimelineEntry;
 import io.rankmesh.admin.WorldUsage;
+import io.rankmesh.admin.WorldUsage.Measure;
 import java.util.List;
 
 /**

@@ -36,6 +36,6 @@ export function statistics(values = []) {
 /** Returns the note on values that local procs share, if there are any. */
 export function sharedNote(usage) {
   return (
-    usage?.shared && "Memory, heap, GC and traffic of local procs are those of their host's JVM."
+    usage?.shared && "Memory, heap, GC and traffic of ranks that share a JVM are those of the whole JVM."
   );
 }

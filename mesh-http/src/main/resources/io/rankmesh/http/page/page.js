@@ -80,6 +80,9 @@ async function refresh() {
     const why = needsToken ? 'The token is missing or wrong' : error.message;
     const age = overview ? ` Last updated at ${time(overview.at)}.` : '';
     say('connection', why + '.' + age);
+    if (!overview) {
+      say('summary', '');
+    }
   }
 }
 

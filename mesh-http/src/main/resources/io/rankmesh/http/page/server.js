@@ -20,7 +20,7 @@ async function request(path, signal) {
   if (!response.ok) {
     const problem = await response
       .json()
-      .catch(() => ({detail: 'server: status ' + response.status}));
+      .catch(() => ({detail: `A proxy or the server replied ${response.status} ${response.statusText}`.trim()}));
     throw Object.assign(new Error(problem.detail), {status: response.status});
   }
   return response;

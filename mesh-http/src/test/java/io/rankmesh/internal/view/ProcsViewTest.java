@@ -3,10 +3,10 @@ package io.rankmesh.internal.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Inspection;
-import io.rankmesh.admin.Measure;
-import io.rankmesh.admin.Usage;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldUsage;
+import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.admin.WorldUsage.Usage;
 import io.rankmesh.topology.RankSet;
 import java.time.Instant;
 import java.util.List;
@@ -32,7 +32,7 @@ class ProcsViewTest {
             train[0]  hosttrain[0]  4711  2m 3s   150%  286 MiB*  3, 1 failed  READY
             train[1]  hosttrain[0]    12  -          -         -  -            FAILED: exited with code 3
             train[2]  -                -  -          -         -  -            waiting for a host
-            * of the host's JVM, which its local procs share""");
+            * of a JVM that several ranks share""");
   }
 
   @Test

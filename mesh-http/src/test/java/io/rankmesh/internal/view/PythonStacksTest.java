@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.LocalMesh;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.admin.Activity;
 import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.stacks.ProgramWaits;
+import io.rankmesh.admin.WorldStacks.Activity;
+import io.rankmesh.internal.stacks.ProgramWaits;
 import io.rankmesh.testing.Prerequisites;
 import io.rankmesh.testing.Processes;
 import io.rankmesh.testing.Waiting;
@@ -50,7 +50,7 @@ class PythonStacksTest {
       barrier()
       """;
 
-  private static final WorldSpec TRAIN = WorldSpec.named("train").shape("slot=3");
+  private static final WorldSpec TRAIN = WorldSpec.named("train").withShape("slot=3");
 
   private static LocalMesh local;
   @TempDir private Path directory;
@@ -80,7 +80,7 @@ class PythonStacksTest {
   /** Runs a shell command, in which {@code $0} is the program. */
   private void run(String command) throws IOException {
     Path program = Files.writeString(directory.resolve("train.py"), PROGRAM);
-    spec = TRAIN.program("sh", "-c", command, program.toString());
+    spec = TRAIN.withProgram("sh", "-c", command, program.toString());
     Waiting.get(local.mesh().createWorld(spec));
   }
 

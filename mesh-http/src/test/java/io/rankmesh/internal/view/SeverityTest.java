@@ -2,7 +2,6 @@ package io.rankmesh.internal.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
@@ -11,11 +10,12 @@ import io.rankmesh.admin.StackTrace;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.internal.rootcause.RootCauses;
 import io.rankmesh.topology.ActorId;
-import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;

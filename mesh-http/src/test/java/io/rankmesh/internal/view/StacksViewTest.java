@@ -2,12 +2,12 @@ package io.rankmesh.internal.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.Activity;
-import io.rankmesh.admin.Activity.State;
-import io.rankmesh.admin.AskProgress;
-import io.rankmesh.admin.RankActivity;
 import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.stacks.StackAnalysis;
+import io.rankmesh.admin.WorldStacks.Activity;
+import io.rankmesh.admin.WorldStacks.Activity.State;
+import io.rankmesh.admin.WorldStacks.AskProgress;
+import io.rankmesh.admin.WorldStacks.RankActivity;
+import io.rankmesh.internal.stacks.StackAnalysis;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;

@@ -1,19 +1,19 @@
 package io.rankmesh.internal.view;
 
-import static io.rankmesh.admin.Measure.CPU;
-import static io.rankmesh.admin.Measure.HEAP;
-import static io.rankmesh.admin.Measure.MEMORY;
-import static io.rankmesh.admin.Measure.WAIT;
+import static io.rankmesh.admin.WorldUsage.Measure.CPU;
+import static io.rankmesh.admin.WorldUsage.Measure.HEAP;
+import static io.rankmesh.admin.WorldUsage.Measure.MEMORY;
+import static io.rankmesh.admin.WorldUsage.Measure.WAIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.Measure;
-import io.rankmesh.admin.Series;
-import io.rankmesh.admin.TimelineEntry;
-import io.rankmesh.admin.Usage;
-import io.rankmesh.admin.UsageOutlier;
-import io.rankmesh.admin.UsageOutlier.Kind;
 import io.rankmesh.admin.WorldTimeline;
+import io.rankmesh.admin.WorldTimeline.Series;
+import io.rankmesh.admin.WorldTimeline.TimelineEntry;
 import io.rankmesh.admin.WorldUsage;
+import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.admin.WorldUsage.Usage;
+import io.rankmesh.admin.WorldUsage.UsageOutlier;
+import io.rankmesh.admin.WorldUsage.UsageOutlier.Kind;
 import io.rankmesh.topology.RankSet;
 import java.time.Instant;
 import java.util.List;
@@ -101,7 +101,7 @@ class UsageViewTest {
             "RANK        CPU    MEMORY       HEAP  WAIT",
             "train[2]    99%  300 MiB*  20.0 MiB*    0%",
             "train[0-1]  10%  300 MiB*  20.0 MiB*   90%",
-            "and 1 more rank, sorted by wait; * of the host's JVM, which its local procs share");
+            "and 1 more rank, sorted by wait; * of a JVM that several ranks share");
     assertThat(UsageText.table(Scenes.TRAIN, usage, WAIT, 2)).isEmpty();
     assertThat(json(usage.topRanks().get(0)))
         .startsWith(

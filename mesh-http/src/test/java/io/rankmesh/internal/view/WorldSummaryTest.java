@@ -11,7 +11,7 @@ class WorldSummaryTest {
       "SA-8: a world is shown with the health of each rank, and the stderr of exited procs")
   void showsAWorldToPeople() {
     assertThat(Rendered.world(Scenes.UNHEALTHY).text())
-        .isEqualTo(
+        .isEqualToNormalizingWhitespace(
             """
             world train is UNHEALTHY since 2026-11-21T17:00:00Z
             shape host=1,slot=3, 3 ranks

@@ -1,33 +1,46 @@
 package io.rankmesh.protocol.host;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.HostProcs;
-import io.rankmesh.admin.NodeLinks;
+import io.rankmesh.admin.Inspection.HostProcs;
+import io.rankmesh.admin.MeshLinks.NodeLinks;
+import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.RankOutput;
+import io.rankmesh.admin.ShutdownReport.ProcTermination;
+import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
 import io.rankmesh.admin.Signal;
 import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.protocol.Ack;
+import io.rankmesh.admin.WorldUsage.Usage;
+import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.OfEpoch;
-import io.rankmesh.protocol.Refusal;
-import io.rankmesh.protocol.Timeouts;
+import io.rankmesh.protocol.Epoch.OfEpoch;
+import io.rankmesh.protocol.Epoch.RecordVersion;
+import io.rankmesh.protocol.ProtocolMessage;
+import io.rankmesh.protocol.ProtocolMessage.Ack;
+import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.topology.Incarnation;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcStart;
 import io.rankmesh.topology.Rank;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldRef;
-import io.rankmesh.topology.WorldUid;
+import io.rankmesh.topology.WorldId.WorldRef;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** All messages that a HostAgent handles. */
-public sealed interface HostMessage extends MeshSerializable {
+public sealed interface HostMessage extends ProtocolMessage {
   /**
    * Asks a host to identify itself and to list its procs. The control plane sends this message to
    * each host in the cluster, at short intervals until the first {@link Announcement}, and at
@@ -47,7 +60,7 @@ public sealed interface HostMessage extends MeshSerializable {
    *
    * @param procs the starts that have not exited
    */
-  record Announcement(HostNode host, List<ProcStarts> procs) implements MeshSerializable {}
+  record Announcement(HostNode host, List<ProcStarts> procs) implements ProtocolMessage {}
 
   /**
    * Gives the host a copy of the record of a world, in case the control plane loses its own
@@ -74,7 +87,7 @@ public sealed interface HostMessage extends MeshSerializable {
    */
   record KeptRecords(
       String node, Epoch newest, Optional<String> servedSystem, List<RecordCopy> copies)
-      implements MeshSerializable {}
+      implements ProtocolMessage {}
 
   /**
    * Notifies a host that the control plane does not use it, for example because another host has
@@ -253,7 +266,7 @@ public sealed interface HostMessage extends MeshSerializable {
    *
    * @param isOpen false if the program has exited or closed its input
    */
-  record InputWritten(boolean isOpen) implements MeshSerializable {}
+  record InputWritten(boolean isOpen) implements ProtocolMessage {}
 
   /**
    * Stops the procs of a world. The host sends SIGTERM to programs, and kills the procs that are
@@ -356,4 +369,182 @@ public sealed interface HostMessage extends MeshSerializable {
       gracePeriod.ifPresent(Timeouts::check);
     }
   }
+
+  /**
+   * Any number of procs of one world that are started with the same start number.
+   *
+   * @param start the first part of the new incarnations; larger than in any earlier incarnation
+   */
+  record ProcStarts(WorldId world, RankSet ranks, long start) {
+    /** Groups procs by world and start number. */
+    public static List<ProcStarts> of(Collection<ProcStart> procs) {
+      Map<ProcStarts, List<Integer>> ranks = new LinkedHashMap<>();
+      for (ProcStart proc : procs) {
+        var key = new ProcStarts(proc.proc().world(), RankSet.none(), proc.start());
+        ranks.computeIfAbsent(key, k -> new ArrayList<>()).add(proc.proc().rank().value());
+      }
+      return ranks.entrySet().stream()
+          .map(
+              same ->
+                  new ProcStarts(
+                      same.getKey().world, RankSet.of(same.getValue()), same.getKey().start))
+          .toList();
+    }
+
+    public int size() {
+      return ranks.size();
+    }
+
+    /** Returns each proc, in rank order. */
+    public Stream<ProcStart> stream() {
+      return ranks.stream().mapToObj(rank -> new ProcStart(world.proc(rank), start));
+    }
+  }
+
+  /** Reply to SpawnProc. */
+  sealed interface SpawnProcReply extends ProtocolMessage {
+    WorldId world();
+
+    /** The procs are being started, or were started by an earlier SpawnProc. */
+    record Starting(WorldId world) implements SpawnProcReply {}
+
+    /** The request was refused; no proc was started. */
+    record Refused(WorldId world, Refusal refusal) implements SpawnProcReply {}
+  }
+
+  /** Reply to FindPort. */
+  sealed interface FindPortReply extends ProtocolMessage {
+    /** The host has reserved this port for the world. */
+    record Found(int port) implements FindPortReply {}
+
+    /** No port in the host's range is free. */
+    record Refused(Refusal refusal) implements FindPortReply {}
+  }
+
+  /**
+   * Reply to a Stop or StopWorld: how the procs of a host terminated.
+   *
+   * @param node address of the host's cluster node
+   * @param ended the procs that this request terminated, grouped by outcome
+   * @param ignored the reason when nothing was stopped because the request had an older epoch
+   */
+  record HostStopResult(String node, List<ProcTerminations> ended, Optional<String> ignored)
+      implements ProtocolMessage {
+    /** Creates the result for procs that have terminated. */
+    public static HostStopResult of(String node, List<ProcTermination> ended) {
+      Map<ProcTerminations, List<Integer>> ranks = new LinkedHashMap<>();
+      for (ProcTermination termination : ended) {
+        var alike =
+            new ProcTerminations(
+                termination.proc().world(),
+                RankSet.none(),
+                termination.outcome(),
+                termination.step());
+        ranks.computeIfAbsent(alike, a -> new ArrayList<>()).add(termination.proc().rank().value());
+      }
+      List<ProcTerminations> together = new ArrayList<>();
+      ranks.forEach((alike, some) -> together.add(alike.with(some)));
+      return new HostStopResult(node, together, Optional.empty());
+    }
+
+    /** Creates the result for a request that was ignored. */
+    public static HostStopResult ignored(String node, String why) {
+      return new HostStopResult(node, List.of(), Optional.of(why));
+    }
+
+    /** Returns each proc that this request terminated. */
+    public Stream<ProcTermination> each() {
+      return ended.stream().flatMap(ProcTerminations::each);
+    }
+
+    /** Procs of a world that terminated in the same way. */
+    public record ProcTerminations(
+        WorldId world, RankSet ranks, ProcExit.Outcome outcome, Step step) {
+      private ProcTerminations with(List<Integer> some) {
+        return new ProcTerminations(world, RankSet.of(some), outcome, step);
+      }
+
+      private Stream<ProcTermination> each() {
+        return ranks.stream()
+            .mapToObj(rank -> new ProcTermination(world.proc(rank), outcome, step));
+      }
+    }
+  }
+
+  /**
+   * Reply to {@link HostMessage.ReadUsage}.
+   *
+   * @param worlds the usage of the running ranks of each world. A local proc is part of one shared
+   *     usage, and has a usage of its own for CPU and WAIT.
+   */
+  record HostUsage(Map<WorldId, List<Usage>> worlds) implements ProtocolMessage {
+    public HostUsage {
+      worlds = Map.copyOf(worlds);
+    }
+  }
+
+  /** The output that a client reads from hosts. */
+  sealed interface OutputSelection {
+    /**
+     * The output of all worlds with this output reader. Hosts keep it until the client has
+     * acknowledged it.
+     */
+    record OfReader(String name) implements OutputSelection {
+      /** The label of a world that names its output reader. */
+      private static final String LABEL = "output-reader";
+
+      /** Returns the name of the reader of a world with these labels. */
+      public static Optional<String> nameIn(Labels labels) {
+        return Optional.ofNullable(labels.entries().get(LABEL));
+      }
+
+      /** Returns the label that the worlds of this reader have. */
+      public Labels label() {
+        return Labels.of(LABEL, name);
+      }
+    }
+
+    /**
+     * What the hosts still have of the output of some ranks. Reading it has no effect on the ranks.
+     *
+     * @param uid empty if the client knows only the name of the world
+     * @param lastLines number of earlier lines to read for each rank; 0 for all
+     * @param follow whether to include output that is written after the first request
+     */
+    record OfRanks(
+        WorldId world, Optional<WorldUid> uid, RankSet ranks, int lastLines, boolean follow)
+        implements OutputSelection {}
+  }
+
+  /**
+   * Reply to {@link HostMessage.ReadOutput}. It fits in a frame of Artery.
+   *
+   * @param subscription the id in the request
+   * @param sequence the number in the request
+   * @param session identifies the host's state of the subscription. It changes if the host was
+   *     restarted or has forgotten the subscription.
+   * @param begun the processes whose streams begin with this batch, even if they are still empty
+   * @param events in the order in which the host has read them
+   * @param isLast whether the client has acknowledged all output after a request to finish
+   */
+  record OutputBatch(
+      long subscription,
+      long sequence,
+      long session,
+      List<ProcStart> begun,
+      List<RankOutput> events,
+      boolean isLast)
+      implements ProtocolMessage {
+    public OutputBatch {
+      begun = List.copyOf(begun);
+      events = List.copyOf(events);
+    }
+  }
+
+  /**
+   * A copy of the record of a world, which a host keeps for the control plane.
+   *
+   * @param content the record, which only the control plane reads
+   */
+  record RecordCopy(WorldId world, RecordVersion version, Payload content) {}
 }

@@ -1,9 +1,9 @@
 package io.rankmesh.protocol.host;
 
-import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.topology.HostId;
-import io.rankmesh.topology.Incarnation;
-import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import java.util.Optional;
 
 /**
@@ -17,8 +17,21 @@ import java.util.Optional;
  */
 public record HostNode(
     String node, Incarnation incarnation, Optional<HostId> dedicated, ProcAddress agent)
-    implements MeshSerializable {
+    implements ProtocolMessage {
   public ClusterNode clusterNode() {
     return new ClusterNode(node, incarnation.nodeUid());
+  }
+
+  /**
+   * One incarnation of a cluster node. Another node may come up at the same address later.
+   *
+   * @param address such as {@code akka://mesh@127.0.0.1:25520}
+   * @param uid the unique id of its actor system
+   */
+  public record ClusterNode(String address, long uid) {
+    @Override
+    public String toString() {
+      return address;
+    }
   }
 }

@@ -1,9 +1,21 @@
 package io.rankmesh.protocol.proc;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.admin.NodeLinks;
+import io.rankmesh.admin.Inspection.ActorChildren;
+import io.rankmesh.admin.Inspection.ActorInfo;
+import io.rankmesh.admin.MeshLinks.NodeLinks;
 import io.rankmesh.admin.WorldStacks;
+import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.admin.WorldUsage.Usage;
+import io.rankmesh.protocol.ProtocolMessage;
+import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.MeshName;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Queries about the state of a proc. Sent by clients. */
 public sealed interface IntrospectMessage extends ProcMessage {
@@ -23,11 +35,70 @@ public sealed interface IntrospectMessage extends ProcMessage {
    * Requests what this proc is doing. Sent by its host; the reply is {@link WorldStacks} even if
    * actors are blocked.
    */
-  record Stacks(ActorRef<WorldStacks> replyTo) implements IntrospectMessage {}
+  record Stacks(RankSet ranks, ActorRef<WorldStacks> replyTo) implements IntrospectMessage {}
 
   /**
    * Requests the resource usage of a JVM proc since the previous request. Sent by its host; the
    * reply is {@link ProcUsage} even if actors are blocked.
    */
   record ReadUsage(ActorRef<ProcUsage> replyTo) implements IntrospectMessage {}
+
+  /** Reply to an introspection query. */
+  sealed interface IntrospectReply extends ProtocolMessage {
+    /**
+     * The current state of a proc.
+     *
+     * @param actorCount number of live actors, including those of the mesh itself
+     * @param children live and terminated actors; at most {@value #MAX_CHILDREN}
+     * @param systemChildren the children that belong to the mesh itself
+     * @param stoppedChildren terminated actors that the proc still remembers
+     * @param childrenOfActors the children that actors have spawned themselves, for at most {@value
+     *     #MAX_PARENTS} parents; set when there are any
+     * @param stoppedRetentionCap maximum number of terminated actors that the proc remembers
+     * @param failedActorCount number of failed actors; the proc is poisoned if it is more than 0
+     */
+    record ProcNode(
+        ProcId proc,
+        int actorCount,
+        List<ActorId> children,
+        List<ActorId> systemChildren,
+        List<ActorId> stoppedChildren,
+        Optional<Map<ActorId, ActorChildren>> childrenOfActors,
+        int stoppedRetentionCap,
+        int failedActorCount,
+        Instant asOf)
+        implements IntrospectReply {
+      /** Limits the size of the message. */
+      public static final int MAX_CHILDREN = 1000;
+
+      /** Limits the size of the message. */
+      public static final int MAX_PARENTS = 50;
+
+      public boolean poisoned() {
+        return failedActorCount > 0;
+      }
+    }
+
+    /** A live or terminated actor. */
+    record ActorNode(ActorInfo info) implements IntrospectReply {}
+
+    /** No proc or actor with this name is known here. The error code is {@code not_found}. */
+    record NotFound(MeshName name, String message) implements IntrospectReply {
+      /** The machine-readable error code. */
+      public static final String CODE = "not_found";
+    }
+  }
+
+  /**
+   * Reply to {@link IntrospectMessage.ReadUsage}.
+   *
+   * @param values those of HEAP, GC, TRAFFIC and WAIT that are known for the JVM
+   * @param ofRanks CPU and WAIT of each proc, if several share the JVM
+   */
+  record ProcUsage(Map<Measure, Double> values, List<Usage> ofRanks) implements ProtocolMessage {
+    public ProcUsage {
+      ofRanks = List.copyOf(ofRanks);
+      values = Map.copyOf(values);
+    }
+  }
 }

@@ -1,13 +1,13 @@
 package io.rankmesh.protocol.proc;
 
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.OfEpoch;
-import io.rankmesh.topology.Incarnation;
+import io.rankmesh.protocol.Epoch.OfEpoch;
 import io.rankmesh.topology.MeshName;
-import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import java.util.Optional;
 import java.util.Set;
 
@@ -35,8 +35,8 @@ public sealed interface MailboxAdminMessage extends ProcMessage, OfEpoch {
       implements MailboxAdminMessage {
 
     /** Returns why messages to the proc are undeliverable. */
-    public UndeliverableReason reason() {
-      return loss.isPresent() ? loss.get() : new UndeliverableReason.NoSuchName(missing);
+    public FailureCause reason() {
+      return loss.isPresent() ? loss.get() : new FailureCause.NoSuchName(missing);
     }
   }
 

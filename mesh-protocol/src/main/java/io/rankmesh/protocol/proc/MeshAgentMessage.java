@@ -1,15 +1,20 @@
 package io.rankmesh.protocol.proc;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.protocol.Timeouts;
+import io.rankmesh.internal.protocol.Timeouts;
+import io.rankmesh.protocol.ProtocolMessage;
+import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ResourceMessage.KeepaliveGetState;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ActorId;
-import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Rank;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
@@ -55,8 +60,8 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    * @param params serialized parameters of the type
    * @param shape shape of the world, from which the actor derives its coordinates
    * @param members ranks of the actor mesh; empty for all ranks of the world
-   * @param expiresAfter lifetime of the actor unless {@link KeepAlive} extends it, measured on the
-   *     receiver's clock from the start of the actor. Empty when the actor runs until it is
+   * @param expiresAfter lifetime of the actor unless {@link KeepaliveGetState} extends it, measured
+   *     on the receiver's clock from the start of the actor. Empty when the actor runs until it is
    *     stopped.
    * @param spawnId the same for all members of an actor mesh, and for their successors
    */
@@ -71,7 +76,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
       ActorRef<GspawnResult> replyTo)
       implements MeshAgentMessage {
     public Gspawn {
-      expiresAfter.ifPresent(MeshAgentMessage::requireNotNegative);
+      expiresAfter.ifPresent(KeepaliveGetState::requireNotNegative);
     }
 
     /** Creates a request for a mesh on all ranks. */
@@ -84,21 +89,6 @@ public sealed interface MeshAgentMessage extends ProcMessage {
         Optional<String> spawnId,
         ActorRef<GspawnResult> replyTo) {
       this(actorType, actorName, params, shape, Optional.empty(), expiresAfter, spawnId, replyTo);
-    }
-  }
-
-  /**
-   * Extends the lifetime of an actor to {@code expiresAfter} from now, measured on the receiver's
-   * clock from the arrival of this message.
-   *
-   * <p>The owner of an actor mesh sends this message periodically to all members. There is no
-   * reply. The next message makes up for a lost one, and a repetition is harmless. The message has
-   * no effect if the actor does not exist, belongs to another spawn or has no limited lifetime.
-   */
-  record KeepAlive(String actorName, Optional<String> spawnId, Duration expiresAfter)
-      implements MeshAgentMessage {
-    public KeepAlive {
-      requireNotNegative(expiresAfter);
     }
   }
 
@@ -123,9 +113,51 @@ public sealed interface MeshAgentMessage extends ProcMessage {
     }
   }
 
-  private static void requireNotNegative(Duration expiresAfter) {
-    if (expiresAfter.isNegative()) {
-      throw new IllegalArgumentException("expiresAfter must be >= 0, was " + expiresAfter);
-    }
+  /** Reply to Configure and Status. */
+  sealed interface ConfigureReply extends ProtocolMessage {
+    /** The agent is configured and has this rank. */
+    record Configured(Rank rank) implements ConfigureReply {}
+
+    /** After Configure: the agent was already configured. After Status: the agent has no rank. */
+    record NotConfigured(Refusal refusal) implements ConfigureReply {}
+  }
+
+  /** Reply to Gspawn. */
+  sealed interface GspawnResult extends ProtocolMessage {
+    /**
+     * The actor is running.
+     *
+     * @param rank the rank of the proc in its world
+     * @param reference accepts the message type that the actor type was registered with
+     * @param startedAt start time on the proc's clock. Earlier failures belong to previous actors
+     *     of the same name.
+     */
+    record Success(Rank rank, ActorId actorId, ActorRef<?> reference, Instant startedAt)
+        implements GspawnResult {}
+
+    /**
+     * No actor was started.
+     *
+     * @param text begins with the name of the actor and the reason
+     * @param isProcStopping whether the proc had begun to stop, and so starts no actor at all
+     */
+    record Error(Rank rank, String text, boolean isProcStopping) implements GspawnResult {}
+  }
+
+  /** Reply to StopActor. */
+  sealed interface StopActorResult extends ProtocolMessage {
+    ActorId actor();
+
+    /** The actor has stopped in time. */
+    record Success(ActorId actor) implements StopActorResult {}
+
+    /** The actor was interrupted after its timeout, and has stopped. */
+    record Aborted(ActorId actor) implements StopActorResult {}
+
+    /** The actor was interrupted after this time, but is still running. */
+    record Timeout(ActorId actor, Duration after) implements StopActorResult {}
+
+    /** No such actor is running on this proc. */
+    record NotFound(ActorId actor) implements StopActorResult {}
   }
 }

@@ -1,17 +1,22 @@
 package io.rankmesh.protocol.proc;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.admin.ProcSnapshot;
+import io.rankmesh.admin.Inspection.ProcSnapshot;
+import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.OfEpoch;
-import io.rankmesh.protocol.Timeouts;
+import io.rankmesh.protocol.Epoch.OfEpoch;
+import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.Incarnation;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 
 /** All messages that a ProcAgent handles. */
-public sealed interface ProcMessage extends MeshSerializable
+public sealed interface ProcMessage extends ProtocolMessage
     permits ProcMessage.Stop,
         ProcMessage.HandOver,
         ProcMessage.JoinAgain,
@@ -20,7 +25,7 @@ public sealed interface ProcMessage extends MeshSerializable
         ResourceMessage,
         MailboxAdminMessage,
         IntrospectMessage,
-        ActorSupervisionEvent {
+        ProcMessage.ActorSupervisionEvent {
 
   /**
    * Stops all actors and then the proc. The control plane sends this message once to each proc.
@@ -69,4 +74,103 @@ public sealed interface ProcMessage extends MeshSerializable
 
   /** Requests what is running on this proc. Sent by clients; the reply is {@link ProcSnapshot}. */
   record Snapshot(ActorRef<ProcSnapshot> replyTo) implements ProcMessage {}
+
+  /**
+   * Reply to a Stop: the outcome of stopping a proc or host.
+   *
+   * @param proc the proc, or the host as a proc of its shadow world
+   * @param stopped actors that stopped in time; at most {@value #MAX_STOPPED}
+   * @param unnamed number of further actors that stopped in time
+   * @param aborted actors that were still running when the timeout expired, and were interrupted
+   * @param running aborted actors that were still running when the proc stopped; they terminate
+   *     with its process
+   * @param ignored the reason when nothing was stopped because the Stop had an older epoch or was
+   *     for another incarnation
+   */
+  record ProcStopResult(
+      ProcId proc,
+      Incarnation incarnation,
+      List<ActorId> stopped,
+      int unnamed,
+      List<ActorId> aborted,
+      List<ActorId> running,
+      Optional<String> ignored)
+      implements ProtocolMessage {
+    /** Limits the size of the message. */
+    public static final int MAX_STOPPED = 1000;
+
+    /**
+     * Creates the result for a proc that is stopping. {@code running} contains the aborted actors
+     * that could not be stopped.
+     */
+    public static ProcStopResult done(
+        ProcId proc,
+        Incarnation incarnation,
+        List<ActorId> stopped,
+        List<ActorId> aborted,
+        List<ActorId> running) {
+      int named = Math.min(stopped.size(), MAX_STOPPED);
+      return new ProcStopResult(
+          proc,
+          incarnation,
+          stopped.subList(0, named),
+          stopped.size() - named,
+          aborted,
+          running,
+          Optional.empty());
+    }
+
+    public static ProcStopResult ignored(ProcId proc, Incarnation incarnation, String why) {
+      return new ProcStopResult(
+          proc, incarnation, List.of(), 0, List.of(), List.of(), Optional.of(why));
+    }
+  }
+
+  /**
+   * An event that the owner of an actor should know about: the actor failed or stopped, or one of
+   * its messages was returned. Sent by the runtime of a proc, or by another proc that the message
+   * was returned to. There is no reply. A duplicate is recorded again.
+   */
+  record ActorSupervisionEvent(ActorId actor, Cause cause, Instant occurredAt)
+      implements ProcMessage {
+    /**
+     * Returns true for a failure, which poisons the proc. A graceful stop does not. Nor does a
+     * returned message, because the loss of one proc would otherwise affect others.
+     */
+    public boolean isError() {
+      return cause instanceof Cause.Failed;
+    }
+
+    /** The kind of event. */
+    public sealed interface Cause {
+      /**
+       * The actor's behaviour threw an exception.
+       *
+       * @param error the root cause, in one line
+       * @param stackTrace where it was thrown
+       */
+      record Failed(String error, String stackTrace) implements Cause {
+        @Override
+        public String toString() {
+          return "failed: " + error;
+        }
+      }
+
+      /** The actor stopped gracefully. */
+      record Stopped(String reason) implements Cause {
+        @Override
+        public String toString() {
+          return "stopped: " + reason;
+        }
+      }
+
+      /** A message from the actor was returned. */
+      record MessageReturned(String destination, String why) implements Cause {
+        @Override
+        public String toString() {
+          return "could not send a message to " + destination + ": " + why;
+        }
+      }
+    }
+  }
 }

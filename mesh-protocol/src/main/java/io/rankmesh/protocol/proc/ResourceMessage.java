@@ -1,19 +1,28 @@
 package io.rankmesh.protocol.proc;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.protocol.Timeouts;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import io.rankmesh.actor.Status;
+import io.rankmesh.internal.protocol.Timeouts;
+import io.rankmesh.protocol.ProtocolMessage;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
 import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Rank;
 import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.ValueMesh.ValueOverlay;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * Messages that manage actors as named resources. A resource is created once, and its state remains
  * available after its actor has stopped.
  *
- * <p>An actor that was started with {@link MeshAgentMessage.Gspawn} can be managed in the same way.
- * Its state is available until another actor takes its name.
+ * <p>An actor that was started with {@link MeshAgentMessage.Gspawn}, such as a member of an actor
+ * mesh, can be managed in the same way. Its state is available until another actor takes its name.
  */
 public sealed interface ResourceMessage extends ProcMessage {
   /**
@@ -72,10 +81,66 @@ public sealed interface ResourceMessage extends ProcMessage {
   record GetState(ResourceName name, ActorRef<ResourceState> replyTo) implements ResourceMessage {}
 
   /**
-   * Same as {@link GetState}, and extends the lifetime of the resource to {@code expiresAfter} from
+   * Same as {@link GetState}, and sets the lifetime of a running actor to {@code expiresAfter} from
    * now, measured on the receiver's clock from the arrival of this message.
+   *
+   * <p>The owner of an actor mesh sends this message periodically to all members. The next message
+   * makes up for a lost one, and a repetition is harmless.
+   *
+   * @param spawnId if present, the lifetime of an actor from another spawn does not change
    */
   record KeepaliveGetState(
-      ResourceName name, Duration expiresAfter, ActorRef<ResourceState> replyTo)
-      implements ResourceMessage {}
+      ResourceName name,
+      Optional<String> spawnId,
+      Duration expiresAfter,
+      ActorRef<ResourceState> replyTo)
+      implements ResourceMessage {
+    public KeepaliveGetState {
+      requireNotNegative(expiresAfter);
+    }
+
+    static void requireNotNegative(Duration expiresAfter) {
+      if (expiresAfter.isNegative()) {
+        throw new IllegalArgumentException("expiresAfter must be >= 0, was " + expiresAfter);
+      }
+    }
+  }
+
+  /** The name of a resource on a proc. The resource's actor has the same name. */
+  record ResourceName(@JsonValue String value) implements Comparable<ResourceName> {
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    public ResourceName {
+      if (!ActorId.isActorName(value)) {
+        throw new IllegalArgumentException(
+            "resource name must match [A-Za-z_][A-Za-z0-9_-]*, was \"" + value + "\"");
+      }
+    }
+
+    @Override
+    public int compareTo(ResourceName other) {
+      return value.compareTo(other.value);
+    }
+
+    @Override
+    public String toString() {
+      return value;
+    }
+  }
+
+  /**
+   * The state of a resource.
+   *
+   * @param actor empty when the actor was never started
+   * @param timestamp time of the last change on the proc's clock
+   */
+  record ResourceState(
+      ResourceName name, Status status, Optional<ActorState> actor, Instant timestamp)
+      implements ProtocolMessage {
+    /** The actor of a resource. */
+    public record ActorState(
+        ActorId actorId, Rank createRank, List<ActorSupervisionEvent> supervisionEvents) {}
+  }
+
+  /** The status of a resource on one rank. Empty when the resource is unknown. */
+  record RankStatus(ValueOverlay<Status> overlay) implements ProtocolMessage {}
 }

@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A user's message as its sender's node keeps it until the outcome is known. Of a serialized
- * message, only the serialized form is kept.
+ * The message in an envelope: an object, or its serialized form. Of a serialized message, only the
+ * serialized form is kept.
  */
 public final class MessageBody {
   private final Class<?> type;

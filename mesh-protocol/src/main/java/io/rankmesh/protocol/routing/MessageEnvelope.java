@@ -1,20 +1,73 @@
 package io.rankmesh.protocol.routing;
 
+import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.PortId;
+import io.rankmesh.topology.Slice;
+import java.time.Duration;
+import java.util.Optional;
 
 /**
- * A message to a port, addressed by name, on the node of its sender.
+ * A message for one receiver. Every message of an application is an envelope: a cast is one for
+ * each member, and an ask is one with a reply address. A link carries it to another node, over
+ * Artery.
  *
  * @param sender notified when the message cannot be delivered
  * @param destination the port that receives the message
- * @param headers name/value pairs that are sent with the message, such as trace ids
+ * @param body shared by the envelopes of a cast
  */
 public record MessageEnvelope(
-    ActorId sender, PortId destination, MessageBody body, Labels headers) {
+    ActorId sender, PortId destination, MessageBody body, Headers headers) {
+
   /** Creates an envelope without headers. */
   public static MessageEnvelope of(ActorId sender, PortId destination, MessageBody body) {
-    return new MessageEnvelope(sender, destination, body, Labels.none());
+    return new MessageEnvelope(sender, destination, body, Headers.NONE);
+  }
+
+  /**
+   * What travels with a message.
+   *
+   * @param labels name/value pairs of the sender, such as trace ids
+   * @param cast the slice that the message was cast to
+   * @param replyTo present in a request
+   * @param inReplyTo present in a reply: the {@linkplain ReplyAddress#ask id} of its ask
+   */
+  public record Headers(
+      Labels labels,
+      Optional<Slice> cast,
+      Optional<ReplyAddress> replyTo,
+      Optional<String> inReplyTo) {
+    /** The headers of most messages by name. */
+    public static final Headers NONE = of(Labels.none());
+
+    /** Returns the headers of a message by name. */
+    public static Headers of(Labels labels) {
+      return new Headers(labels, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+  }
+
+  /**
+   * Where the reply to a request goes.
+   *
+   * @param node address of the caller's node
+   * @param ask identifies the ask in the whole mesh; valid as the name of an actor
+   * @param slot index of the request's record component in which each receiver gets its own reply
+   *     reference, or {@link #OWN_REFERENCE}
+   * @param timeout how long to wait for the reply after the request has arrived; positive
+   * @param isLongRunning whether the ask waits for a whole job or task, so that a planned stop does
+   *     not wait for its reply
+   */
+  public record ReplyAddress(
+      String node, String ask, int slot, Duration timeout, boolean isLongRunning) {
+    /** The slot of a request that already contains its receiver's reply reference. */
+    public static final int OWN_REFERENCE = -1;
+
+    public ReplyAddress {
+      if (slot < OWN_REFERENCE) {
+        throw new IllegalArgumentException("a slot is an index or -1, was " + slot);
+      }
+      Timeouts.checkPositive(timeout);
+    }
   }
 }

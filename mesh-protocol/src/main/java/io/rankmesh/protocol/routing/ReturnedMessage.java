@@ -1,8 +1,8 @@
 package io.rankmesh.protocol.routing;
 
 import akka.actor.DeadLetterSuppression;
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
 import java.util.OptionalLong;
@@ -11,7 +11,7 @@ import java.util.OptionalLong;
  * An envelope that is returned to its sender. If nothing receives it, it is logged and dropped.
  * That includes a listener that has terminated, so Akka need not log it as a dead letter.
  */
-public record ReturnedMessage(MessageEnvelope envelope, UndeliverableReason reason)
+public record ReturnedMessage(MessageEnvelope envelope, FailureCause cause)
     implements Undeliverable, DeadLetterSuppression {
   @Override
   public ActorId sender() {
@@ -43,6 +43,6 @@ public record ReturnedMessage(MessageEnvelope envelope, UndeliverableReason reas
     PortId port = destination();
     return "%s: a %s from %s was returned: %s"
         .formatted(
-            port.index() == PortId.INBOX ? port.owner() : port, envelope.body(), sender(), reason);
+            port.index() == PortId.INBOX ? port.owner() : port, envelope.body(), sender(), cause);
   }
 }

@@ -1,9 +1,12 @@
 package io.rankmesh.protocol.system;
 
+import io.rankmesh.protocol.ProtocolMessage;
+import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldRef;
-import io.rankmesh.topology.WorldUid;
+import io.rankmesh.topology.WorldId.WorldRef;
+import io.rankmesh.topology.WorldId.WorldUid;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -43,4 +46,54 @@ public sealed interface Change {
 
   /** Lets a draining host receive ranks again. Those that have moved stay where they are. */
   record CancelDrain(String node) implements Change {}
+
+  /** Reply to ApplyChange. */
+  sealed interface ChangeReply extends ProtocolMessage {
+    /** The change is stored, by this request or by an earlier copy of it. */
+    record Accepted(Generation generation) implements ChangeReply {}
+
+    /** Nothing has changed. */
+    record Refused(Refusal refusal) implements ChangeReply {}
+  }
+
+  /**
+   * The version of the desired state that a {@link Change} has produced.
+   *
+   * @param world the world that was changed; {@link WorldId#SYSTEM} for a change of a host
+   * @param value grows with each change. A later world of the same name does not reuse it.
+   */
+  record Generation(WorldId world, long value) {}
+
+  /** Reply to GetProgress: how far the control plane has come towards a {@link Generation}. */
+  sealed interface Progress extends ProtocolMessage {
+    /**
+     * The change is in progress.
+     *
+     * @param remaining a line for each rank or host that it waits for, cut to {@link #MAX_LINES}.
+     *     The lines change if and only if there is progress.
+     */
+    record Pending(List<String> remaining) implements Progress {
+      /** Limits the size of the message. */
+      public static final int MAX_LINES = 50;
+
+      public Pending {
+        remaining = List.copyOf(remaining.subList(0, Math.min(remaining.size(), MAX_LINES)));
+      }
+    }
+
+    /**
+     * The change is complete.
+     *
+     * @param ranks the ranks that it has restarted, moved or added; empty for a change of a host
+     */
+    record Reached(RankSet ranks) implements Progress {}
+
+    /**
+     * The change will not complete: it was cancelled, a rank was given up, or the world has
+     * terminated.
+     *
+     * @param reason the whole error for the user, which starts with the world or the host
+     */
+    record Failed(String reason) implements Progress {}
+  }
 }

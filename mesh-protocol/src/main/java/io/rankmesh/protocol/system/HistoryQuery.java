@@ -1,5 +1,9 @@
 package io.rankmesh.protocol.system;
 
+import io.rankmesh.admin.FinishedWorld;
+import io.rankmesh.admin.WorldTimeline;
+import io.rankmesh.admin.WorldUsage;
+import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
@@ -29,4 +33,28 @@ public sealed interface HistoryQuery {
 
   /** Requests the timeline of some ranks. */
   record Timeline(SliceName ranks, Optional<String> id) implements HistoryQuery {}
+
+  /** Reply to {@link SystemMessage.ReadHistory}. */
+  sealed interface HistoryReply extends ProtocolMessage {
+
+    /** Finished worlds, newest first. */
+    record Finished(List<FinishedWorld> worlds) implements HistoryReply {
+      public Finished {
+        worlds = List.copyOf(worlds);
+      }
+    }
+
+    /** The usage of worlds, by name. */
+    record Usages(List<WorldUsage> worlds) implements HistoryReply {
+      public Usages {
+        worlds = List.copyOf(worlds);
+      }
+    }
+
+    /** The timeline of a world. */
+    record Timeline(WorldTimeline timeline) implements HistoryReply {}
+
+    /** The world or the ranks are unknown. */
+    record NotFound(String message) implements HistoryReply {}
+  }
 }

@@ -2,12 +2,12 @@ package io.rankmesh.protocol.system;
 
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcExit;
-import io.rankmesh.protocol.Ack;
-import io.rankmesh.protocol.host.ProcStarts;
-import io.rankmesh.protocol.proc.ProcStopResult;
-import io.rankmesh.topology.Incarnation;
+import io.rankmesh.protocol.ProtocolMessage.Ack;
+import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcStart;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,25 +1,40 @@
 package io.rankmesh.protocol.system;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
-import io.rankmesh.protocol.Ack;
-import io.rankmesh.protocol.Timeouts;
-import io.rankmesh.protocol.host.ClusterNode;
-import io.rankmesh.protocol.host.ProcStarts;
+import io.rankmesh.admin.WorldProblems.WorldCause;
+import io.rankmesh.internal.protocol.LastState;
+import io.rankmesh.internal.protocol.ReplyInTransit;
+import io.rankmesh.internal.protocol.ReplyReturned;
+import io.rankmesh.internal.protocol.Timeouts;
+import io.rankmesh.internal.protocol.Unavailable;
+import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.Epoch.OfEpoch;
+import io.rankmesh.protocol.ProtocolMessage;
+import io.rankmesh.protocol.ProtocolMessage.Ack;
+import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.topology.Incarnation;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
+import io.rankmesh.protocol.system.Change.ChangeReply;
+import io.rankmesh.protocol.system.Change.Generation;
+import io.rankmesh.protocol.system.Change.Progress;
+import io.rankmesh.protocol.system.HistoryQuery.HistoryReply;
+import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
+import io.rankmesh.topology.ProcId.ProcStart;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldId.WorldRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +44,7 @@ import java.util.Optional;
  * {@link Stop}, {@link ReadHistory} or {@link QuerySupervision} may get a {@link ReplyInTransit} or
  * a {@link ReplyReturned}.
  */
-public sealed interface SystemMessage extends MeshSerializable
+public sealed interface SystemMessage extends ProtocolMessage
     permits SystemMessage.Request,
         SystemMessage.Join,
         SystemMessage.JoinLocal,
@@ -251,4 +266,107 @@ public sealed interface SystemMessage extends MeshSerializable
    * repetition gets a reply.
    */
   record QuerySupervision(WorldId world, ActorRef<WorldSupervisionReply> replyTo) implements Call {}
+
+  /**
+   * Reply to Join. The proc ignores a reply whose epoch is older than the newest one it has seen.
+   */
+  sealed interface JoinReply extends ProtocolMessage, OfEpoch {
+    /** The proc is registered. Commands carry this epoch or a later one. */
+    record Joined(ProcId proc, Epoch epoch) implements JoinReply {}
+
+    /**
+     * The proc cannot join and should exit, for example because another proc has taken its name.
+     */
+    record Refused(Refusal refusal, Epoch epoch) implements JoinReply {}
+  }
+
+  /**
+   * Reply to JoinLocal.
+   *
+   * @param joined the procs that were registered
+   * @param epoch the epoch of the control plane. Commands carry this epoch or a later one.
+   * @param refused the procs that cannot join and should exit
+   * @param why the reason for the first refusal; empty when no proc was refused
+   */
+  record JoinLocalReply(ProcStarts joined, Epoch epoch, ProcStarts refused, Optional<Refusal> why)
+      implements ProtocolMessage {}
+
+  /** Reply to UpsertWorld. */
+  sealed interface UpsertWorldReply extends ProtocolMessage {
+    /** The world was created, and its procs are being started. */
+    record Accepted(WorldId world) implements UpsertWorldReply {}
+
+    /** The request was refused and changed nothing. */
+    record Refused(Refusal refusal) implements UpsertWorldReply {}
+  }
+
+  /** Reply to CompareWorld. */
+  sealed interface WorldComparison extends ProtocolMessage {
+    /** No world of this name has been created. */
+    record Absent() implements WorldComparison {}
+
+    /** The world is being stopped. Its name is free afterwards. */
+    record Stopping() implements WorldComparison {}
+
+    /** The world exists. It matches the request if there are no differences. */
+    record Exists(List<String> differences) implements WorldComparison {
+      public Exists {
+        differences = List.copyOf(differences);
+      }
+    }
+  }
+
+  /** The scope of a Stop. */
+  sealed interface StopScope {
+    /** Stops those of these worlds that exist. The system keeps running. */
+    record Worlds(List<WorldRef> worlds) implements StopScope {
+      public Worlds {
+        worlds = List.copyOf(worlds);
+      }
+    }
+
+    /** Stops every world except {@code user}, then all hosts, then the system itself. */
+    record Everything() implements StopScope {}
+  }
+
+  /** Reply to Stop. */
+  sealed interface StopReply extends ProtocolMessage {
+    /** Every proc and host of these worlds has been notified. Unknown worlds are omitted. */
+    record Stopping(List<WorldId> worlds) implements StopReply {}
+
+    /** The worlds have terminated, or the stop has timed out. */
+    record Stopped(ShutdownReport report) implements StopReply {}
+  }
+
+  /**
+   * The health of one proc.
+   *
+   * @param failedActors one entry per failure; an actor that failed several times has several
+   *     entries
+   */
+  record ProcSupervisionState(
+      ProcId proc,
+      Incarnation incarnation,
+      ProcAddress address,
+      ProcHealth health,
+      List<ActorSupervisionEvent> failedActors) {
+    /** Returns true if the proc has completed, or is alive and has no failed actors. */
+    public boolean isHealthy() {
+      return health instanceof ProcHealth.Completed
+          || health instanceof ProcHealth.Alive && failedActors.isEmpty();
+    }
+  }
+
+  /** Reply to a query for the health of a world. */
+  sealed interface WorldSupervisionReply extends ProtocolMessage {
+    /** The world is not supervised because it is unknown or a world of hosts. */
+    record NotSupervised(WorldId world) implements WorldSupervisionReply {}
+
+    /**
+     * The unhealthy procs of the world, in rank order. An empty list means that all procs are
+     * healthy.
+     */
+    record Supervised(WorldId world, List<ProcSupervisionState> unhealthy)
+        implements WorldSupervisionReply {}
+  }
 }

@@ -2,17 +2,17 @@ package io.rankmesh.protocol.system;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.Environment.CodeJar;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Environment.Jvm;
-import io.rankmesh.protocol.Refusal;
-import io.rankmesh.protocol.Timeouts;
+import io.rankmesh.internal.protocol.Timeouts;
+import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldUid;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +70,7 @@ public record WorldRequest(
             world,
             shape,
             procsPerHost,
-            program.hasInput(false),
+            program.withInput(false),
             labels,
             procLabels,
             recovery,
@@ -91,12 +91,16 @@ public record WorldRequest(
     compare("environment", kind(environment), kind(wanted.environment), lines);
     if (environment instanceof Jvm jvm && wanted.environment instanceof Jvm other) {
       compare("JVM options", jvm.options(), other.options(), lines);
+      compare("procs per JVM", procsPerJvm(), wanted.procsPerJvm(), lines);
+      if (!jvm.variables().equals(other.variables())) {
+        lines.add("variables: it has other names or values");
+      }
     } else if (environment instanceof Exec program
         && wanted.environment instanceof Exec other
         && !program
-            .hasInput(false)
-            .files(List.of())
-            .equals(other.hasInput(false).files(List.of()))) {
+            .withInput(false)
+            .withFiles(List.of())
+            .equals(other.withInput(false).withFiles(List.of()))) {
       lines.add("program: it has another path, arguments, variables, directory or readiness");
     }
     if (!environment.code().equals(wanted.environment.code())) {
@@ -114,6 +118,10 @@ public record WorldRequest(
       lines.add("it stops with the application that created it");
     }
     return lines;
+  }
+
+  private int procsPerJvm() {
+    return Math.min(environment.procsPerJvm(), procsPerHost);
   }
 
   private static void compare(String what, Object existing, Object wanted, List<String> lines) {
@@ -134,6 +142,7 @@ public record WorldRequest(
     environment.code().forEach(jar -> texts.add(jar.name()));
     if (environment instanceof Jvm jvm) {
       texts.addAll(jvm.options());
+      texts.addAll(texts(jvm.variables()));
     } else if (environment instanceof Exec exec) {
       texts.addAll(exec.arguments());
       texts.addAll(texts(exec.variables()));
@@ -183,5 +192,58 @@ public record WorldRequest(
     long first = (long) hostRank * procsPerHost;
     long end = Math.min(first + procsPerHost, shape.size());
     return first < end ? IntStream.range((int) first, (int) end) : IntStream.empty();
+  }
+
+  /** How the lifecycles of a proc and the system depend on each other. */
+  public enum ProcLifecycle {
+    /**
+     * The loss of the proc has no consequences. A proc that joins with this lifecycle can be
+     * reached by name, but is not supervised and not a member of a world. A world whose procs have
+     * it is never evicted.
+     */
+    DETACHED,
+    /** The proc is supervised and a member of its world. */
+    MANAGED_BY_SYSTEM,
+    /** The proc is supervised. The whole system stops when the proc exits. */
+    MANAGING_SYSTEM
+  }
+
+  /** The policy for a world that has lost procs. */
+  public sealed interface Recovery {
+    /** Evicts the world unless the lost procs return in time. */
+    record Evict() implements Recovery {
+      @Override
+      public String toString() {
+        return "evict";
+      }
+    }
+
+    /**
+     * Restarts lost ranks, on the same host if it is alive and otherwise on a spare one. The world
+     * is evicted if it does not become LIVE again in time.
+     *
+     * @param maxRestarts maximum number of restarts of one rank within {@code window}; at least 1
+     * @param window period in which restarts are counted; positive
+     * @param isJoint whether the loss of a rank restarts all ranks. {@code maxRestarts} then limits
+     *     the restarts of the world.
+     */
+    record Respawn(int maxRestarts, Duration window, boolean isJoint) implements Recovery {
+      public Respawn {
+        if (maxRestarts < 1 || window.isZero() || window.isNegative()) {
+          throw new IllegalArgumentException(
+              "respawn needs at least 1 restart in a window > 0, was %s in %s"
+                  .formatted(maxRestarts, window));
+        }
+      }
+
+      @Override
+      public String toString() {
+        return (isJoint ? "restart-all" : "respawn")
+            + ", up to "
+            + maxRestarts
+            + " times in "
+            + window;
+      }
+    }
   }
 }

@@ -1,17 +1,18 @@
 package io.rankmesh.internal.controlplane;
 
+import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
 import io.rankmesh.protocol.system.SystemMessage;
-import java.time.Instant;
+import io.rankmesh.system.SystemActor;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 
 /** All messages that {@link SystemActor} handles: its protocol, replies to it, and its timers. */
-sealed interface Command {
+public sealed interface Command extends DeadLetterSuppression {
   /** The reply of a handler that has nothing to send. */
   Runnable NO_REPLY = () -> {};
 
@@ -25,15 +26,22 @@ sealed interface Command {
 
   record DeadlineExpired(Effect.StartDeadline start) implements Command {}
 
-  /**
-   * The outcome of an effect: a reply or a timeout.
-   *
-   * @param input passes it to the core, with the current time
-   */
-  record Outcome(BiConsumer<Worlds, Instant> input) implements Command {}
+  /** A host has replied to a request. */
+  record HostReplied(Effect.HostRequest request, ProtocolMessage reply) implements Command {}
+
+  /** A host has not replied to a request in time. */
+  record HostTimedOut(Effect.HostRequest request) implements Command {}
+
+  /** A proc without a host has replied to its stop. */
+  record ProcStopped(ProcStopResult result) implements Command {}
 
   /** The state of the previous control plane. */
   record Loaded(WorldStore.StoredState state) implements Command {}
+
+  /** The store did not answer; another attempt may succeed. */
+  record LoadFailed() implements Command {}
+
+  record Load() implements Command {}
 
   /** The stored state can't be used. */
   record Unusable(Throwable reason) implements Command {}

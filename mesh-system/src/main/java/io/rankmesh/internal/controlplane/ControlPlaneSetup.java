@@ -1,6 +1,6 @@
 package io.rankmesh.internal.controlplane;
 
-import io.rankmesh.protocol.ControlTransport;
+import io.rankmesh.internal.protocol.ControlTransport;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.Consumer;
@@ -24,7 +24,7 @@ public record ControlPlaneSetup(
     SystemSettings settings,
     Runnable onTerminated,
     Consumer<Throwable> onFailure) {
-  Instant now() {
+  public Instant now() {
     return clock.instant();
   }
 }

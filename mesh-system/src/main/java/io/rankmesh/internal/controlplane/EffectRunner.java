@@ -6,27 +6,25 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.util.Timeout;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.Command.DeadlineExpired;
-import io.rankmesh.internal.controlplane.Command.Outcome;
-import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.Effect;
-import io.rankmesh.protocol.Ack;
+import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.host.FindPortReply;
+import io.rankmesh.protocol.ProtocolMessage;
+import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.HostStopResult;
-import io.rankmesh.protocol.host.SpawnProcReply;
+import io.rankmesh.protocol.host.HostMessage.FindPortReply;
+import io.rankmesh.protocol.host.HostMessage.HostStopResult;
+import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.proc.ProcStopResult;
-import io.rankmesh.protocol.time.Timers;
-import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import scala.reflect.ClassTag;
 
-/** Runs the effects that the core has decided on, and returns each {@link Outcome} to it. */
-final class EffectRunner {
+/** Runs the effects that the core has decided on, and sends their outcomes to SystemActor. */
+public final class EffectRunner {
   private static final String REASON = "requested by the control plane";
 
   /** Events of this rank and higher ones are logged at DEBUG, to keep the log short. */
@@ -40,12 +38,7 @@ final class EffectRunner {
   private final ActorRefResolver resolver;
   private boolean hasTerminated;
 
-  /** Passes the reply of a host to the core. */
-  private interface OnReply<R> {
-    void accept(Worlds worlds, R reply, Instant now);
-  }
-
-  EffectRunner(
+  public EffectRunner(
       ActorContext<Command> context,
       Timers<Command> timers,
       ControlPlaneSetup setup,
@@ -76,12 +69,12 @@ final class EffectRunner {
   }
 
   /** Returns whether everything has stopped, so that the control plane must terminate. */
-  boolean hasTerminated() {
+  public boolean hasTerminated() {
     return hasTerminated;
   }
 
   /** Runs all effects in order. An effect that fails is logged and skipped. */
-  void run(List<Effect> effects) {
+  public void run(List<Effect> effects) {
     for (Effect effect : effects) {
       try {
         run(effect);
@@ -95,21 +88,13 @@ final class EffectRunner {
     if (effect instanceof Effect.SpawnProcs spawn) {
       spawn(spawn);
     } else if (effect instanceof Effect.FindPort find) {
-      ask(
-          find,
-          FindPortReply.class,
-          reply -> new HostMessage.FindPort(epoch, find.world(), reply),
-          (worlds, reply, now) -> worlds.procs().portReplied(find, reply, now));
+      ask(find, FindPortReply.class, reply -> new HostMessage.FindPort(epoch, find.world(), reply));
     } else if (effect instanceof Effect.RefuseHost refuse) {
       context.getLog().error("{}", refuse.refusal());
       host(refuse.host().agent()).tell(new HostMessage.Refused(epoch, refuse.refusal()));
     } else if (effect instanceof Effect.TerminateProcs end) {
       // The reply says nothing: the host reports each exit.
-      ask(
-          end,
-          Ack.class,
-          reply -> new HostMessage.TerminateProcs(epoch, end.procs(), reply),
-          (worlds, ack, now) -> {});
+      ask(end, Ack.class, reply -> new HostMessage.TerminateProcs(epoch, end.procs(), reply));
     } else if (effect instanceof Effect.StopProc stop) {
       stopProc(stop);
     } else if (effect instanceof Effect.StopLocalProcs stop) {
@@ -124,14 +109,12 @@ final class EffectRunner {
           HostStopResult.class,
           reply ->
               new HostMessage.StopWorld(
-                  epoch, stop.world(), stop.newestStart(), stop.gracePeriod(), REASON, reply),
-          (worlds, result, now) -> worlds.hosts().stopped(stop, result, now));
+                  epoch, stop.world(), stop.newestStart(), stop.gracePeriod(), REASON, reply));
     } else if (effect instanceof Effect.StopHost stop) {
       ask(
           stop,
           HostStopResult.class,
-          reply -> new HostMessage.Stop(epoch, stop.extent(), stop.gracePeriod(), REASON, reply),
-          (worlds, result, now) -> worlds.hosts().stopped(stop, result, now));
+          reply -> new HostMessage.Stop(epoch, stop.extent(), stop.gracePeriod(), REASON, reply));
     } else if (effect instanceof Effect.StartDeadline start) {
       timers.startSingleTimer(start.deadline(), new DeadlineExpired(start), start.after());
     } else if (effect instanceof Effect.CancelDeadline cancel) {
@@ -172,12 +155,7 @@ final class EffectRunner {
                 spawn.gracePeriod(),
                 spawn.outputReader(),
                 spawn.plannedRestarts(),
-                reply),
-        (worlds, reply, now) -> {
-          if (reply instanceof SpawnProcReply.Refused refused) {
-            worlds.procs().refused(spawn.procs(), refused.refusal(), now);
-          }
-        });
+                reply));
   }
 
   /** A proc outside the cluster is reached through its host, which has a connection to it. */
@@ -193,9 +171,7 @@ final class EffectRunner {
               stop.incarnation(),
               stop.timeout(),
               REASON,
-              context.messageAdapter(
-                  ProcStopResult.class,
-                  result -> new Outcome((worlds, now) -> worlds.procStopped(result)))));
+              context.messageAdapter(ProcStopResult.class, Command.ProcStopped::new)));
     }
   }
 
@@ -203,21 +179,17 @@ final class EffectRunner {
    * Asks a host. Akka's Java API would pass the reply through the JVM's common pool, where later
    * messages and timers can overtake it.
    */
-  private <R> void ask(
-      Effect.HostRequest request,
-      Class<R> type,
-      Function<ActorRef<R>, HostMessage> message,
-      OnReply<R> onReply) {
+  private <R extends ProtocolMessage> void ask(
+      Effect.HostRequest request, Class<R> type, Function<ActorRef<R>, HostMessage> message) {
     context
         .asScala()
         .<HostMessage, R>ask(
             host(request.host().agent()),
             message::apply,
             reply ->
-                new Outcome(
-                    reply.isSuccess()
-                        ? (worlds, now) -> onReply.accept(worlds, reply.get(), now)
-                        : (worlds, now) -> timedOut(worlds, request)),
+                reply.isSuccess()
+                    ? new Command.HostReplied(request, reply.get())
+                    : new Command.HostTimedOut(request),
             Timeout.create(timeout(request)),
             ClassTag.apply(type));
   }
@@ -226,14 +198,6 @@ final class EffectRunner {
     return request instanceof Effect.StopRequest stop
         ? setup.settings().limits().stopTimeout(stop.longest())
         : setup.settings().spawnReplyTimeout();
-  }
-
-  private void timedOut(Worlds worlds, Effect.HostRequest request) {
-    if (request instanceof Effect.StopRequest) {
-      context.getLog().warn("system: no reply to {}", request);
-    } else {
-      worlds.timedOut(request);
-    }
   }
 
   /** Logs an event at INFO, or at DEBUG if it concerns a high rank. */

@@ -7,14 +7,15 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.internal.protocol.Unavailable;
 import io.rankmesh.protocol.system.HostReport;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.Unavailable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Runs each epoch of this node's control plane as a child. An exception may leave the state half
@@ -22,7 +23,7 @@ import java.util.Optional;
  *
  * <p>Akka's restart would not do: the new epoch would receive the outcomes of the old one's writes.
  */
-final class Failover {
+public final class Failover {
   /** Bounds the memory for messages whose senders have given up. */
   private static final int MAX_POISONED = 100;
 
@@ -30,6 +31,7 @@ final class Failover {
 
   private final ActorContext<Object> context;
   private final ControlPlaneSetup setup;
+  private final Function<ActorRef<Poisoned>, Behavior<Command>> newEpoch;
 
   /** The exceptions that each {@linkplain #content content} has caused. */
   private final Map<Object, List<RuntimeException>> poisoned = new LinkedHashMap<>();
@@ -37,24 +39,29 @@ final class Failover {
   private Optional<ActorRef<Command>> epoch = Optional.empty();
 
   /** A message has caused an exception. Its repetitions must not end every epoch. */
-  record Poisoned(SystemMessage message, RuntimeException cause) {}
+  public record Poisoned(SystemMessage message, RuntimeException cause) {}
 
   private record Begin() {}
 
-  private Failover(ActorContext<Object> context, ControlPlaneSetup setup) {
+  private Failover(
+      ActorContext<Object> context,
+      ControlPlaneSetup setup,
+      Function<ActorRef<Poisoned>, Behavior<Command>> newEpoch) {
     this.context = context;
     this.setup = setup;
+    this.newEpoch = newEpoch;
   }
 
-  static Behavior<SystemMessage> create(ControlPlaneSetup setup) {
-    return Behaviors.<Object>setup(context -> new Failover(context, setup).begin()).narrow();
+  public static Behavior<SystemMessage> create(
+      ControlPlaneSetup setup, Function<ActorRef<Poisoned>, Behavior<Command>> newEpoch) {
+    return Behaviors.<Object>setup(context -> new Failover(context, setup, newEpoch).begin())
+        .narrow();
   }
 
   private Behavior<Object> begin() {
     ActorRef<Command> child =
         context.spawnAnonymous(
-            SystemActor.epoch(setup, context.getSelf().narrow()),
-            DispatcherSelector.sameAsParent());
+            newEpoch.apply(context.getSelf().narrow()), DispatcherSelector.sameAsParent());
     context.watch(child);
     epoch = Optional.of(child);
     return Behaviors.receive(Object.class)

@@ -1,9 +1,9 @@
 package io.rankmesh.internal.controlplane;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.protocol.ControlTransport;
-import io.rankmesh.protocol.system.ReplyInTransit;
-import io.rankmesh.protocol.system.ReplyReturned;
+import io.rankmesh.internal.protocol.ControlTransport;
+import io.rankmesh.internal.protocol.ReplyInTransit;
+import io.rankmesh.internal.protocol.ReplyReturned;
 
 /** Sends replies that grow with the size of a world to clients that repeat their requests. */
 public record LargeReplies(ControlTransport transport) {

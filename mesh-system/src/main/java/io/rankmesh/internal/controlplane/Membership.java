@@ -2,7 +2,7 @@ package io.rankmesh.internal.controlplane;
 
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
-import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;

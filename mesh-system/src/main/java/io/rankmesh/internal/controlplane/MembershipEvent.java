@@ -1,11 +1,12 @@
 package io.rankmesh.internal.controlplane;
 
-import io.rankmesh.protocol.host.ClusterNode;
-import io.rankmesh.topology.ProcAddress;
+import akka.actor.DeadLetterSuppression;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import java.util.Set;
 
 /** A change of the cluster's nodes. Local to a node; never serialized. */
-public sealed interface MembershipEvent {
+public sealed interface MembershipEvent extends DeadLetterSuppression {
   /**
    * The members at the time of the subscription. Hosts and unreachable nodes among them also get
    * events of their own.

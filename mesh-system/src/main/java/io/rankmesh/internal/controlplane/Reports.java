@@ -7,26 +7,31 @@ import io.rankmesh.internal.controlplane.Command.Greet;
 import io.rankmesh.internal.controlplane.Command.HostAnnounced;
 import io.rankmesh.internal.controlplane.core.Supervision;
 import io.rankmesh.internal.controlplane.core.Worlds;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
-import io.rankmesh.protocol.Ack;
-import io.rankmesh.protocol.Refusal;
-import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.internal.time.Timers;
+import io.rankmesh.protocol.ProtocolMessage.Ack;
+import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.host.HostMessage.FindPortReply;
+import io.rankmesh.protocol.host.HostMessage.HostStopResult;
+import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
 import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.ProcStarts;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.system.HostReport;
-import io.rankmesh.protocol.system.JoinLocalReply;
-import io.rankmesh.protocol.system.JoinReply;
-import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.time.Timers;
-import io.rankmesh.topology.Incarnation;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.protocol.system.SystemMessage.JoinLocalReply;
+import io.rankmesh.protocol.system.SystemMessage.JoinReply;
+import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcStart;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,30 +41,48 @@ import java.util.TreeMap;
 /**
  * Passes what the cluster, hosts and procs report to {@link Worlds}. Reports are handled even
  * during a takeover, because they restore the state.
- *
- * @param greetings the timer message of each host that is a member
  */
-record Reports(
-    ActorContext<Command> context,
-    Timers<Command> timers,
-    ControlPlaneSetup setup,
-    WorldStore.StoredState term,
-    Worlds worlds,
-    EffectRunner effects,
-    Map<ClusterNode, Greet> greetings) {
-  /** Handles a report. Returns the reply, which is sent once the consequences are stored. */
-  Runnable handle(SystemMessage message) {
-    if (message instanceof SystemMessage.Join join) {
-      return onJoin(join);
-    } else if (message instanceof SystemMessage.JoinLocal join) {
+public final class Reports {
+  private final ActorContext<Command> context;
+  private final Timers<Command> timers;
+  private final ControlPlaneSetup setup;
+  private final WorldStore.StoredState term;
+  private final Worlds worlds;
+  private final EffectRunner effects;
+
+  /** The timer message of each host that is a member. */
+  private final Map<ClusterNode, Greet> greetings = new HashMap<>();
+
+  public Reports(
+      ActorContext<Command> context,
+      Timers<Command> timers,
+      ControlPlaneSetup setup,
+      WorldStore.StoredState term,
+      Worlds worlds,
+      EffectRunner effects) {
+    this.context = context;
+    this.timers = timers;
+    this.setup = setup;
+    this.term = term;
+    this.worlds = worlds;
+    this.effects = effects;
+  }
+
+  public Runnable onReportSupervision(SystemMessage.ReportSupervision report) {
+    Optional<Refusal> ignored = worlds.procs().reported(report.state(), setup.now());
+    ignored.ifPresent(refusal -> context.getLog().warn("{}", refusal));
+    return () -> report.replyTo().tell(new Ack());
+  }
+
+  public Runnable onReportUnreachable(SystemMessage.ReportUnreachable report) {
+    worlds.procs().unreachableReported(report.proc());
+    return NO_REPLY;
+  }
+
+  /** Handles the reports that the port adds. */
+  public Runnable onAdded(SystemMessage message) {
+    if (message instanceof SystemMessage.JoinLocal join) {
       return onJoinLocal(join);
-    } else if (message instanceof SystemMessage.ReportSupervision report) {
-      Optional<Refusal> ignored = worlds.procs().reported(report.state(), setup.now());
-      ignored.ifPresent(refusal -> context.getLog().warn("{}", refusal));
-      return () -> report.replyTo().tell(new Ack());
-    } else if (message instanceof SystemMessage.ReportUnreachable report) {
-      worlds.procs().unreachableReported(report.proc());
-      return NO_REPLY;
     } else if (message instanceof SystemMessage.ReportCheckpoint report) {
       worlds.procs().checkpointed(report.proc(), report.checkpoint());
       return NO_REPLY;
@@ -97,7 +120,7 @@ record Reports(
     return NO_REPLY;
   }
 
-  private Runnable onJoin(SystemMessage.Join join) {
+  public Runnable onJoin(SystemMessage.Join join) {
     JoinReply reply =
         worlds.join(
             new JoinRequest(
@@ -146,7 +169,27 @@ record Reports(
     return new ProcStarts(join.procs().world(), RankSet.of(ranks), join.procs().start());
   }
 
-  void onMember(MembershipEvent event) {
+  public void onHostReplied(Command.HostReplied replied) {
+    Effect.HostRequest request = replied.request();
+    if (request instanceof Effect.FindPort find) {
+      worlds.procs().portReplied(find, (FindPortReply) replied.reply(), setup.now());
+    } else if (request instanceof Effect.StopRequest stop) {
+      worlds.hosts().stopped(stop, (HostStopResult) replied.reply(), setup.now());
+    } else if (request instanceof Effect.SpawnProcs spawn
+        && replied.reply() instanceof SpawnProcReply.Refused refused) {
+      worlds.procs().refused(spawn.procs(), refused.refusal(), setup.now());
+    }
+  }
+
+  public void onHostTimedOut(Command.HostTimedOut timeout) {
+    if (timeout.request() instanceof Effect.StopRequest) {
+      context.getLog().warn("system: no reply to {}", timeout.request());
+    } else {
+      worlds.timedOut(timeout.request());
+    }
+  }
+
+  public void onMember(MembershipEvent event) {
     if (event instanceof MembershipEvent.HostUp up) {
       worlds.hosts().hasVersion(up.node(), up.version());
       Duration interval = setup.settings().greetingInterval();
@@ -169,7 +212,7 @@ record Reports(
    * Repeated as long as the host is a member, so that its procs are compared with the goals after
    * any outage, also one that the failure detector has missed.
    */
-  void onGreet(Greet greet) {
+  public void onGreet(Greet greet) {
     effects
         .host(greet.host().agent())
         .tell(
@@ -180,7 +223,7 @@ record Reports(
   }
 
   /** Ignores the announcement of a node that was removed in the meantime. */
-  void onHost(HostMessage.Announcement announcement) {
+  public void onHost(HostMessage.Announcement announcement) {
     HostNode host = announcement.host();
     Greet greet = greetings.get(host.clusterNode());
     if (greet != null) {

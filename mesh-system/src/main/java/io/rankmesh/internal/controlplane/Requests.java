@@ -3,10 +3,10 @@ package io.rankmesh.internal.controlplane;
 import static io.rankmesh.internal.controlplane.Command.NO_REPLY;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.admin.EndedWorld;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.SystemSnapshot.EndedWorld;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.internal.controlplane.Command.CreatorProbed;
@@ -14,11 +14,11 @@ import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
 import io.rankmesh.internal.controlplane.core.DurableCommits;
 import io.rankmesh.internal.controlplane.core.StoredWorlds;
 import io.rankmesh.internal.controlplane.core.Worlds;
-import io.rankmesh.protocol.system.StopReply;
+import io.rankmesh.internal.protocol.Unavailable;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.Unavailable;
-import io.rankmesh.protocol.system.WorldSupervisionReply;
-import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.protocol.system.SystemMessage.StopReply;
+import io.rankmesh.protocol.system.SystemMessage.WorldSupervisionReply;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.WorldId;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Passes the requests of clients and procs to {@link Worlds}, and builds the replies. */
-final class Requests {
+public final class Requests {
   private static final Unavailable WRITE_WAITS =
       new Unavailable(
           "it is waiting until a majority of its nodes can store its state; their logs name the"
@@ -44,7 +44,7 @@ final class Requests {
   /** The stops whose callers wait for the outcome, with their worlds. */
   private final Map<SystemMessage.Stop, List<WorldId>> awaitedStops = new HashMap<>();
 
-  Requests(
+  public Requests(
       ControlPlaneSetup setup,
       WorldStore.StoredState term,
       Worlds worlds,
@@ -60,20 +60,23 @@ final class Requests {
     this.replies = new LargeReplies(setup.transport());
   }
 
-  /** Handles a request. Returns the reply, which is sent once all that it shows is stored. */
-  Runnable handle(SystemMessage.Request request) {
-    if (request instanceof SystemMessage.UpsertWorld upsert) {
-      return tell(upsert.replyTo(), worlds.upsert(upsert.request(), setup.now()));
-    } else if (request instanceof SystemMessage.CompareWorld compare) {
+  public Runnable onUpsertWorld(SystemMessage.UpsertWorld upsert) {
+    return tell(upsert.replyTo(), worlds.upsert(upsert.request(), setup.now()));
+  }
+
+  public Runnable onQuerySupervision(SystemMessage.QuerySupervision query) {
+    WorldSupervisionReply reply = worlds.supervision(query.world());
+    return () -> replies.send(query.replyTo(), reply);
+  }
+
+  /** Handles the requests that the port adds. */
+  public Runnable onAdded(SystemMessage.Request request) {
+    if (request instanceof SystemMessage.CompareWorld compare) {
       return tell(compare.replyTo(), worlds.compare(compare.request()));
     } else if (request instanceof SystemMessage.ApplyChange apply) {
       return tell(apply.replyTo(), worlds.apply(apply.id(), apply.change(), setup.now()));
     } else if (request instanceof SystemMessage.GetProgress get) {
       return tell(get.replyTo(), worlds.progress(get.generation()));
-    } else if (request instanceof SystemMessage.Stop stop) {
-      return onStop(stop);
-    } else if (request instanceof SystemMessage.Snapshot snapshot) {
-      return onSnapshot(snapshot);
     } else if (request instanceof SystemMessage.Subscribe subscribe) {
       return onSubscribe(subscribe);
     } else if (request instanceof SystemMessage.Unsubscribe unsubscribe) {
@@ -87,23 +90,17 @@ final class Requests {
     } else if (request instanceof SystemMessage.Resolve resolve) {
       worlds.resolve(resolve.asker(), resolve.proc(), effects.addressOf(resolve.replyTo()));
       return NO_REPLY;
-    } else if (request instanceof SystemMessage.QuerySupervision query) {
-      WorldSupervisionReply reply = worlds.supervision(query.world());
-      return () -> replies.send(query.replyTo(), reply);
     }
     throw new IllegalArgumentException("no handler for " + request);
   }
 
   /**
-   * Handles a request while a write is overdue. A query is answered from what is stored. Any other
-   * request that its sender repeats is not applied, so that nothing piles up behind the write.
+   * Puts off a request that its sender repeats, so that nothing piles up behind an overdue write.
    *
-   * @return false if the request is sent only once, and must be {@linkplain #handle handled}
+   * @return false if the request is sent only once, and must be handled
    */
-  boolean handleWhileOverdue(SystemMessage.Request request) {
-    if (showsOnlyStored(request)) {
-      commits.bypass(handle(request), setup.now());
-    } else if (request instanceof SystemMessage.Subscribe subscribe) {
+  public boolean putOff(SystemMessage.Request request) {
+    if (request instanceof SystemMessage.Subscribe subscribe) {
       subscriptions.renew(subscribe.subscriber());
     } else if (request instanceof SystemMessage.Call call) {
       defer(call);
@@ -113,7 +110,8 @@ final class Requests {
     return true;
   }
 
-  private boolean showsOnlyStored(SystemMessage.Request request) {
+  /** Returns true for a query that can be answered while a write is overdue. */
+  public boolean showsOnlyStored(SystemMessage.Request request) {
     StoredWorlds stored = commits.stored();
     if (request instanceof SystemMessage.Snapshot) {
       return stored.isKnown();
@@ -132,7 +130,7 @@ final class Requests {
   }
 
   /** Tells a client that its request waits for the store. */
-  static void defer(SystemMessage.Call call) {
+  public static void defer(SystemMessage.Call call) {
     call.replyTo().unsafeUpcast().tell(WRITE_WAITS);
   }
 
@@ -144,7 +142,7 @@ final class Requests {
    * A caller that waits for the outcome repeats its request, and learns from each reply that the
    * stop is in progress. It therefore need not know the grace periods.
    */
-  private Runnable onStop(SystemMessage.Stop stop) {
+  public Runnable onStop(SystemMessage.Stop stop) {
     if (awaitedStops.containsKey(stop)) {
       return tell(stop.replyTo(), new StopReply.Stopping(awaitedStops.get(stop)));
     }
@@ -170,7 +168,7 @@ final class Requests {
         subscriptions.tellRecorders(new SystemMessage.ReportResult(result.world(), failure));
   }
 
-  private Runnable onSnapshot(SystemMessage.Snapshot request) {
+  public Runnable onSnapshot(SystemMessage.Snapshot request) {
     if (replies.confirmIfInTransit(request.replyTo())) { // saves taking the snapshot
       return NO_REPLY;
     }
@@ -206,12 +204,12 @@ final class Requests {
         .toList();
   }
 
-  void onSubscriptionExpired(SubscriptionExpired expired) {
+  public void onSubscriptionExpired(SubscriptionExpired expired) {
     ActorRef<WorldEvent> subscriber = expired.subscriber();
     subscriptions.expire(subscriber, worlds.hasOwner(effects.addressOf(subscriber)));
   }
 
-  void onCreatorProbed(CreatorProbed probed) {
+  public void onCreatorProbed(CreatorProbed probed) {
     ProcAddress creator = effects.addressOf(probed.creator());
     subscriptions.onProbed(probed).ifPresent(how -> worlds.ownerLost(creator, how));
   }

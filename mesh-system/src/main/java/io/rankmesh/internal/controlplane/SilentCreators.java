@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.Command.CreatorProbed;
 import io.rankmesh.internal.controlplane.Membership.Presence;
+import io.rankmesh.system.SystemActor;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

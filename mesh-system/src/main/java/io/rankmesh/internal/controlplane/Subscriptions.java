@@ -9,11 +9,12 @@ import io.rankmesh.internal.controlplane.Command.CreatorProbed;
 import io.rankmesh.internal.controlplane.Command.EventReturned;
 import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
 import io.rankmesh.internal.controlplane.core.state.Effect;
-import io.rankmesh.protocol.ControlTransport;
-import io.rankmesh.protocol.system.MeshShutDown;
+import io.rankmesh.internal.protocol.ControlTransport;
+import io.rankmesh.internal.protocol.MeshShutDown;
+import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.system.SystemMessage.ReadHistory;
 import io.rankmesh.protocol.system.SystemMessage.Subscribe;
-import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.system.SystemActor;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>The lease outlasts a subscription that ends early, so that the worlds of a subscriber keep
  * running while it resubscribes. When it expires, {@link SilentCreators} decides about them.
  */
-final class Subscriptions {
+public final class Subscriptions {
   private static final Logger LOG = LoggerFactory.getLogger(SystemActor.class);
 
   private final ActorRef<Command> self;
@@ -42,7 +43,7 @@ final class Subscriptions {
   private final Set<ActorRef<WorldEvent>> recorders = new LinkedHashSet<>();
   private final SilentCreators creators;
 
-  Subscriptions(ActorRef<Command> self, Timers<Command> timers, ControlPlaneSetup setup) {
+  public Subscriptions(ActorRef<Command> self, Timers<Command> timers, ControlPlaneSetup setup) {
     this.self = self;
     this.timers = timers;
     this.transport = setup.transport();
@@ -88,7 +89,7 @@ final class Subscriptions {
     return filters.remove(subscriber) != null;
   }
 
-  void onReturned(EventReturned returned) {
+  public void onReturned(EventReturned returned) {
     if (remove(returned.subscriber())) {
       LOG.warn(
           "system: an event did not reach a subscriber on {}: {}. It receives the current"

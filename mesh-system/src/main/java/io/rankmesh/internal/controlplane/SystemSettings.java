@@ -2,7 +2,7 @@ package io.rankmesh.internal.controlplane;
 
 import com.typesafe.config.Config;
 import io.rankmesh.internal.controlplane.core.state.Limits;
-import io.rankmesh.protocol.settings.Settings;
+import io.rankmesh.internal.settings.Settings;
 import java.time.Duration;
 
 /**

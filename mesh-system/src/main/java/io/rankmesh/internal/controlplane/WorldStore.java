@@ -1,8 +1,8 @@
 package io.rankmesh.internal.controlplane;
 
 import akka.Done;
+import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.system.WorldRecord;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

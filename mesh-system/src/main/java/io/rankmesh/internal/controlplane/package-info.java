@@ -1,5 +1,5 @@
 /**
- * The control plane: SystemActor, its helpers and its interfaces to the cluster.
+ * The parts of SystemActor, and its interfaces to the cluster.
  *
  * <p>Actors here receive messages, pass them to {@link
  * io.rankmesh.internal.controlplane.core.Worlds} for a decision and run the resulting effects.

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.history;
 
-import io.rankmesh.admin.TimelineEntry;
-import io.rankmesh.admin.TimelineEntry.Kind;
+import io.rankmesh.admin.WorldTimeline.TimelineEntry;
+import io.rankmesh.admin.WorldTimeline.TimelineEntry.Kind;
 import io.rankmesh.topology.RankSet;
 import java.time.Instant;
 import java.util.ArrayList;

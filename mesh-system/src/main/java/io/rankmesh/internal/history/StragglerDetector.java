@@ -1,8 +1,8 @@
 package io.rankmesh.internal.history;
 
-import io.rankmesh.admin.Measure;
-import io.rankmesh.admin.Usage;
-import io.rankmesh.admin.UsageOutlier;
+import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.admin.WorldUsage.Usage;
+import io.rankmesh.admin.WorldUsage.UsageOutlier;
 import io.rankmesh.topology.RankSet;
 import java.util.Collections;
 import java.util.DoubleSummaryStatistics;

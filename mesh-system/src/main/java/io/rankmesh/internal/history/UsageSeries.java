@@ -1,8 +1,8 @@
 package io.rankmesh.internal.history;
 
-import io.rankmesh.admin.Measure;
-import io.rankmesh.admin.Series;
-import io.rankmesh.admin.Usage;
+import io.rankmesh.admin.WorldTimeline.Series;
+import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.admin.WorldUsage.Usage;
 import io.rankmesh.topology.RankSet;
 import java.time.Instant;
 import java.util.ArrayList;

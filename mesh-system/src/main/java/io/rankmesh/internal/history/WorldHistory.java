@@ -1,15 +1,15 @@
 package io.rankmesh.internal.history;
 
-import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
-import io.rankmesh.admin.Usage;
-import io.rankmesh.admin.UsageOutlier;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.admin.WorldTimeline;
 import io.rankmesh.admin.WorldUsage;
+import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.admin.WorldUsage.Usage;
+import io.rankmesh.admin.WorldUsage.UsageOutlier;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;

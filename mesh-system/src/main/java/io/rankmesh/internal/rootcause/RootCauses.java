@@ -1,12 +1,12 @@
 package io.rankmesh.internal.rootcause;
 
-import io.rankmesh.admin.ErrorOrigin;
-import io.rankmesh.admin.FailureGroup;
-import io.rankmesh.admin.Problem;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.RankFailure.ErrorOrigin;
+import io.rankmesh.admin.RankFailure.FailureGroup;
 import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.admin.WorldProblems.Problem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

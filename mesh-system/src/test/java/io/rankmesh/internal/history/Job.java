@@ -1,19 +1,19 @@
 package io.rankmesh.internal.history;
 
-import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.Series;
-import io.rankmesh.admin.TimelineEntry;
-import io.rankmesh.admin.Usage;
-import io.rankmesh.admin.UsageOutlier;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.topology.Incarnation;
-import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.admin.WorldTimeline.Series;
+import io.rankmesh.admin.WorldTimeline.TimelineEntry;
+import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.admin.WorldUsage.Usage;
+import io.rankmesh.admin.WorldUsage.UsageOutlier;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldUid;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -6,28 +6,29 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.admin.LinkStats;
-import io.rankmesh.admin.NodeLinks;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
-import io.rankmesh.protocol.proc.ConfigureReply;
-import io.rankmesh.protocol.proc.ConfigureReply.Configured;
-import io.rankmesh.protocol.proc.ConfigureReply.NotConfigured;
-import io.rankmesh.protocol.proc.GspawnResult;
+import io.rankmesh.admin.MeshLinks.LinkStats;
+import io.rankmesh.admin.MeshLinks.NodeLinks;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Configure;
+import io.rankmesh.protocol.proc.MeshAgentMessage.ConfigureReply;
+import io.rankmesh.protocol.proc.MeshAgentMessage.ConfigureReply.Configured;
+import io.rankmesh.protocol.proc.MeshAgentMessage.ConfigureReply.NotConfigured;
+import io.rankmesh.protocol.proc.MeshAgentMessage.GspawnResult;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Status;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Resolve;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.PortId;
-import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Rank;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +45,10 @@ import org.junit.jupiter.api.Test;
 /** A proc that waits for its Configure. */
 class ConfigureTest {
   private static final PortId ELSEWHERE = PortId.parse("train[4].receiver[0][1]");
+
+  /** Its queue is empty, while the node still holds what other tests have sent elsewhere. */
+  private static final PortId UNUSED = PortId.parse("train[4].unused[0][1]");
+
   private static final ProcId THERE = ELSEWHERE.owner().owner();
   private static final ProcAddress NOWHERE = new ProcAddress("akka://mesh@127.0.0.1:1/user/proc#1");
 
@@ -56,7 +61,10 @@ class ConfigureTest {
 
   @BeforeAll
   static void startKit() {
-    kit = TestKits.create(TestProc.config());
+    kit =
+        TestKits.create(
+            ConfigFactory.parseString("mesh.link.advanced.queue = 2")
+                .withFallback(TestProc.config()));
   }
 
   @AfterAll
@@ -139,8 +147,8 @@ class ConfigureTest {
       "RT-4: envelopes wait for Configure, then the proc requests their addresses from the "
           + "forwarder")
   void envelopesWaitUntilConfigured() {
-    client.send(ELSEWHERE, "5");
-    client.send(ELSEWHERE, "6");
+    client.send(UNUSED, "5");
+    client.send(UNUSED, "6");
     proc.actors();
     forwarder.expectNoMessage(Duration.ZERO);
 
@@ -159,14 +167,14 @@ class ConfigureTest {
   @DisplayName("RT-4: an envelope over the queue limit is returned to its sender")
   void anEnvelopeOverTheLimitIsReturned() {
     for (String text : List.of("1", "2", "3")) {
-      client.send(ELSEWHERE, text);
+      client.send(UNUSED, text);
     }
 
     Undeliverable overflow = returned.receiveMessage();
-    assertThat(overflow.reason())
-        .isEqualTo(
-            new UndeliverableReason.Overflow(
-                "2 messages are waiting for addresses (mesh.proc.advanced.outgoing-queue)"));
+    assertThat(overflow.cause())
+        .isInstanceOf(FailureCause.Overflow.class)
+        .asString()
+        .contains("mesh.link.advanced.queue");
     assertThat(overflow.message()).isEqualTo("3");
     returned.expectNoMessage(Duration.ZERO);
   }

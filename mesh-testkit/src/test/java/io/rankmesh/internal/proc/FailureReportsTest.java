@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.protocol.Ack;
+import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.host.HostMessage.ProcReady;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ResourceMessage;
-import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage.ReportSupervision;
 import io.rankmesh.testing.TestKits;
 import java.time.Duration;

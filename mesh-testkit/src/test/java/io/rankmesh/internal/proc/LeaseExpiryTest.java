@@ -5,15 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
-import io.rankmesh.protocol.proc.ConfigureReply;
-import io.rankmesh.protocol.proc.GspawnResult;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Configure;
+import io.rankmesh.protocol.proc.MeshAgentMessage.ConfigureReply;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
-import io.rankmesh.protocol.proc.MeshAgentMessage.KeepAlive;
+import io.rankmesh.protocol.proc.MeshAgentMessage.GspawnResult;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
+import io.rankmesh.protocol.proc.ResourceMessage.KeepaliveGetState;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
 import io.rankmesh.testing.TestKits;
-import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Rank;
 import java.time.Duration;
 import java.util.Map;
@@ -91,11 +92,11 @@ class LeaseExpiryTest {
     leasedWorker("trainer", LEASE);
     for (int i = 0; i < 20; i++) {
       proc.timePasses(Duration.ofSeconds(20));
-      proc.agent.tell(new KeepAlive("trainer", Optional.empty(), LEASE));
+      keepAlive("trainer", Optional.empty(), LEASE);
     }
     assertThat(proc.actors()).containsExactly(TestProc.actor("trainer"));
 
-    proc.agent.tell(new KeepAlive("trainer", Optional.empty(), SECOND));
+    keepAlive("trainer", Optional.empty(), SECOND);
     proc.timePasses(HALF);
 
     proc.awaitActors();
@@ -107,7 +108,7 @@ class LeaseExpiryTest {
     leasedWorker("mine", SECOND, Optional.of("my spawn"));
     leasedWorker("yours", SECOND, Optional.of("your spawn"));
     for (String name : new String[] {"mine", "yours"}) {
-      proc.agent.tell(new KeepAlive(name, Optional.of("my spawn"), Duration.ofHours(1)));
+      keepAlive(name, Optional.of("my spawn"), Duration.ofHours(1));
     }
 
     proc.timePasses(HALF);
@@ -116,12 +117,11 @@ class LeaseExpiryTest {
   }
 
   @Test
-  @DisplayName("PA-11: a keepalive has no effect on actors without a lease")
-  void aKeepaliveHasNoEffectWithoutALease() {
+  @DisplayName("AM-6: the keepalive of a spawn gives no lease to other or later actors")
+  void aKeepaliveGivesNoLeaseToOthers() {
     proc.worker("logger");
-    for (String name : new String[] {"logger", "nobody", "no name at all", ""}) {
-      proc.agent.tell(new KeepAlive(name, Optional.empty(), SECOND));
-    }
+    keepAlive("logger", Optional.of("my spawn"), SECOND);
+    keepAlive("nobody", Optional.empty(), SECOND);
     proc.worker("nobody");
 
     proc.timePasses(Duration.ofMinutes(5));
@@ -160,7 +160,7 @@ class LeaseExpiryTest {
     leasedWorker("trainer", SECOND);
     proc.wedge("trainer");
     proc.timePasses(HALF);
-    proc.agent.tell(new KeepAlive("trainer", Optional.empty(), Duration.ofHours(1)));
+    keepAlive("trainer", Optional.empty(), Duration.ofHours(1));
     proc.timePasses(TestProc.SETTINGS.stopActorTimeout());
 
     proc.awaitActors();
@@ -178,6 +178,12 @@ class LeaseExpiryTest {
     assertThat(event.cause())
         .isEqualTo(new Cause.Stopped("orphaned, because its owner has not renewed its lease"));
     assertThat(event.isError()).isFalse();
+  }
+
+  private void keepAlive(String name, Optional<String> spawnId, Duration expiresAfter) {
+    proc.agent.tell(
+        new KeepaliveGetState(
+            new ResourceName(name), spawnId, expiresAfter, kit.system().ignoreRef()));
   }
 
   private ActorRef<Worker.Order> leasedWorker(String name, Duration expiresAfter) {

@@ -7,18 +7,18 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.actor.FailureCause.CannotDeserialize;
+import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.protocol.proc.IntrospectMessage;
-import io.rankmesh.protocol.proc.IntrospectReply;
+import io.rankmesh.protocol.proc.IntrospectMessage.IntrospectReply;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
 import io.rankmesh.protocol.proc.ResourceMessage;
-import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Join;
+import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage.Resolve;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
@@ -103,7 +103,7 @@ class ProcClientTest {
 
     client.send(nobody.port(1), "hello");
 
-    assertThat(returned.receiveMessage().reason()).isEqualTo(new NoSuchName(nobody));
+    assertThat(returned.receiveMessage().cause()).isEqualTo(new NoSuchName(nobody));
     others.expectNoMessage(Duration.ZERO);
   }
 
@@ -119,7 +119,7 @@ class ProcClientTest {
     proc.agent.tell(new NoSuchProc(TestProc.EPOCH, far, far.world(), Optional.empty()));
 
     Undeliverable back = returned.receiveMessage();
-    assertThat(back.reason()).isEqualTo(new NoSuchName(far.world()));
+    assertThat(back.cause()).isEqualTo(new NoSuchName(far.world()));
     assertThat(back.sender()).isEqualTo(client.id());
     assertThat(back.destination()).isEqualTo(STRANGER.port(1));
     assertThat(back.message()).isEqualTo("hello");
@@ -145,10 +145,10 @@ class ProcClientTest {
 
     assertThat(anything.receiveMessage()).isSameAs(message);
     Undeliverable wrong = returned.receiveMessage();
-    assertThat(wrong.reason())
+    assertThat(wrong.cause())
         .isEqualTo(new CannotDeserialize("expected a java.lang.Integer, got a java.lang.String"));
     assertThat(wrong.message()).isEqualTo("no number");
-    assertThat(returned.receiveMessage().reason()).isEqualTo(new NoSuchName(client.id().port(99)));
+    assertThat(returned.receiveMessage().cause()).isEqualTo(new NoSuchName(client.id().port(99)));
     numbers.expectNoMessage(Duration.ZERO);
   }
 
@@ -164,8 +164,8 @@ class ProcClientTest {
     client.send(other, request);
 
     assertThat(nextToSystem()).isEqualTo(request);
-    assertThat(returned.receiveMessage().reason()).isInstanceOf(CannotDeserialize.class);
-    assertThat(returned.receiveMessage().reason()).isEqualTo(new NoSuchName(other));
+    assertThat(returned.receiveMessage().cause()).isInstanceOf(CannotDeserialize.class);
+    assertThat(returned.receiveMessage().cause()).isEqualTo(new NoSuchName(other));
   }
 
   @Test
@@ -209,7 +209,7 @@ class ProcClientTest {
 
     client.send(port, "too late");
 
-    assertThat(returned.receiveMessage().reason()).isEqualTo(new NoSuchName(port));
+    assertThat(returned.receiveMessage().cause()).isEqualTo(new NoSuchName(port));
     answers.expectNoMessage(Duration.ZERO);
   }
 
@@ -224,7 +224,7 @@ class ProcClientTest {
 
     other.send(port, "too late");
 
-    assertThat(returned.receiveMessage().reason()).isEqualTo(new NoSuchName(client.id()));
+    assertThat(returned.receiveMessage().cause()).isEqualTo(new NoSuchName(client.id()));
     answers.expectNoMessage(Duration.ZERO);
   }
 

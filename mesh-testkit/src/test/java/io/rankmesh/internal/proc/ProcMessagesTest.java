@@ -2,24 +2,27 @@ package io.rankmesh.internal.proc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.DeadLetter;
+import akka.actor.SuppressedDeadLetter;
 import akka.actor.UnhandledMessage;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.FishingOutcomes;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent;
+import akka.actor.typed.javadsl.Adapter;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ResourceMessage;
-import io.rankmesh.protocol.proc.ResourceName;
-import io.rankmesh.protocol.proc.ResourceState;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceState;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.testing.TestKits;
-import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Rank;
+import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -68,7 +71,7 @@ class ProcMessagesTest {
         new ProcMessage.JoinAgain(TestProc.EPOCH),
         new IntrospectMessage.Query(TestProc.ID, anyone()),
         new IntrospectMessage.Links(anyone()),
-        new IntrospectMessage.Stacks(anyone()),
+        new IntrospectMessage.Stacks(RankSet.range(0, 1), anyone()),
         new IntrospectMessage.ReadUsage(anyone()),
         new MeshAgentMessage.Gspawn(
             "unknown type",
@@ -78,7 +81,6 @@ class ProcMessagesTest {
             Optional.empty(),
             Optional.of("owner"),
             anyone()),
-        new MeshAgentMessage.KeepAlive("trainer", Optional.of("owner"), Duration.ofMinutes(1)),
         new MeshAgentMessage.StopActor(
             TestProc.actor("trainer"), Optional.of("owner"), Duration.ZERO, "a test", anyone()),
         new MeshAgentMessage.Configure(
@@ -88,7 +90,8 @@ class ProcMessagesTest {
         new ResourceMessage.Stop(name, "a test"),
         new ResourceMessage.GetRankStatus(name, anyone()),
         new ResourceMessage.GetState(name, anyone()),
-        new ResourceMessage.KeepaliveGetState(name, Duration.ofMinutes(1), anyone()),
+        new ResourceMessage.KeepaliveGetState(
+            name, Optional.of("owner"), Duration.ofMinutes(1), anyone()),
         new MailboxAdminMessage.UpdateAddress(TestProc.EPOCH, OTHER, TestProc.INCARNATION, address),
         new MailboxAdminMessage.NoSuchProc(TestProc.EPOCH, OTHER, OTHER.world(), Optional.empty()),
         new MailboxAdminMessage.Unbind(
@@ -140,11 +143,20 @@ class ProcMessagesTest {
     gone.stop();
     try (TestProc fresh = new TestProc(kit)) {
       fresh.system.expectTerminated(gone.getRef());
-      TestProbe<DeadLetter> deadLetters = kit.createDeadLetterProbe();
+      TestProbe<SuppressedDeadLetter> deadLetters = kit.createTestProbe();
+      kit.system()
+          .classicSystem()
+          .eventStream()
+          .subscribe(Adapter.toClassic(deadLetters.ref()), SuppressedDeadLetter.class);
 
       fresh.agent.tell(new ResourceMessage.GetState(new ResourceName("trainer"), gone.getRef()));
 
-      assertThat(deadLetters.receiveMessage().message()).isInstanceOf(ResourceState.class);
+      deadLetters.fishForMessage(
+          deadLetters.getRemainingOrDefault(),
+          letter ->
+              letter.message() instanceof ResourceState
+                  ? FishingOutcomes.complete()
+                  : FishingOutcomes.continueAndIgnore());
       assertThat(fresh.report(fresh.worker("other")).text()).isEqualTo("hello");
     }
   }

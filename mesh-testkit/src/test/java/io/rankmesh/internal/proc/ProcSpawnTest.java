@@ -8,7 +8,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
-import io.rankmesh.protocol.proc.GspawnResult;
+import io.rankmesh.protocol.proc.MeshAgentMessage.GspawnResult;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;

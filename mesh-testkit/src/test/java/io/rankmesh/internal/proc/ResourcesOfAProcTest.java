@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.actor.Status;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
-import io.rankmesh.protocol.proc.RankStatus;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.proc.ResourceMessage.CreateOrUpdate;
 import io.rankmesh.protocol.proc.ResourceMessage.GetRankStatus;
-import io.rankmesh.protocol.proc.ResourceName;
-import io.rankmesh.protocol.proc.ResourceState;
+import io.rankmesh.protocol.proc.ResourceMessage.RankStatus;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceState;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.ValueOverlay;
+import io.rankmesh.topology.ValueMesh.ValueOverlay;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -212,8 +212,7 @@ class ResourcesOfAProcTest {
     resources.awaitStatus(NAME, new Status.Running());
     proc.started("trainer").tell(new Worker.Fail(new IllegalStateException("on fire")));
 
-    String reason =
-        "because of supervision events: [failed: java.lang.IllegalStateException: on fire]";
+    String reason = "java.lang.IllegalStateException: on fire";
     resources.awaitStatus(NAME, new Status.Failed(reason));
     var events = resources.state(NAME).actor().orElseThrow().supervisionEvents();
     assertThat(events).hasSize(1);

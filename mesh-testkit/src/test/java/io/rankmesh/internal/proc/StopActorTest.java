@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
-import io.rankmesh.protocol.proc.StopActorResult;
-import io.rankmesh.protocol.proc.StopActorResult.Aborted;
-import io.rankmesh.protocol.proc.StopActorResult.NotFound;
-import io.rankmesh.protocol.proc.StopActorResult.Success;
-import io.rankmesh.protocol.proc.StopActorResult.Timeout;
+import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult;
+import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult.Aborted;
+import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult.NotFound;
+import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult.Success;
+import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult.Timeout;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
@@ -254,5 +256,38 @@ class StopActorTest {
     caller.expectMessage(new Success(TRAINER));
     spawned.receiveMessage();
     assertThat(proc.actors()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("AM-3: an actor does not stop ahead of messages that their link has to send again")
+  void aStopWaitsForMessagesThatAreSentAgain() {
+    ActorRef<Worker.Order> worker = proc.wedgedWorker("paused");
+    CountDownLatch skipped = new CountDownLatch(1);
+    worker
+        .unsafeUpcast()
+        .tell(
+            new Delivery() {
+              @Override
+              public boolean begin() {
+                skipped.countDown();
+                return false; // as after the lease of its link has expired
+              }
+
+              @Override
+              public Object message() {
+                throw new AssertionError("it has not begun");
+              }
+            });
+    var caller = proc.stopActor(TestProc.actor("paused"), Duration.ofSeconds(5));
+    proc.actors();
+
+    proc.release();
+    Waiting.await(skipped);
+    proc.report(worker); // behind the stop
+    proc.actors();
+
+    assertThat(proc.report(worker).text()).isEqualTo("hello");
+    proc.timePasses(Duration.ofSeconds(5));
+    assertThat(caller.receiveMessage()).isInstanceOf(StopActorResult.Aborted.class);
   }
 }

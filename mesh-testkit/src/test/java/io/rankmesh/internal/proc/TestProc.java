@@ -10,29 +10,29 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.Status;
-import io.rankmesh.admin.ActorInfo;
-import io.rankmesh.admin.ProcSnapshot;
+import io.rankmesh.admin.Inspection.ActorInfo;
+import io.rankmesh.admin.Inspection.ProcSnapshot;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
+import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.proc.GspawnResult;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
+import io.rankmesh.protocol.proc.MeshAgentMessage.GspawnResult;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
+import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.proc.ProcStopResult;
-import io.rankmesh.protocol.proc.StopActorResult;
+import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.Probes;
 import io.rankmesh.testkit.TestProcAgent;
 import io.rankmesh.topology.ActorId;
-import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcStart;
 import io.rankmesh.topology.Shape;
 import java.time.Duration;
 import java.util.Arrays;
@@ -89,7 +89,7 @@ final class TestProc implements AutoCloseable {
                 mesh.proc.default-actor-dispatcher.elastic-executor.threads-min = 8
                 # Links drain during a coordinated shutdown, which needs a running clock.
                 akka.coordinated-shutdown.run-by-actor-system-terminate = off
-                mesh.proc.advanced { join-interval-max = 1s, outgoing-queue = 2, terminated-retention = 2 }
+                mesh.proc.advanced { join-interval-max = 1s, terminated-retention = 2 }
                 mesh.host.labels.role = test
                 mesh.link.delivery-timeout = 1h
                 """));

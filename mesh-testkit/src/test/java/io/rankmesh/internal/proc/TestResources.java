@@ -9,8 +9,8 @@ import io.rankmesh.protocol.proc.ResourceMessage.ActorSpec;
 import io.rankmesh.protocol.proc.ResourceMessage.CreateOrUpdate;
 import io.rankmesh.protocol.proc.ResourceMessage.GetState;
 import io.rankmesh.protocol.proc.ResourceMessage.KeepaliveGetState;
-import io.rankmesh.protocol.proc.ResourceName;
-import io.rankmesh.protocol.proc.ResourceState;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceState;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Rank;
 import java.time.Duration;
@@ -48,7 +48,7 @@ final class TestResources {
 
   ResourceState keepAlive(ResourceName name, Duration expiresAfter) {
     TestProbe<ResourceState> caller = proc.probe(ResourceState.class);
-    proc.agent.tell(new KeepaliveGetState(name, expiresAfter, caller.getRef()));
+    proc.agent.tell(new KeepaliveGetState(name, Optional.empty(), expiresAfter, caller.getRef()));
     return caller.receiveMessage();
   }
 

@@ -1,23 +1,25 @@
 package io.rankmesh.internal.host.core;
 
-import static io.rankmesh.admin.ChildState.FAILED;
-import static io.rankmesh.admin.ChildState.KILLED;
-import static io.rankmesh.admin.ChildState.READY;
-import static io.rankmesh.admin.ChildState.RUNNING;
-import static io.rankmesh.admin.ChildState.STARTING;
-import static io.rankmesh.admin.ChildState.STOPPED;
-import static io.rankmesh.admin.ChildState.STOPPING;
+import static io.rankmesh.admin.Inspection.ChildState.FAILED;
+import static io.rankmesh.admin.Inspection.ChildState.KILLED;
+import static io.rankmesh.admin.Inspection.ChildState.READY;
+import static io.rankmesh.admin.Inspection.ChildState.RUNNING;
+import static io.rankmesh.admin.Inspection.ChildState.STARTING;
+import static io.rankmesh.admin.Inspection.ChildState.STOPPED;
+import static io.rankmesh.admin.Inspection.ChildState.STOPPING;
 
-import io.rankmesh.admin.ChildState;
-import io.rankmesh.admin.HostProcs.HostProc;
+import io.rankmesh.admin.Inspection.ChildState;
+import io.rankmesh.admin.Inspection.HostProcs.HostProc;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
-import io.rankmesh.admin.ProcTermination.Step;
+import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
 import io.rankmesh.admin.Signal;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.topology.ProcId.ProcStart;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -39,6 +41,7 @@ public final class Child {
   private final Launch launch;
   private final int localRank;
   private final Instant began;
+  private ProcStarts sharing;
   private ChildState state = STARTING;
   private Step step = Step.STOPPED;
   private long pid;
@@ -50,6 +53,21 @@ public final class Child {
     this.launch = launch;
     this.localRank = localRank;
     this.began = began;
+    this.sharing = ProcStarts.of(List.of(launch.proc())).get(0);
+  }
+
+  void share(ProcStarts procs) {
+    sharing = procs;
+  }
+
+  /** Returns the procs that start and exit with this one: those of its JVM, or only itself. */
+  public ProcStarts sharing() {
+    return sharing;
+  }
+
+  /** Returns whether this is the first of those procs, which stands for their process. */
+  public boolean isFirst() {
+    return sharing.ranks().stream().findFirst().orElseThrow() == rank();
   }
 
   /** Records that the process, or the agent of a LOCAL proc, is running. */

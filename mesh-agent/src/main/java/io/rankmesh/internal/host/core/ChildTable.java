@@ -1,14 +1,16 @@
 package io.rankmesh.internal.host.core;
 
-import io.rankmesh.admin.ChildState;
-import io.rankmesh.admin.HostProcs;
-import io.rankmesh.admin.HostProcs.HostProc;
+import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.Inspection.ChildState;
+import io.rankmesh.admin.Inspection.HostProcs;
+import io.rankmesh.admin.Inspection.HostProcs.HostProc;
 import io.rankmesh.admin.ProcExit;
-import io.rankmesh.admin.ProcTermination;
-import io.rankmesh.admin.ProcTermination.Step;
+import io.rankmesh.admin.ShutdownReport.ProcTermination;
+import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
+import io.rankmesh.protocol.host.HostMessage.ProcStarts;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.ProcStart;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
@@ -78,6 +80,45 @@ public final class ChildTable {
     int localRank = history(proc.proc().world()).begin(proc);
     children.put(proc.proc(), new Child(launch, localRank, now));
     return true;
+  }
+
+  /** Divides procs of a world that have just begun into those that share a JVM, in rank order. */
+  public List<List<Launch>> divide(List<Launch> begun) {
+    Map<List<Number>, List<Launch>> jvms = new LinkedHashMap<>();
+    for (Launch launch : begun) {
+      List<Number> jvm = List.of(launch.proc().start(), launch.jvm());
+      jvms.computeIfAbsent(jvm, first -> new ArrayList<>()).add(launch);
+    }
+    for (List<Launch> launches : jvms.values()) {
+      ProcStarts procs = ProcStarts.of(launches.stream().map(Launch::proc).toList()).get(0);
+      procs.stream().forEach(proc -> children.get(proc.proc()).share(procs));
+    }
+    return List.copyOf(jvms.values());
+  }
+
+  /** Returns the procs that share a process with this one, including it; none if it has exited. */
+  public List<ProcStart> sharing(ProcStart proc) {
+    return running(proc).stream().flatMap(child -> child.sharing().stream()).toList();
+  }
+
+  /**
+   * Returns the number of JVMs on this machine that run procs of any world, or are about to.
+   *
+   * @param hasAllHosts whether the other hosts of the launch's world are on this machine too
+   */
+  public int countJvms(Launch launch, boolean hasAllHosts) {
+    if (!(launch.environment() instanceof Environment.Jvm jvm)) {
+      return 0;
+    }
+    int size = launch.shape().size();
+    int here = select(launch.proc().proc().world(), RankSet.range(0, size)).size();
+    long ofHost =
+        children.values().stream()
+            .filter(child -> child.launch().environment() instanceof Environment.Jvm)
+            .filter(Child::isFirst)
+            .count();
+    return (int)
+        Math.max(ofHost, hasAllHosts ? (size - 1) / Math.min(here, jvm.procsPerJvm()) + 1 : 0);
   }
 
   /**

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.host.core;
 
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.ProcStart;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

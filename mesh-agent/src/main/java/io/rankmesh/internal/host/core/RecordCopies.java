@@ -1,6 +1,6 @@
 package io.rankmesh.internal.host.core;
 
-import io.rankmesh.protocol.host.RecordCopy;
+import io.rankmesh.protocol.host.HostMessage.RecordCopy;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;

@@ -6,9 +6,9 @@ import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.protocol.host.HostMessage.SpawnProc;
 import io.rankmesh.protocol.host.ProcessGroup;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.ProcStart;
 import io.rankmesh.topology.Shape;
-import io.rankmesh.topology.WorldUid;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -65,7 +65,11 @@ public final class SpawnPlanner {
 
     /** Returns whether a debugger may suspend the proc. */
     public boolean isDebugged() {
-      return environment.debuggedRank().equals(Optional.of(proc.proc().rank().value()));
+      return environment.debuggedRank().map(environment::jvmOf).equals(Optional.of(jvm()));
+    }
+
+    int jvm() {
+      return environment.jvmOf(proc.proc().rank().value());
     }
   }
 

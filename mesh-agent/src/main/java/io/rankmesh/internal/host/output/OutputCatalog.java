@@ -2,7 +2,7 @@ package io.rankmesh.internal.host.output;
 
 import io.rankmesh.internal.process.output.Spool;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.util.Collection;
 import java.util.HashMap;

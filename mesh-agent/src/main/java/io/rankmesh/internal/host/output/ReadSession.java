@@ -2,11 +2,11 @@ package io.rankmesh.internal.host.output;
 
 import io.rankmesh.internal.process.output.Spool.LastLines;
 import io.rankmesh.internal.process.output.Spool.Position;
+import io.rankmesh.protocol.host.HostMessage.OutputBatch;
+import io.rankmesh.protocol.host.HostMessage.OutputSelection;
+import io.rankmesh.protocol.host.HostMessage.OutputSelection.OfRanks;
+import io.rankmesh.protocol.host.HostMessage.OutputSelection.OfReader;
 import io.rankmesh.protocol.host.HostMessage.ReadOutput;
-import io.rankmesh.protocol.host.OutputBatch;
-import io.rankmesh.protocol.host.OutputSelection;
-import io.rankmesh.protocol.host.OutputSelection.OfRanks;
-import io.rankmesh.protocol.host.OutputSelection.OfReader;
 import io.rankmesh.topology.ProcId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package io.rankmesh.internal.host.output;
 
 import io.rankmesh.internal.process.output.Spool;
 import io.rankmesh.internal.process.output.Spool.Position;
-import io.rankmesh.protocol.host.OutputSelection;
-import io.rankmesh.protocol.host.OutputSelection.OfRanks;
-import io.rankmesh.protocol.host.OutputSelection.OfReader;
-import io.rankmesh.topology.ProcStart;
-import io.rankmesh.topology.WorldUid;
+import io.rankmesh.protocol.host.HostMessage.OutputSelection;
+import io.rankmesh.protocol.host.HostMessage.OutputSelection.OfRanks;
+import io.rankmesh.protocol.host.HostMessage.OutputSelection.OfReader;
+import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.util.Optional;
 
 /** The output of one start of a proc. It is needed while it is listed, or owed to its reader. */

@@ -6,18 +6,16 @@ import static java.util.stream.Collectors.toSet;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
-import io.rankmesh.admin.Measure;
-import io.rankmesh.admin.Usage;
+import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.admin.WorldUsage.Usage;
 import io.rankmesh.internal.host.usage.UsageSampler.ProcProcess;
 import io.rankmesh.internal.os.ProcessTable;
 import io.rankmesh.internal.os.ProcessTreeMeter;
 import io.rankmesh.internal.os.ProcessTreeMeter.TreeUsage;
 import io.rankmesh.protocol.proc.IntrospectMessage;
+import io.rankmesh.protocol.proc.IntrospectMessage.ProcUsage;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.proc.ProcUsage;
-import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcStart;
-import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.ProcId.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,6 +50,7 @@ final class ProcessSampler {
   /** A JVM proc. It has at most one pending request, so none pile up while it is paused. */
   private static final class Jvm {
     private final Map<Measure, Double> values = new EnumMap<>(Measure.class);
+    private List<Usage> ofRanks = List.of();
     private boolean isAsked;
 
     void onReply(ProcUsage reply, Throwable timeout) {
@@ -59,6 +58,7 @@ final class ProcessSampler {
       values.clear();
       if (timeout == null) {
         values.putAll(reply.values());
+        ofRanks = reply.ofRanks();
       }
     }
   }
@@ -93,19 +93,22 @@ final class ProcessSampler {
   private Map<WorldId, List<Usage>> collect(List<ProcProcess> procs, Map<Long, TreeUsage> byPid) {
     Map<WorldId, List<Usage>> worlds = new HashMap<>();
     for (ProcProcess process : procs) {
-      Map<Measure, Double> replied = jvms.get(process.proc()).values;
-      Map<Measure, Double> values = new EnumMap<>(replied);
-      replied.keySet().retainAll(RETAINED);
+      Jvm jvm = jvms.get(process.proc());
+      boolean isShared = process.ranks().size() > 1;
+      Map<Measure, Double> values = new EnumMap<>(jvm.values);
+      jvm.values.keySet().retainAll(RETAINED);
       TreeUsage tree = byPid.get(process.pid());
       if (tree != null) {
-        tree.cores().ifPresent(cores -> values.put(Measure.CPU, cores));
+        if (!isShared) {
+          tree.cores().ifPresent(cores -> values.put(Measure.CPU, cores));
+        }
         values.put(Measure.MEMORY, (double) tree.residentBytes());
       }
-      ProcId proc = process.proc().proc();
-      int rank = proc.rank().value();
-      worlds
-          .computeIfAbsent(proc.world(), none -> new ArrayList<>())
-          .add(new Usage(RankSet.range(rank, rank + 1), false, values));
+      List<Usage> usage =
+          worlds.computeIfAbsent(process.proc().proc().world(), none -> new ArrayList<>());
+      usage.add(new Usage(process.ranks(), isShared, values));
+      usage.addAll(jvm.ofRanks);
+      jvm.ofRanks = List.of();
     }
     return worlds;
   }

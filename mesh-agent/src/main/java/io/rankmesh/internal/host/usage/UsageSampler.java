@@ -4,11 +4,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import io.rankmesh.admin.Usage;
-import io.rankmesh.protocol.host.HostUsage;
+import io.rankmesh.admin.WorldUsage.Usage;
+import io.rankmesh.internal.proc.inspection.LocalSampler;
+import io.rankmesh.protocol.host.HostMessage.HostUsage;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +36,7 @@ public final class UsageSampler implements AutoCloseable {
   private final ActorSystem<?> system;
   private final ScheduledThreadPoolExecutor thread =
       new ScheduledThreadPoolExecutor(
-          1, UsageSampler::newThread, new ScheduledThreadPoolExecutor.DiscardPolicy());
+          1, LocalSampler::newThread, new ScheduledThreadPoolExecutor.DiscardPolicy());
   private Optional<Sample> latest = Optional.empty();
 
   // Accessed only by the thread. Each exists only while the host has such procs.
@@ -42,11 +44,13 @@ public final class UsageSampler implements AutoCloseable {
   private Optional<LocalSampler> local = Optional.empty();
 
   /**
-   * A program or JVM proc.
+   * A program or a JVM.
    *
+   * @param proc the first of its {@code ranks}
    * @param agent the agent of a JVM proc that can reply
    */
-  public record ProcProcess(ProcStart proc, long pid, Optional<ActorRef<ProcMessage>> agent) {}
+  public record ProcProcess(
+      ProcStart proc, RankSet ranks, long pid, Optional<ActorRef<ProcMessage>> agent) {}
 
   /** The running procs of a host. */
   public record Procs(List<ProcProcess> processes, List<ProcId> local) {}
@@ -119,11 +123,5 @@ public final class UsageSampler implements AutoCloseable {
   @Override
   public void close() {
     thread.shutdownNow();
-  }
-
-  private static Thread newThread(Runnable worker) {
-    Thread thread = new Thread(worker, "mesh-usage-sampler");
-    thread.setDaemon(true);
-    return thread;
   }
 }

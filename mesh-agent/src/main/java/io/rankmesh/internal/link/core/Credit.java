@@ -1,5 +1,7 @@
 package io.rankmesh.internal.link.core;
 
+import io.rankmesh.internal.link.core.Destinations.Destination;
+
 /**
  * The receiver's limit on the messages that are sent and have not begun, in bytes. The message that
  * reaches the limit may exceed it, so any size fits. Beyond the limit, each destination can still
@@ -8,8 +10,14 @@ package io.rankmesh.internal.link.core;
 final class Credit {
   private static final int SHARES = 64;
 
+  /** Bounds the mailboxes of a node too, because the envelopes of a cast cost few bytes. */
+  private static final int MAX_ENVELOPES = 1 << 19;
+
+  private static final int SHARE_OF_ENVELOPES = 256;
+
   private long limit;
   private long used;
+  private int envelopes;
 
   Credit(long limit) {
     this.limit = limit;
@@ -20,16 +28,36 @@ final class Credit {
   }
 
   boolean admits(Outgoing message) {
-    return used < limit || message.destination.sentBytes <= limit / SHARES;
+    return fits(message.destination, limit / SHARES, SHARE_OF_ENVELOPES);
   }
 
+  /**
+   * Returns true if an envelope may join one of its cast that is admitted. Its destination may be a
+   * share behind, because even equally fast receivers are acknowledged at different times.
+   */
+  boolean admitsWithOthers(Outgoing message) {
+    return fits(message.destination, 2 * (limit / SHARES) + message.size(), 2 * SHARE_OF_ENVELOPES);
+  }
+
+  private boolean fits(Destination destination, long shareOfBytes, int shareOfEnvelopes) {
+    return (used < limit || destination.sentBytes <= shareOfBytes)
+        && (envelopes < MAX_ENVELOPES || destination.sent < shareOfEnvelopes);
+  }
+
+  /** Charges the payload of a transfer once, until all of its envelopes are released. */
   void charge(Outgoing message) {
-    used += message.size();
-    message.destination.sentBytes += message.size();
+    used += message.transfer.charged++ == 0 ? message.size() : 0;
+    add(message, 1);
   }
 
   void release(Outgoing message) {
-    used -= message.size();
-    message.destination.sentBytes -= message.size();
+    used -= --message.transfer.charged == 0 ? message.size() : 0;
+    add(message, -1);
+  }
+
+  private void add(Outgoing message, int sign) {
+    envelopes += sign;
+    message.destination.sent += sign;
+    message.destination.sentBytes += sign * message.size();
   }
 }

@@ -1,32 +1,32 @@
 package io.rankmesh.internal.link.core;
 
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * The destinations of one epoch and their numbers. At most {@value #TABLE} exist at a time. A new
- * destination replaces one without messages in transit.
+ * The destinations of one epoch and their numbers. The table grows while its destinations have
+ * messages in transit, up to {@value #TABLE}. The low bits of a number are its place in the table,
+ * and the high bits tell the successive destinations of a place apart.
  */
 final class Destinations {
-  static final int TABLE = 4096;
+  static final int TABLE = 65_536;
+
+  /** From this size, a new destination replaces one without messages in transit. */
+  static final int REUSED_FROM = 2048;
+
+  private static final int PROBES = 8;
 
   private final Map<Target, Destination> byTarget = new HashMap<>();
-  private final Destination[] places = new Destination[TABLE];
-  private int next;
+  private final List<Destination> places = new ArrayList<>();
+  private int hand;
 
-  Destinations() {
-    this(0);
-  }
-
-  /** Creates a table whose first number is {@code first}, a multiple of {@value #TABLE}. */
-  Destinations(int first) {
-    next = first;
+  /** Returns the place of a number in the table. */
+  static int place(int number) {
+    return number & TABLE - 1;
   }
 
   /**
@@ -35,114 +35,62 @@ final class Destinations {
    */
   Destination find(Target target) {
     Destination known = byTarget.get(target);
-    if (known != null && !known.isRetired()) {
-      return known;
-    }
-    for (int tried = 0; tried < TABLE; tried++) {
-      int number = next;
-      next = next + 1 & Integer.MAX_VALUE;
-      Destination old = place(number);
-      if (old == null || old.open() == 0) {
-        return add(old, new Destination(target, number));
+    return known == null ? add(target) : known;
+  }
+
+  private Destination add(Target target) {
+    int size = places.size();
+    for (int left = size < REUSED_FROM ? 0 : size < TABLE ? PROBES : TABLE; left > 0; left--) {
+      hand = (hand + 1) % size;
+      Destination old = places.get(hand);
+      if (old.open == 0) {
+        byTarget.remove(old.target);
+        places.set(hand, new Destination(target, old.number + TABLE & Integer.MAX_VALUE));
+        return register(hand);
       }
     }
-    return null;
+    if (size == TABLE) {
+      return null;
+    }
+    places.add(new Destination(target, size));
+    return register(size);
+  }
+
+  private Destination register(int place) {
+    Destination added = places.get(place);
+    byTarget.put(added.target, added);
+    return added;
   }
 
   /** Returns the destination with that number, or null if the number is no longer in use. */
   Destination of(int number) {
-    Destination destination = place(number);
+    Destination destination = place(number) < places.size() ? places.get(place(number)) : null;
     return destination == null || destination.number != number ? null : destination;
   }
 
   void forEach(Consumer<Destination> action) {
-    Arrays.stream(places).filter(Objects::nonNull).forEach(action);
-  }
-
-  private Destination place(int number) {
-    return places[number & TABLE - 1];
-  }
-
-  private Destination add(Destination old, Destination added) {
-    if (old != null) {
-      byTarget.remove(old.target, old);
-    }
-    places[added.number & TABLE - 1] = added;
-    byTarget.put(added.target, added);
-    return added;
+    places.forEach(action);
   }
 
   /** A destination of a link in one epoch, as the sender sees it. */
   static final class Destination {
     final Target target;
     final int number;
-    final Deque<Outgoing> waiting = new ArrayDeque<>(2); // accepted, in the order of their numbers
-    long sentBytes; // charged to the credit
-    long smallBytes; // this and the next are charged to the send memory
-    long largeBytes;
-    private boolean named;
-    private boolean retired;
-    private long begun;
-    private int open;
+    final Map<Long, Outgoing> waiting = new LinkedHashMap<>(2); // accepted, by message number
+    Lanes.Transfer latest; // a head names a destination at most once
+    boolean isNamed; // whether the other node was told what the number stands for
+    int open; // posted messages without an outcome
+    long settled; // messages that were delivered to its port, and have an outcome
+    int sent; // this and the next are charged to the credit
+    long sentBytes;
 
     Destination(Target target, int number) {
       this.target = target;
       this.number = number;
     }
 
-    /** Returns the number of posted messages without an outcome. */
-    int open() {
-      return open;
-    }
-
-    /** Counts a posted message. */
-    void post() {
-      open++;
-    }
-
-    /** Returns true on the first call, for the message that must carry the destination's name. */
-    boolean name() {
-      boolean first = !named;
-      named = true;
-      return first;
-    }
-
-    /** Counts the outcome of a message. */
-    void closed() {
-      open--;
-    }
-
-    /** Records the total number of messages that have begun. Returns how many of them are new. */
-    long begun(long total) {
-      long added = total - begun;
-      begun = Math.max(begun, total);
-      return added;
-    }
-
-    /** Removes and returns a waiting message, or returns null if it is not waiting. */
-    Outgoing removeWaiting(long messageNumber) {
-      for (Iterator<Outgoing> newest = waiting.descendingIterator(); newest.hasNext(); ) {
-        Outgoing message = newest.next();
-        if (message.number == messageNumber) {
-          newest.remove();
-          return message;
-        }
-        if (message.number < messageNumber) {
-          break;
-        }
-      }
-      return null;
-    }
-
-    /**
-     * Marks the destination as unknown to the other node. The next message looks up the name again.
-     */
-    void retire() {
-      retired = true;
-    }
-
-    boolean isRetired() {
-      return retired;
+    Outgoing removeOldest() {
+      return waiting.remove(waiting.keySet().iterator().next());
     }
   }
 }

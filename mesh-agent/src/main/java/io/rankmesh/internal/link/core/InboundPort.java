@@ -1,60 +1,65 @@
 package io.rankmesh.internal.link.core;
 
-import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.protocol.routing.MessageBody;
+import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.topology.Labels;
 import java.util.Optional;
 
-/** Receives messages of a link, in two steps: it reads a message, and then delivers it. */
+/** Receives the envelopes of a link, in two steps: it reads a payload, and then takes envelopes. */
 public interface InboundPort {
   /**
-   * Deserializes a message. Called on {@code mesh.serialization-dispatcher} if the message is
-   * large, and otherwise on the link's thread. The message may never be delivered.
+   * Deserializes a payload, once for all its receivers. Called on {@code
+   * mesh.serialization-dispatcher} if the payload is large, and otherwise on the link's thread.
    *
-   * @throws IllegalArgumentException if the bytes are not a message of the port's type; the message
-   *     is then returned with this error
+   * @throws IllegalArgumentException if that fails; the message is then returned with this error
    */
-  Arrival read(Payload payload);
+  MessageBody read(Payload payload);
 
-  /** Returns true if waiting messages will never be handled. */
+  /**
+   * Takes an envelope. Called on the link's thread, in the order of its lane; must not block. The
+   * handler of the message must call {@link Inbox#begin} first.
+   *
+   * @return the reason if the port cannot accept the message
+   */
+  Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox);
+
+  /** Returns true if waiting messages will never be handled. A port does not open again. */
   default boolean isClosed() {
     return false;
   }
 
-  /** Returns why the port takes no more messages, if it is not just that the actor is gone. */
-  default Optional<UndeliverableReason> whyClosed() {
+  /** Returns why the port takes no more messages. Present if it is closed, or is about to close. */
+  default Optional<FailureCause> whyClosed() {
     return Optional.empty();
   }
 
-  /** Returns true if further messages must wait in the link, because the node is about to exit. */
-  default boolean isPaused() {
-    return false;
-  }
+  /** A port that does not exist, and therefore returns each message with the reason. */
+  record Missing(FailureCause why) implements InboundPort {
+    @Override
+    public MessageBody read(Payload payload) {
+      throw new IllegalArgumentException(why.toString());
+    }
 
-  /** Returns a port that does not exist, and therefore returns each message with the reason. */
-  static InboundPort missing(UndeliverableReason why) {
-    return payload -> Arrival.rejected(why);
-  }
+    @Override
+    public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox) {
+      return whyClosed();
+    }
 
-  /** A message that has been read. */
-  interface Arrival {
-    /**
-     * Delivers the message. Called on the link's thread, in the order of its lane; must not block.
-     * The handler of the message must call {@link Inbox#begin} first.
-     *
-     * @return the reason if the port cannot accept the message
-     */
-    Optional<UndeliverableReason> deliver(Inbox inbox, Labels headers);
+    @Override
+    public boolean isClosed() {
+      return true;
+    }
 
-    /** Returns a message that is returned to its sender. */
-    static Arrival rejected(UndeliverableReason why) {
-      return (inbox, headers) -> Optional.of(why);
+    @Override
+    public Optional<FailureCause> whyClosed() {
+      return Optional.of(why);
     }
   }
 
   /** Finds the ports of a node. */
   interface Directory {
-    /** Returns the port, or a {@link #missing} one if it does not exist. */
+    /** Returns the port, or a {@link Missing} one if it does not exist. */
     InboundPort find(Target target);
   }
 }

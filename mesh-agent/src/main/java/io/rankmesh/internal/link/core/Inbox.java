@@ -1,11 +1,11 @@
 package io.rankmesh.internal.link.core;
 
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.Unknown;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -31,14 +31,13 @@ public final class Inbox {
   private final Runnable wake;
   private volatile long begun;
   private volatile long awaited; // the sender waits for the messages up to this count
-  volatile boolean blocksSender;
+
   private long taken;
   private long reported;
   private long reportedIn = Long.MIN_VALUE;
   private boolean endReported;
-  private long takenAtEnd; // later messages are returned, too
+
   private boolean active;
-  private boolean isAbandoned; // with messages for several recipients, which may have begun in part
 
   Inbox(int number, Target target, InboundPort port, Lease lease, Runnable wake) {
     this.target = target;
@@ -72,29 +71,6 @@ public final class Inbox {
       seen = begun;
     }
     return false;
-  }
-
-  /**
-   * Returns whether handling may begin, for a message with several recipients on this node. Such a
-   * message has begun when all recipients have begun to handle it.
-   *
-   * @param now {@link System#nanoTime}
-   */
-  public boolean isOpen(long now) {
-    if (!lease.holds(now)) {
-      lease.revoke();
-    }
-    return !lease.isOver() && begun >= 0;
-  }
-
-  /** Returns true if the sender has a further message for several recipients, but no credit. */
-  public boolean blocksSender() {
-    return blocksSender;
-  }
-
-  /** Returns true if no further message begins in this epoch. */
-  public boolean isSealed() {
-    return lease.isOver() || begun < 0;
   }
 
   /** Returns true if the lease allows a message to begin now. */
@@ -134,7 +110,7 @@ public final class Inbox {
 
   /** Returns whether there is progress that was never reported. */
   boolean hasNewProgress() {
-    return count() != reported || (endReported ? taken != takenAtEnd : isOver());
+    return count() != reported || !endReported && isOver();
   }
 
   LinkAck.Progress report(long ackNumber) {
@@ -145,14 +121,12 @@ public final class Inbox {
     if (hasNewProgress()) {
       reported = count();
       endReported = over;
-      takenAtEnd = taken;
+
       reportedIn = ackNumber;
     }
-    return new LinkAck.Progress(number, reported, over, over ? whyOver() : Optional.empty());
-  }
-
-  private Optional<UndeliverableReason> whyOver() {
-    return isAbandoned ? Optional.of(new Unknown()) : port.whyClosed();
+    return over
+        ? new LinkAck.Progress(number, reported, taken - reported, port.whyClosed())
+        : new LinkAck.Progress(number, reported, 0, Optional.empty());
   }
 
   /**
@@ -167,7 +141,7 @@ public final class Inbox {
 
   /** Returns whether messages are waiting although their receiver has terminated. */
   private boolean isOver() {
-    return endReported || (isAbandoned || port.isClosed()) && count() < taken;
+    return endReported || port.isClosed() && count() < taken;
   }
 
   private long count() {
@@ -179,7 +153,7 @@ public final class Inbox {
     private final Lease lease;
     private final Runnable wake;
     private final List<Inbox> active = new ArrayList<>();
-    private final Inbox[] places = new Inbox[Destinations.TABLE];
+    private final Map<Integer, Inbox> places = new HashMap<>();
     private long confirmed = Long.MIN_VALUE;
 
     /**
@@ -194,11 +168,25 @@ public final class Inbox {
 
     /** Assigns a number to a port. */
     void put(int number, Target target, InboundPort port) {
-      places[index(number)] = new Inbox(number, target, port, lease, wake);
+      places.put(Destinations.place(number), new Inbox(number, target, port, lease, wake));
     }
 
     Inbox of(int number) {
-      return places[index(number)];
+      return places.get(Destinations.place(number));
+    }
+
+    /**
+     * Replaces an inbox whose port has closed, because a new actor has its name. The new inbox
+     * continues the count, so its progress must be reported after that of the old one.
+     */
+    Inbox replace(Inbox closed, InboundPort port) {
+      closed.seal();
+      put(closed.number, closed.target, port);
+      Inbox next = of(closed.number);
+      next.taken = closed.taken;
+      next.begun = closed.taken;
+      next.reported = closed.taken;
+      return next;
     }
 
     /** Counts a message that is waiting or has already begun. */
@@ -250,15 +238,6 @@ public final class Inbox {
     void seal() {
       lease.revoke();
       active.forEach(Inbox::seal);
-    }
-
-    /** Reports the waiting messages for several recipients as unknown, because this node exits. */
-    void abandon() {
-      active.forEach(inbox -> inbox.isAbandoned = inbox.target.incarnation() == Target.OF_NODE);
-    }
-
-    private static int index(int number) {
-      return number & Destinations.TABLE - 1;
     }
   }
 }

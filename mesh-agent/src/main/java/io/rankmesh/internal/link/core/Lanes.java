@@ -2,15 +2,19 @@ package io.rankmesh.internal.link.core;
 
 import io.rankmesh.internal.link.core.Destinations.Destination;
 import io.rankmesh.internal.link.core.Parcel.Announcement;
-import io.rankmesh.internal.link.core.Parcel.Blocked;
 import io.rankmesh.internal.link.core.Parcel.Fragment;
 import io.rankmesh.internal.link.core.Parcel.Head;
+import io.rankmesh.internal.link.core.Parcel.Name;
 import io.rankmesh.internal.link.core.Parcel.PayloadType;
 import io.rankmesh.internal.link.core.Parcel.Whole;
+import io.rankmesh.protocol.routing.MessageEnvelope;
+import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.ProcId;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,11 +26,15 @@ import java.util.stream.Stream;
 
 /**
  * The messages of an epoch that are not completely sent. Packs them into frames, round-robin by
- * lane, and fragments those that exceed a frame.
+ * lane, and fragments those that exceed a frame. Envelopes that share a payload travel together,
+ * unless some have to wait for credit.
  */
 final class Lanes {
   /** Bytes of a name besides its characters, for its length and the number assigned to it. */
   private static final int NAME_BYTES = 12;
+
+  /** Upper bound of the number of a destination, in bytes. */
+  private static final int NUMBER_BYTES = 5;
 
   private final LinkSettings limits;
   private final Credit credit;
@@ -35,6 +43,34 @@ final class Lanes {
   private final Deque<Lane> turns = new ArrayDeque<>(); // the lanes with queued messages
   private int queued;
   private long lastNumber;
+  private ActorId lastSender;
+  private Headers lastHeaders;
+
+  /** The envelopes that one head describes. */
+  static final class Transfer {
+    private final List<Outgoing> envelopes = new ArrayList<>(1);
+    private int named; // the destinations of this many envelopes have their names
+    long number; // 0 until the head is sent
+    int charged; // envelopes that hold credit
+
+    private void add(Outgoing message) {
+      envelopes.add(message);
+      message.transfer = this;
+      message.destination.latest = this;
+    }
+
+    private Outgoing first() {
+      return envelopes.get(0);
+    }
+
+    /** Returns a destination whose name the other node needs, or null. */
+    private Destination unnamed() {
+      while (named < envelopes.size() && envelopes.get(named).destination.isNamed) {
+        named++;
+      }
+      return named < envelopes.size() ? envelopes.get(named).destination : null;
+    }
+  }
 
   /** The messages of one lane that the other node has not accepted. */
   static final class Lane {
@@ -42,13 +78,11 @@ final class Lanes {
     private final Deque<Outgoing> queue = new ArrayDeque<>();
     private int unaccepted;
 
-    /** Messages to single actors that wait for credit. All are older than those in the queue. */
-    private final Map<ActorId, Deque<Outgoing>> parked = new LinkedHashMap<>();
+    /** The messages to procs that lack credit. All are older than those in the queue. */
+    private final Map<ProcId, Deque<Outgoing>> parked = new LinkedHashMap<>();
 
-    private Outgoing reportedAsBlocked;
-
-    // The large message that is being transferred, or null. It is older than all others.
-    private Outgoing announced;
+    // The transfer that has begun, or null.
+    private Transfer transfer;
     private boolean isGranted;
     private int array;
     private int offset;
@@ -58,24 +92,24 @@ final class Lanes {
     }
 
     private boolean awaitsGrant() {
-      return announced != null && !isGranted;
+      return transfer != null && transfer.number != 0 && !isGranted;
     }
 
     private boolean isEmpty() {
-      return announced == null && queue.isEmpty() && parked.isEmpty();
+      return transfer == null && queue.isEmpty() && parked.isEmpty();
     }
 
     private Stream<Outgoing> messages() {
       Stream<Outgoing> waiting = parked.values().stream().flatMap(Deque::stream);
-      return Stream.of(Stream.ofNullable(announced), waiting, queue.stream())
-          .flatMap(Function.identity());
+      Stream<Outgoing> begun = transfer == null ? Stream.of() : transfer.envelopes.stream();
+      return Stream.of(begun, waiting, queue.stream()).flatMap(Function.identity());
     }
   }
 
   /**
    * Creates lanes without messages.
    *
-   * @param credit charged for each message when its head is sent
+   * @param credit charged for each message when its transfer begins
    */
   Lanes(LinkSettings limits, Credit credit) {
     this.limits = limits;
@@ -102,14 +136,14 @@ final class Lanes {
     lane.queue.add(message);
     lane.unaccepted++;
     queued++;
-    message.enter(lane);
+    message.lane = lane;
   }
 
   /** Records that the other node has accepted a frame. */
   void onAccepted(Batch batch) {
     for (Outgoing message : batch.completed) {
-      Lane lane = message.lane();
-      message.leaveLane();
+      Lane lane = message.lane;
+      message.lane = null;
       if (--lane.unaccepted == 0) {
         byName.remove(lane.name);
       }
@@ -126,7 +160,7 @@ final class Lanes {
     boolean wasWaiting = false;
     for (Lane lane : turns) {
       if (lane.awaitsGrant()) {
-        lane.isGranted = grants.contains(lane.announced.number);
+        lane.isGranted = grants.contains(lane.transfer.number);
         wasWaiting = true;
       }
     }
@@ -166,113 +200,155 @@ final class Lanes {
         addFragment(batch, lane, Math.max(1, free - Outgoing.OVERHEAD));
         continue;
       }
-      Deque<Outgoing> source = nextSource(lane);
-      if (source == null) {
-        reportBlocked(batch, lane);
+      if (lane.transfer == null && !beginTransfer(lane)) {
         return false;
       }
-      if (firstParcelBytes(source.element()) > free && !batch.isEmpty()) {
+      Destination unnamed = lane.transfer.unnamed();
+      long bytes = unnamed == null ? headBytes(lane.transfer) : nameBytes(unnamed.target);
+      if (bytes > free && !batch.isEmpty()) {
         return true;
       }
-      Outgoing message = source.remove();
-      if (source.isEmpty() && source != lane.queue) {
-        lane.parked.remove(message.target().port().owner());
+      if (unnamed == null) {
+        addHead(batch, lane, bytes);
+      } else {
+        unnamed.isNamed = true;
+        batch.add(new Name(unnamed.number, unnamed.target), 0, bytes);
       }
-      addHead(batch, lane, message);
     }
     return false;
   }
 
   /**
-   * Returns the queue whose first message may be sent now, or null. Messages to one actor that lack
-   * credit are parked, so that those to the other actors of the lane can pass. A message for
-   * several recipients passes none, and none passes it.
+   * Takes the oldest message that has credit, with the other envelopes of its cast that have.
+   * Returns false if there is none. Messages that lack credit are parked, so that those to the
+   * other procs of the lane can pass. A stop for the agent therefore stays behind the messages for
+   * its actor.
    */
-  private Deque<Outgoing> nextSource(Lane lane) {
+  private boolean beginTransfer(Lane lane) {
+    Outgoing first = oldestWithCredit(lane);
+    if (first == null) {
+      return false;
+    }
+    Transfer transfer = new Transfer();
+    List<Outgoing> envelopes = transfer.envelopes;
+    int max = limits.frameBytes() / (2 * NUMBER_BYTES);
+    if (!lane.parked.isEmpty()) {
+      for (Deque<Outgoing> parked : lane.parked.values()) {
+        Outgoing next = parked.element();
+        if (next.content == first.content
+            && credit.admitsWithOthers(next)
+            && envelopes.size() < max) {
+          transfer.add(parked.remove());
+        }
+      }
+      lane.parked.values().removeIf(Deque::isEmpty);
+    }
+    while (envelopes.size() < max
+        && !lane.queue.isEmpty()
+        && lane.queue.element().content == first.content
+        && lane.queue.element().destination.latest != transfer) {
+      if (!parkIfBlocked(lane, credit.admitsWithOthers(lane.queue.element()))) {
+        transfer.add(lane.queue.remove());
+      }
+    }
+    envelopes.forEach(credit::charge);
+    lane.transfer = transfer;
+    return true;
+  }
+
+  private Outgoing oldestWithCredit(Lane lane) {
+    Outgoing oldest = null;
     for (Deque<Outgoing> parked : lane.parked.values()) {
-      if (credit.admits(parked.element())) {
-        return parked;
+      Outgoing next = parked.element();
+      if (credit.admits(next) && (oldest == null || next.position < oldest.position)) {
+        oldest = next;
       }
     }
-    for (Outgoing first = lane.queue.peek(); first != null; first = lane.queue.peek()) {
-      if (first.target().isOfNode()) {
-        return lane.parked.isEmpty() && credit.admits(first) ? lane.queue : null;
-      }
-      ActorId actor = first.target().port().owner();
-      if (credit.admits(first) && (lane.parked.isEmpty() || !lane.parked.containsKey(actor))) {
-        return lane.queue;
-      }
-      lane.parked.computeIfAbsent(actor, none -> new ArrayDeque<>()).add(lane.queue.remove());
+    while (oldest == null && !lane.queue.isEmpty()) {
+      Outgoing next = lane.queue.element();
+      oldest = parkIfBlocked(lane, credit.admits(next)) ? null : next;
     }
-    return null;
+    return oldest;
   }
 
-  private void reportBlocked(Batch batch, Lane lane) {
-    Outgoing first = lane.queue.peek();
-    if (first != null && first != lane.reportedAsBlocked && !credit.admits(first)) {
-      lane.reportedAsBlocked = first;
-      batch.add(new Blocked(first.destination.number), 0, Outgoing.OVERHEAD);
+  /** Parks the first message of the queue, unless it may be sent. Returns true if it was parked. */
+  private boolean parkIfBlocked(Lane lane, boolean hasCredit) {
+    ProcId proc = lane.queue.element().target().port().owner().owner();
+    if (hasCredit && (lane.parked.isEmpty() || !lane.parked.containsKey(proc))) {
+      return false;
     }
+    return lane.parked.computeIfAbsent(proc, none -> new ArrayDeque<>()).add(lane.queue.remove());
   }
 
-  private long firstParcelBytes(Outgoing message) {
-    return message.isLarge(limits) ? message.headerBytes() + Outgoing.OVERHEAD : message.wireSize();
+  private long headBytes(Transfer transfer) {
+    Outgoing message = transfer.first();
+    ActorId sender = message.envelope().sender();
+    return (message.isLarge(limits)
+            ? message.headerBytes() + Outgoing.OVERHEAD
+            : message.wireSize())
+        + (long) NUMBER_BYTES * (transfer.envelopes.size() - 1)
+        + (sender.equals(lastSender) ? 0 : sender.toString().length());
   }
 
-  private void addHead(Batch batch, Lane lane, Outgoing message) {
-    lane.reportedAsBlocked = null;
-    message.number = ++lastNumber;
-    credit.charge(message);
-    Head head = head(message);
-    long bytes = firstParcelBytes(message) + nameBytes(head);
+  private void addHead(Batch batch, Lane lane, long bytes) {
+    Outgoing message = lane.transfer.first();
+    lane.transfer.number = ++lastNumber;
+    Head head = head(lane.transfer);
+    long wireBytes =
+        bytes + head.newType().map(type -> type.manifest().length() + NAME_BYTES).orElse(0);
     if (message.isLarge(limits)) {
-      batch.add(new Announcement(head, message.size(), message.arrays()), 0, bytes);
+      batch.add(new Announcement(head, message.size(), message.arrays()), 0, wireBytes);
       batch.ackRequested = true;
-      lane.announced = message;
     } else {
-      Payload payload = message.payload();
-      batch.add(new Whole(head, payload.bytes(), payload.attachments()), message.size(), bytes);
-      complete(batch, message);
+      Payload payload = message.content.payload;
+      batch.add(new Whole(head, payload.bytes(), payload.attachments()), message.size(), wireBytes);
+      complete(batch, lane);
     }
   }
 
-  private Head head(Outgoing message) {
-    Destination destination = message.destination;
-    PayloadType type = PayloadType.of(message.payload());
+  private Head head(Transfer transfer) {
+    Outgoing message = transfer.first();
+    MessageEnvelope envelope = message.envelope();
+    List<Integer> destinations = new ArrayList<>(transfer.envelopes.size());
+    transfer.envelopes.forEach(each -> destinations.add(each.destination.number));
+    PayloadType type = PayloadType.of(message.content.payload);
     boolean isNewType = types.add(type);
-    return new Head(
-        destination.number,
-        destination.name() ? Optional.of(destination.target) : Optional.empty(),
-        types.numberOf(type),
-        isNewType ? Optional.of(type) : Optional.empty(),
-        message.headers(),
-        message.isLarge(limits) || message.listener().isAwaited()); // a large one holds much credit
+    Head head =
+        new Head(
+            destinations,
+            types.numberOf(type),
+            isNewType ? Optional.of(type) : Optional.empty(),
+            unlessEqual(envelope.sender(), lastSender),
+            unlessEqual(envelope.headers(), lastHeaders),
+            message.isLarge(limits) || message.isAwaited()); // a large one holds much credit
+    lastSender = envelope.sender();
+    lastHeaders = envelope.headers();
+    return head;
   }
 
-  private static int nameBytes(Head head) {
-    int bytes = 0;
-    if (head.newDestination().isPresent()) {
-      Target target = head.newDestination().get();
-      bytes += target.port().toString().length() + target.lane().length() + NAME_BYTES;
-      bytes +=
-          target
-              .channel()
-              .map(id -> id.owner().length() + id.name().length() + NAME_BYTES)
-              .orElse(0);
-    }
-    if (head.newType().isPresent()) {
-      bytes += head.newType().get().manifest().length() + NAME_BYTES;
-    }
-    return bytes;
+  private static <T> Optional<T> unlessEqual(T value, T last) {
+    return value.equals(last) ? Optional.empty() : Optional.of(value);
+  }
+
+  private static int nameBytes(Target target) {
+    return target.port().toString().length()
+        + target.lane().length()
+        + NAME_BYTES
+        + target
+            .channel()
+            .map(id -> id.owner().length() + id.name().length() + NAME_BYTES)
+            .orElse(0);
   }
 
   private void addFragment(Batch batch, Lane lane, long maxLength) {
-    Outgoing message = lane.announced;
+    Outgoing message = lane.transfer.first();
     byte[] array = message.array(lane.array);
     int length = (int) Math.min(maxLength, array.length - lane.offset);
     ByteBuffer bytes = ByteBuffer.wrap(array, lane.offset, length);
     batch.add(
-        new Fragment(message.number, array.length, bytes), length, length + Outgoing.OVERHEAD);
+        new Fragment(lane.transfer.number, array.length, bytes),
+        length,
+        length + Outgoing.OVERHEAD);
     lane.offset += length;
     if (lane.offset == array.length) {
       lane.offset = 0;
@@ -281,14 +357,16 @@ final class Lanes {
     if (lane.array == message.arrays()) {
       lane.array = 0;
       lane.isGranted = false;
-      lane.announced = null;
-      complete(batch, message);
+      complete(batch, lane);
     }
   }
 
-  private void complete(Batch batch, Outgoing message) {
-    queued--;
-    message.sent = true;
-    batch.completed.add(message);
+  private void complete(Batch batch, Lane lane) {
+    List<Outgoing> envelopes = lane.transfer.envelopes;
+    queued -= envelopes.size();
+    envelopes.forEach(message -> message.sent = true);
+    batch.completed.addAll(envelopes);
+    envelopes.clear(); // a slow receiver must not keep the envelopes of the others
+    lane.transfer = null;
   }
 }

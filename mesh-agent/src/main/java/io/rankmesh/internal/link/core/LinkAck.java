@@ -1,6 +1,6 @@
 package io.rankmesh.internal.link.core;
 
-import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.FailureCause;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,7 +34,7 @@ public record LinkAck(
     List<Long> grants,
     List<Reject> rejects,
     List<Progress> progress,
-    Optional<UndeliverableReason> exit) {
+    Optional<FailureCause> exit) {
   /** Number of an ack to a frame that was meant for another node, which has exited. */
   static final long NOT_ME = 0;
 
@@ -57,16 +57,25 @@ public record LinkAck(
   }
 
   /** A message that cannot be delivered, identified by its destination and its number. */
-  public record Reject(int destination, long number, UndeliverableReason reason) {}
+  public record Reject(int destination, long number, FailureCause reason) {}
 
   /**
    * The number of messages to a destination that have begun since its number was first used.
    *
-   * @param ended whether the destination is gone, so that no other message to it will begin
-   * @param reason why it is gone, if its port has a reason
+   * @param begun includes the messages that were dropped by earlier ports of the same name
+   * @param dropped the number of messages after those, which will not begin because their port has
+   *     closed
+   * @param reason why the port has closed
    */
   public record Progress(
-      int destination, long begun, boolean ended, Optional<UndeliverableReason> reason) {}
+      int destination, long begun, long dropped, Optional<FailureCause> reason) {}
+
+  /** Returns a copy with other rejects and another progress. */
+  public LinkAck with(List<Reject> rejects, List<Progress> progress) {
+    return new LinkAck(
+        from, epoch, number, time, accepted, lostIn, lease, credit, grants, rejects, progress,
+        exit);
+  }
 
   /** Returns the reply to a frame that was meant for a previous node at this address. */
   public static LinkAck notMe(long self, Frame frame, long now) {

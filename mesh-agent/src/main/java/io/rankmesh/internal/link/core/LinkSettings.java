@@ -1,6 +1,6 @@
 package io.rankmesh.internal.link.core;
 
-import io.rankmesh.protocol.settings.Settings;
+import io.rankmesh.internal.settings.Settings;
 import java.time.Duration;
 
 /**
@@ -8,8 +8,7 @@ import java.time.Duration;
  *
  * @param delivery time without progress after which the messages of a link are returned
  * @param lease how long after an echoed ack was sent handling may begin
- * @param queued maximum number of messages that the other node has not accepted
- * @param perDestination maximum number of messages to one destination that have not begun
+ * @param queued maximum number of messages to one receiver that have not begun
  * @param queueBytes total size of the messages that have not begun, at which a node refuses to send
  *     more; also the memory of a node for reassembly
  * @param credit total size of the messages that another node may send before they have begun
@@ -24,7 +23,6 @@ public record LinkSettings(
     long delivery,
     long lease,
     int queued,
-    int perDestination,
     long queueBytes,
     long credit,
     long window,
@@ -63,7 +61,6 @@ public record LinkSettings(
         in.positiveDuration("delivery-timeout").toNanos(),
         in.positiveDuration("advanced.lease").toNanos(),
         in.integer("advanced.queue", 1, 1_000_000),
-        in.integer("advanced.destination-queue", 1, 1_000_000),
         Math.min(heap / 4, in.bytes("advanced.queue-bytes", 1024, Long.MAX_VALUE)),
         Math.min(heap / 8, in.bytes("advanced.credit", 1024, Long.MAX_VALUE)),
         in.bytes("advanced.window", 1024, Integer.MAX_VALUE),
@@ -76,22 +73,6 @@ public record LinkSettings(
 
   private static long fence(long lease) {
     return (long) (lease * DRIFT);
-  }
-
-  /**
-   * Returns the share of a cast in {@link #maxCastLoad}: 1, and more if its messages are large, up
-   * to a quarter.
-   */
-  public int castLoad(long payloadBytes) {
-    return 1 + (int) (Math.min(payloadBytes, credit / 8) * queued / credit);
-  }
-
-  /**
-   * Returns the load of waiting casts at which a slow member must give way to the others on its
-   * node. This is half of a link's queue and credit, so that the link is not yet blocked.
-   */
-  public int maxCastLoad() {
-    return Math.max(1, queued / 2);
   }
 
   /** Returns how long a node that exits waits for messages that make no progress. */

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.link.core;
 
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.Unknown;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.Unknown;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -19,12 +19,10 @@ final class Outcomes {
 
   void begun(Outgoing message) {
     begun++;
-    message.listener().onBegun();
+    message.begun();
   }
 
-  /** Returns a message. If some of its recipients may have handled it, the outcome is unknown. */
-  void returnToSender(Outgoing message, UndeliverableReason reason) {
-    UndeliverableReason why = message.begunInPart ? Unknown.after(reason) : reason;
+  void returnToSender(Outgoing message, FailureCause why) {
     countReturned(why.getClass().getSimpleName(), 1);
     message.returned(why);
   }
@@ -33,8 +31,8 @@ final class Outcomes {
    * Returns a message of a closed link to its sender. It is known to be undelivered only if it was
    * never sent completely.
    */
-  void returnUnfinished(Outgoing message, UndeliverableReason why) {
-    message.leaveLane();
+  void returnUnfinished(Outgoing message, FailureCause why) {
+
     returnToSender(message, message.sent ? Unknown.after(why) : why);
   }
 

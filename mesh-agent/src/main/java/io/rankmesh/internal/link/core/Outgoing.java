@@ -1,42 +1,42 @@
 package io.rankmesh.internal.link.core;
 
-import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.link.core.Destinations.Destination;
+import io.rankmesh.protocol.routing.MessageBody;
+import io.rankmesh.protocol.routing.MessageEnvelope;
+import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.topology.Labels;
+import io.rankmesh.protocol.routing.ReturnedMessage;
+import io.rankmesh.topology.ProcId;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/** A message on the sender's node, kept until its outcome is known. */
+/** An envelope on the sender's node, kept until its outcome is known. */
 public final class Outgoing {
   /** Approximate number of bytes that a frame needs per message or array besides its content. */
   static final int OVERHEAD = 8;
 
-  private final Target target;
-  private final Payload payload;
-  private final Labels headers;
+  private final MessageEnvelope envelope;
   private final Listener listener;
-  private final long size;
-  private final long wireSize;
-  private Lanes.Lane lane; // until the other node has accepted all of the message
+  private Target target;
+  final Content content;
+  SendMemory.Account account; // from the admission to the outcome
 
-  // The state in the current epoch, which only the sender's thread uses.
+  // The state in the current epoch of a link, which only the sender's thread uses.
+  Lanes.Lane lane; // until the other node has accepted all of the message
   Destination destination;
+  Lanes.Transfer transfer; // null until it has credit
   long position; // in the order of posting
-  long number; // 0 until the head is sent
   boolean sent; // whether the other node may have all of the message
-  boolean begunInPart;
   int restarts; // of its transfer, after a seal
 
   /** Receives the one outcome of a message, on any thread. Must not block or throw. */
   public interface Listener {
-    /**
-     * The handling of the message has begun. A message to a port of the node has several
-     * recipients, and has begun when all of them have begun to handle it.
-     */
+    /** The handling of the message has begun. */
     default void onBegun() {}
 
     /** The message was not delivered, or its outcome is unknown. */
-    void onReturned(Outgoing message, UndeliverableReason why);
+    void onReturned(ReturnedMessage returned);
 
     /**
      * Returns true if someone waits for {@link #onBegun}. The other node then reports it without
@@ -47,51 +47,89 @@ public final class Outgoing {
     }
   }
 
-  /** Creates a message without headers. */
-  public Outgoing(Target target, Payload payload, Listener listener) {
-    this(target, payload, Labels.none(), listener);
+  /** What the envelopes of a cast share. It is counted once, and crosses a link once. */
+  static final class Content {
+    final Payload payload; // null if the message is not serialized
+    final long size;
+    final AtomicInteger admitted = new AtomicInteger();
+    private int headerBytes = -1;
+
+    private Content(MessageBody body) {
+      this.payload = body.payload().orElse(null);
+      this.size = payload == null ? 0 : payload.size();
+    }
   }
 
-  public Outgoing(Target target, Payload payload, Labels headers, Listener listener) {
+  public Outgoing(MessageEnvelope envelope, Target target, Listener listener) {
+    this(envelope, target, listener, new Content(envelope.body()));
+  }
+
+  private Outgoing(MessageEnvelope envelope, Target target, Listener listener, Content content) {
+    this.envelope = envelope;
     this.target = target;
-    this.payload = payload;
-    this.headers = headers;
     this.listener = listener;
-    this.size = payload.size();
-    this.wireSize = size + headerBytes() + (long) OVERHEAD * arrays();
+    this.content = content;
+  }
+
+  /**
+   * Returns the same message for another receiver.
+   *
+   * @param body has the same payload
+   */
+  public Outgoing copyFor(Target other, MessageBody body) {
+    MessageEnvelope copy =
+        new MessageEnvelope(envelope.sender(), other.port(), body, envelope.headers());
+    return new Outgoing(copy, other, listener, content);
+  }
+
+  public MessageEnvelope envelope() {
+    return envelope;
   }
 
   public Target target() {
     return target;
   }
 
-  public Payload payload() {
-    return payload;
+  /** Sets the incarnation that the message is meant for. Call it before the message is posted. */
+  public void bind(long incarnation) {
+    if (target.incarnation() != incarnation) {
+      target = new Target(target.port(), incarnation, target.lane(), target.channel());
+    }
   }
 
-  public Labels headers() {
-    return headers;
+  /** Reports that the handling of the message has begun. */
+  public void begun() {
+    release();
+    listener.onBegun();
   }
 
   /** Returns the message to its sender. */
-  public void returned(UndeliverableReason why) {
-    listener.onReturned(this, why);
+  public void returned(FailureCause why) {
+    release();
+    listener.onReturned(new ReturnedMessage(envelope, forDestination(why)));
   }
 
-  Listener listener() {
-    return listener;
+  /** A link to a shared JVM is closed with the loss of any of its procs, which stands for all. */
+  private FailureCause forDestination(FailureCause why) {
+    if (why instanceof FailureCause.Unknown unknown) {
+      return new FailureCause.Unknown(
+          unknown.loss().map(lost -> (FailureCause.ProcLost) forDestination(lost)));
+    }
+    ProcId destination = envelope.destination().owner().owner();
+    return why instanceof FailureCause.ProcLost lost
+            && lost.proc().world().equals(destination.world())
+        ? new FailureCause.ProcLost(destination, lost.how(), lost.isPlanned())
+        : why;
   }
 
-  Lanes.Lane lane() {
-    return lane;
+  private void release() {
+    if (account != null) {
+      account.release(this);
+    }
   }
 
-  void enter(Lanes.Lane entered) {
-    lane = entered;
-  }
-
-  void leaveLane() {
-    lane = null;
+  boolean isAwaited() {
+    return listener.isAwaited();
   }
 
   /** Returns true if the other node has accepted all of the message in this epoch. */
@@ -99,15 +137,10 @@ public final class Outgoing {
     return lane == null;
   }
 
-  /**
-   * Records that the epoch was sealed before the message had begun. A message that has partially
-   * begun still counts as sent. Only an accepted message for several recipients can have partially
-   * begun.
-   */
+  /** Records that the epoch was sealed before the message had begun. */
   void onSealed() {
-    begunInPart |= isAccepted() && target.incarnation() == Target.OF_NODE;
-    sent = begunInPart;
-    restarts += number == 0 ? 0 : 1;
+    sent = false;
+    restarts += transfer == null ? 0 : 1;
   }
 
   /** Records that the other node has had no lease under which the message could begin. */
@@ -117,37 +150,45 @@ public final class Outgoing {
 
   /** Returns the approximate number of bytes that the headers take in a frame. */
   int headerBytes() {
-    int bytes = 0;
-    if (!headers.isEmpty()) {
-      for (Map.Entry<String, String> header : headers.entries().entrySet()) {
-        int characters = header.getKey().length() + header.getValue().length();
+    if (content.headerBytes < 0) {
+      Headers headers = envelope.headers();
+      int bytes =
+          headers.cast().map(slice -> slice.text().length()).orElse(0)
+              + headers
+                  .replyTo()
+                  .map(to -> to.node().length() + to.ask().length() + 2 * OVERHEAD)
+                  .orElse(0)
+              + headers.inReplyTo().map(String::length).orElse(0);
+      for (Map.Entry<String, String> label : headers.labels().entries().entrySet()) {
+        int characters = label.getKey().length() + label.getValue().length();
         bytes += OVERHEAD + 3 * characters; // at most, in UTF-8
       }
+      content.headerBytes = bytes;
     }
-    return bytes;
+    return content.headerBytes;
   }
 
   /** Returns the approximate number of bytes that the whole message takes in a frame. */
   long wireSize() {
-    return wireSize;
+    return size() + headerBytes() + (long) OVERHEAD * arrays();
   }
 
   /** Returns true if the message must be fragmented. */
   boolean isLarge(LinkSettings limits) {
-    return wireSize > limits.frameBytes();
+    return wireSize() > limits.frameBytes();
   }
 
-  /** Returns the number of bytes that count towards the limits of the link. */
+  /** Returns the size of the payload. */
   long size() {
-    return size;
+    return content.size;
   }
 
   /** Returns the number of arrays: the bytes of the payload, and each attachment. */
   int arrays() {
-    return 1 + payload.attachments().size();
+    return 1 + content.payload.attachments().size();
   }
 
   byte[] array(int index) {
-    return index == 0 ? payload.bytes() : payload.attachments().get(index - 1);
+    return index == 0 ? content.payload.bytes() : content.payload.attachments().get(index - 1);
   }
 }

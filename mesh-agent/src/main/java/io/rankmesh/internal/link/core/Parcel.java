@@ -1,7 +1,8 @@
 package io.rankmesh.internal.link.core;
 
+import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ActorId;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,19 @@ import java.util.Optional;
  * epoch from 1, in the order of their heads. No array is ever modified.
  */
 public sealed interface Parcel {
+  /** Returns the number of envelopes in the parcels. A part of a large message counts as one. */
+  static int envelopes(List<Parcel> parcels) {
+    int count = 0;
+    for (Parcel parcel : parcels) {
+      if (parcel instanceof Whole whole) {
+        count += whole.head().destinations().size();
+      } else if (!(parcel instanceof Name)) {
+        count++;
+      }
+    }
+    return count;
+  }
+
   /** A message that fits into a frame. */
   record Whole(Head head, byte[] bytes, List<byte[]> attachments) implements Parcel {}
 
@@ -30,30 +44,26 @@ public sealed interface Parcel {
    */
   record Fragment(long message, int arrayLength, ByteBuffer bytes) implements Parcel {}
 
-  /**
-   * The next message for several recipients waits for credit, until its head arrives. Like QUIC's
-   * STREAM_DATA_BLOCKED, this lets the receiver decide whether to make room.
-   */
-  record Blocked(int destination) implements Parcel {}
+  /** Assigns a number to a destination, before the first message to it. */
+  record Name(int destination, Target target) implements Parcel {}
 
   /**
-   * Describes a message. The first message that needs a name carries it, and later ones carry only
-   * its number.
+   * Describes the envelopes that share a payload, one for each destination. What the other node
+   * already knows is left out.
    *
-   * @param destination number of the destination in this epoch
-   * @param newDestination the destination to which the number refers, if this message is the first
-   *     to use it
+   * @param destinations numbers of the destinations in this epoch
    * @param type number of the payload's type in this epoch
    * @param newType the type to which the number refers, if this message is the first to use it
-   * @param headers the headers, which most messages do not have
+   * @param newSender the sender, unless it is that of the previous head
+   * @param newHeaders the headers, unless they are those of the previous head
    * @param awaited whether the receiver should report immediately when handling has begun
    */
   record Head(
-      int destination,
-      Optional<Target> newDestination,
+      List<Integer> destinations,
       int type,
       Optional<PayloadType> newType,
-      Labels headers,
+      Optional<ActorId> newSender,
+      Optional<Headers> newHeaders,
       boolean awaited) {}
 
   /**

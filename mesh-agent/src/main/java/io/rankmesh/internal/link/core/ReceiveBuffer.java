@@ -1,19 +1,22 @@
 package io.rankmesh.internal.link.core;
 
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
-import io.rankmesh.actor.UndeliverableReason.TooLarge;
-import io.rankmesh.internal.link.core.InboundPort.Arrival;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.CannotDeserialize;
+import io.rankmesh.actor.FailureCause.TooLarge;
 import io.rankmesh.internal.link.core.Inbox.Inboxes;
 import io.rankmesh.internal.link.core.LinkAck.Reject;
 import io.rankmesh.internal.link.core.Parcel.Announcement;
-import io.rankmesh.internal.link.core.Parcel.Blocked;
 import io.rankmesh.internal.link.core.Parcel.Fragment;
 import io.rankmesh.internal.link.core.Parcel.Head;
+import io.rankmesh.internal.link.core.Parcel.Name;
 import io.rankmesh.internal.link.core.Parcel.PayloadType;
 import io.rankmesh.internal.link.core.Parcel.Whole;
 import io.rankmesh.internal.link.core.ReassemblyMemory.Reservation;
+import io.rankmesh.protocol.routing.MessageBody;
+import io.rankmesh.protocol.routing.MessageEnvelope;
+import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
 import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.topology.ActorId;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -25,8 +28,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The messages of an epoch that are accepted but not yet delivered to their ports. A message is
- * held while it is reassembled or read, while the lease is missing or its port is paused, and
- * behind such a message in its lane.
+ * held while it is reassembled or read, while the lease is missing, and behind such a message in
+ * its lane.
  */
 final class ReceiveBuffer {
   private final Receiver.Node node;
@@ -37,43 +40,55 @@ final class ReceiveBuffer {
   private final Map<Long, Incoming> partial = new LinkedHashMap<>(); // by number
   private final Map<String, Deque<Incoming>> lanes = new HashMap<>();
   private long messages;
+  private long envelopes;
+  private ActorId sender; // of the last head, as are the headers
+  private Headers headers;
   private boolean hasNewGrant;
 
-  /** A message from its head to its delivery. */
-  private static final class Incoming {
-    private final long number;
+  /** A message from its head to the delivery of its last envelope. */
+  private final class Incoming {
+    private final long number = ++messages;
     private final Head head;
     private final PayloadType type;
-    private final Inbox inbox;
-    private Payload whole; // of a small message
+    private final ActorId from = sender;
+    private final Headers itsHeaders = headers;
+    private final Inbox first;
+    private int delivered; // number of envelopes
+    private Payload payload; // until it is read
+    private CompletableFuture<Read> reading;
 
     // Of a large message.
     private long size;
     private Reservation memory;
     private Reassembly reassembly;
-    private CompletableFuture<Arrival> reading;
 
-    Incoming(long number, Head head, PayloadType type, Inbox inbox) {
-      this.number = number;
+    Incoming(Head head) {
       this.head = head;
-      this.type = type;
-      this.inbox = inbox;
-    }
-
-    Arrival read(Payload payload) {
-      try {
-        return inbox.port.read(payload);
-      } catch (IllegalArgumentException e) {
-        return Arrival.rejected(new CannotDeserialize(String.valueOf(e.getMessage())));
-      } catch (Throwable e) { // a user's deserializer must not stop the link
-        return Arrival.rejected(new CannotDeserialize(e.toString()));
-      }
+      this.type = types[head.type()];
+      this.first = inboxes.of(head.destinations().get(0));
     }
 
     void release() {
       if (memory != null) {
         memory.release();
       }
+    }
+  }
+
+  /** The result of reading a payload. The body is null after a failure. */
+  private record Read(MessageBody body, Optional<FailureCause> failure) {
+    static Read of(InboundPort port, Payload payload) {
+      try {
+        return new Read(port.read(payload), Optional.empty());
+      } catch (IllegalArgumentException e) {
+        return failed(new CannotDeserialize(String.valueOf(e.getMessage())));
+      } catch (Throwable e) { // a user's deserializer must not stop the link
+        return failed(new CannotDeserialize(e.toString()));
+      }
+    }
+
+    static Read failed(FailureCause why) {
+      return new Read(null, Optional.of(why));
     }
   }
 
@@ -89,9 +104,9 @@ final class ReceiveBuffer {
     this.wake = wake;
   }
 
-  /** Returns the number of messages whose head has arrived. */
-  long messages() {
-    return messages;
+  /** Returns the number of envelopes whose head has arrived. */
+  long envelopes() {
+    return envelopes;
   }
 
   boolean isEmpty() {
@@ -102,12 +117,12 @@ final class ReceiveBuffer {
   void add(Parcel parcel, long now) {
     if (parcel instanceof Whole whole) {
       Incoming message = open(whole.head());
-      message.whole = message.type.payload(whole.bytes(), whole.attachments());
+      message.payload = message.type.payload(whole.bytes(), whole.attachments());
       enqueue(message, now);
     } else if (parcel instanceof Announcement announcement) {
       announce(announcement);
-    } else if (parcel instanceof Blocked blocked) {
-      inboxes.of(blocked.destination()).blocksSender = true;
+    } else if (parcel instanceof Name name) {
+      inboxes.put(name.destination(), name.target(), node.ports().find(name.target()));
     } else if (parcel instanceof Fragment fragment) {
       Incoming message = partial.get(fragment.message());
       if (message == null || !message.memory.isGranted()) {
@@ -115,7 +130,7 @@ final class ReceiveBuffer {
       }
       if (message.reassembly.add(fragment)) {
         partial.remove(message.number);
-        startReading(message);
+        assemble(message);
         enqueue(message, now);
       }
     }
@@ -123,13 +138,10 @@ final class ReceiveBuffer {
 
   private Incoming open(Head head) {
     head.newType().ifPresent(type -> types[head.type()] = type);
-    head.newDestination()
-        .ifPresent(target -> inboxes.put(head.destination(), target, node.ports().find(target)));
-    Inbox inbox = inboxes.of(head.destination());
-    if (inbox.blocksSender) {
-      inbox.blocksSender = false;
-    }
-    return new Incoming(++messages, head, types[head.type()], inbox);
+    sender = head.newSender().orElse(sender);
+    headers = head.newHeaders().orElse(headers);
+    envelopes += head.destinations().size();
+    return new Incoming(head);
   }
 
   private void announce(Announcement announcement) {
@@ -146,24 +158,19 @@ final class ReceiveBuffer {
     wake.run();
   }
 
-  private void startReading(Incoming message) {
+  private void assemble(Incoming message) {
     Optional<Payload> payload = message.reassembly.payload(message.type);
     message.reassembly = null;
     if (payload.isEmpty()) {
       TooLarge why = new TooLarge(message.size, 2 * node.limits().largest());
-      message.reading = CompletableFuture.completedFuture(Arrival.rejected(why));
-      return;
+      message.reading = CompletableFuture.completedFuture(Read.failed(why));
     }
-    message.reading =
-        CompletableFuture.supplyAsync(() -> message.read(payload.get()), node.readers());
-    message.reading.thenRun(wake);
+    message.payload = payload.orElse(null);
   }
 
   private void enqueue(Incoming message, long now) {
-    String lane = message.inbox.target.lane();
-    if (!lanes.containsKey(lane) && isReady(message, now)) {
-      deliver(message);
-    } else {
+    String lane = message.first.target.lane();
+    if (lanes.containsKey(lane) || !deliver(message, now)) {
       lanes.computeIfAbsent(lane, name -> new ArrayDeque<>()).add(message);
     }
   }
@@ -171,34 +178,68 @@ final class ReceiveBuffer {
   /** Delivers the held messages that have become ready. */
   void deliver(long now) {
     for (Deque<Incoming> lane : lanes.values()) {
-      while (!lane.isEmpty() && isReady(lane.element(), now)) {
-        deliver(lane.remove());
+      while (!lane.isEmpty() && deliver(lane.element(), now)) {
+        lane.remove();
       }
     }
     lanes.values().removeIf(Deque::isEmpty);
   }
 
-  private boolean isReady(Incoming message, long now) {
-    return (message.reading == null || message.reading.isDone())
-        && message.inbox.isLeased(now)
-        && !message.inbox.port.isPaused()
-        && !rejects.isFull();
+  /** Delivers the envelopes of a message as far as possible. Returns true if none is left. */
+  private boolean deliver(Incoming message, long now) {
+    List<Integer> destinations = message.head.destinations();
+    for (; message.delivered < destinations.size(); message.delivered++) {
+      if (!message.first.isLeased(now) || rejects.isFull()) {
+        return false;
+      }
+      int destination = destinations.get(message.delivered);
+      Inbox inbox = current(inboxes.of(destination));
+      Optional<FailureCause> why = inbox.port.whyClosed();
+      if (why.isEmpty() && !isRead(message, inbox.port)) {
+        return false;
+      }
+      why.or(() -> hand(message, inbox))
+          .ifPresentOrElse(
+              reason -> rejects.add(new Reject(destination, message.number, reason)),
+              () -> inboxes.taken(inbox));
+    }
+    message.release();
+    return true;
   }
 
-  private void deliver(Incoming message) {
-    Arrival arrival =
-        message.reading == null ? message.read(message.whole) : message.reading.join();
-    message.release();
-    Inbox inbox = message.inbox;
+  /** Looks the name of a closed port up again. */
+  private Inbox current(Inbox inbox) {
+    InboundPort port = inbox.port.isClosed() ? node.ports().find(inbox.target) : inbox.port;
+    return port == inbox.port ? inbox : inboxes.replace(inbox, port);
+  }
+
+  /** Reads a small payload at once, and starts to read a large one on another thread. */
+  private boolean isRead(Incoming message, InboundPort port) {
+    if (message.reading == null) {
+      Payload payload = message.payload;
+      message.payload = null;
+      if (message.memory == null) {
+        message.reading = CompletableFuture.completedFuture(Read.of(port, payload));
+      } else {
+        message.reading =
+            CompletableFuture.supplyAsync(() -> Read.of(port, payload), node.readers());
+        message.reading.thenRun(wake);
+      }
+    }
+    return message.reading.isDone();
+  }
+
+  private Optional<FailureCause> hand(Incoming message, Inbox inbox) {
+    Read read = message.reading.join();
+    if (read.failure().isPresent()) {
+      return read.failure();
+    }
     if (message.head.awaited()) {
       inbox.awaitNext();
     }
-    Optional<UndeliverableReason> why = arrival.deliver(inbox, message.head.headers());
-    if (why.isPresent()) {
-      rejects.add(new Reject(message.head.destination(), message.number, why.get()));
-    } else {
-      inboxes.taken(inbox);
-    }
+    return inbox.port.receive(
+        new MessageEnvelope(message.from, inbox.target.port(), read.body(), message.itsHeaders),
+        inbox);
   }
 
   /** Returns true if a message was granted since the last call of {@link #grants}. */
@@ -228,9 +269,9 @@ final class ReceiveBuffer {
     dropPartial();
     for (Deque<Incoming> lane : lanes.values()) {
       lane.stream()
-          .filter(message -> !message.inbox.target.isForReplies())
+          .filter(message -> !message.first.target.isForReplies())
           .forEach(Incoming::release);
-      lane.removeIf(message -> !message.inbox.target.isForReplies());
+      lane.removeIf(message -> !message.first.target.isForReplies());
     }
   }
 

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.link.core;
 
-import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.link.core.InboundPort.Directory;
 import io.rankmesh.internal.link.core.Inbox.Inboxes;
 import io.rankmesh.internal.link.core.LinkAck.LeaseState;
@@ -30,7 +30,7 @@ public final class Receiver {
   private Rejects rejects;
   private ReceiveBuffer buffer;
   private boolean sealed;
-  private Optional<UndeliverableReason> exit = Optional.empty();
+  private Optional<FailureCause> exit = Optional.empty();
   private boolean awaitsGoodbye;
   private long frameAt;
   private long receivedBefore; // in earlier epochs
@@ -81,7 +81,7 @@ public final class Receiver {
     awaitsGoodbye = exit.isPresent();
     if (frame.epoch() > epoch) {
       close();
-      receivedBefore += buffer.messages();
+      receivedBefore += buffer.envelopes();
       begin(frame.epoch());
     }
     isAckDue |= frame.ackRequested() || frame.ackNumber() <= ackNumberBefore;
@@ -97,7 +97,7 @@ public final class Receiver {
       isAckDue |= frame.round() > lostIn;
       lostIn = Math.max(lostIn, frame.round());
     } else if (frame.number() <= accepted) {
-      duplicates += frame.parcels().size();
+      duplicates += Parcel.envelopes(frame.parcels());
       isAckDue = true; // the sender has missed an ack
     } else if (!frame.parcels().isEmpty()) {
       accept(frame, now);
@@ -216,11 +216,11 @@ public final class Receiver {
    *
    * @param why the reason for the messages that have not begun
    */
-  public void exit(UndeliverableReason why, long now) {
+  public void exit(FailureCause why, long now) {
     awaitsGoodbye = now - frameAt < 2 * limits.lease(); // a sender that waits renews the lease
     exit = Optional.of(why);
     close();
-    inboxes.abandon();
+
     isAckDue = true;
   }
 
@@ -259,7 +259,7 @@ public final class Receiver {
   }
 
   public long received() {
-    return receivedBefore + buffer.messages();
+    return receivedBefore + buffer.envelopes();
   }
 
   public long duplicates() {

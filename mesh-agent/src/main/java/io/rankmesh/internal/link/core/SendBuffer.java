@@ -1,11 +1,6 @@
 package io.rankmesh.internal.link.core;
 
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
-import io.rankmesh.actor.UndeliverableReason.Overflow;
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
-import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
+import io.rankmesh.actor.FailureCause.Overflow;
 import io.rankmesh.internal.link.core.Destinations.Destination;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,16 +19,15 @@ final class SendBuffer {
   private final Credit credit;
   private final Lanes lanes;
   private final Window window;
-  private final SendMemory memory;
 
   private long posted;
   private int unaccepted;
   private int waiting;
 
-  SendBuffer(LinkSettings limits, SendMemory memory, Outcomes outcomes) {
+  SendBuffer(LinkSettings limits, Outcomes outcomes) {
     this.limits = limits;
     this.outcomes = outcomes;
-    this.memory = memory;
+
     this.credit = new Credit(limits.credit());
     this.lanes = new Lanes(limits, credit);
     this.window = new Window(limits);
@@ -72,29 +66,13 @@ final class SendBuffer {
 
   /** Describes the limit that the message would exceed, or returns null if it fits. */
   private String exceededLimit(Outgoing message) {
-    Destination destination = message.destination;
-    if (unaccepted >= limits.queued()) {
-      return limits.queued() + " messages are queued, the limit of mesh.link.advanced.queue";
-    }
-    if (destination == null) {
+    if (message.destination == null) {
       return "messages to %s destinations on the node are queued, which is the limit"
           .formatted(Destinations.TABLE);
     }
     if (message.headerBytes() > limits.frameBytes()) {
       return "its headers exceed %s bytes, the limit of mesh.link.advanced.frame-bytes"
           .formatted(limits.frameBytes());
-    }
-    if (!memory.admits(message)) {
-      return limits.queueBytes()
-          + " bytes are queued, the limit of mesh.link.advanced.queue-bytes or a quarter of the heap";
-    }
-    if (message.target().isOfNode() && destination.waiting.size() >= limits.queued()) {
-      return limits.queued()
-          + " casts are queued for members of the mesh, the limit of mesh.link.advanced.queue";
-    }
-    if (!message.target().isOfNode() && destination.open() >= limits.perDestination()) {
-      return limits.perDestination()
-          + " messages to the actor are queued, the limit of mesh.link.advanced.destination-queue";
     }
     return null;
   }
@@ -107,9 +85,8 @@ final class SendBuffer {
 
   private void put(Outgoing message) {
     message.position = posted++;
-    message.number = 0;
-    message.destination.post();
-    memory.charge(message);
+    message.transfer = null;
+    message.destination.open++;
     lanes.add(message);
     unaccepted++;
   }
@@ -120,7 +97,7 @@ final class SendBuffer {
     if (batch != null) {
       outcomes.frames++;
       outcomes.bytes += batch.payloadBytes;
-      outcomes.resent += batch.isRetransmitted ? batch.parcels.size() : 0;
+      outcomes.resent += batch.isRetransmitted ? Parcel.envelopes(batch.parcels) : 0;
     }
     return batch;
   }
@@ -139,25 +116,19 @@ final class SendBuffer {
 
   private void onAccepted(Batch batch) {
     lanes.onAccepted(batch);
-    batch.completed.forEach(message -> message.destination.waiting.add(message));
+    batch.completed.forEach(
+        message -> message.destination.waiting.put(message.transfer.number, message));
     unaccepted -= batch.completed.size();
     waiting += batch.completed.size();
   }
 
   private void onReject(LinkAck.Reject reject) {
     Destination destination = destinations.of(reject.destination());
-    Outgoing message = destination == null ? null : destination.removeWaiting(reject.number());
+    Outgoing message = destination == null ? null : destination.waiting.remove(reject.number());
     if (message == null) {
       return; // an earlier ack has reported it
     }
-    UndeliverableReason why = reject.reason();
-    if (why instanceof NoSuchName
-        || why instanceof LeaseExpired
-        || why instanceof StaleIncarnation
-        || why instanceof ProcLost) {
-      destination.retire();
-    }
-    outcomes.returnToSender(release(message), why);
+    outcomes.returnToSender(release(message), reject.reason());
   }
 
   private void onProgress(LinkAck.Progress progress) {
@@ -165,36 +136,31 @@ final class SendBuffer {
     if (destination == null) {
       return;
     }
-    for (long left = destination.begun(progress.begun()); left > 0; left--) {
-      outcomes.begun(release(destination.waiting.remove()));
+    for (; destination.settled < progress.begun(); destination.settled++) {
+      outcomes.begun(release(destination.removeOldest()));
     }
-    if (progress.ended()) {
-      destination.retire();
-      UndeliverableReason why =
-          progress.reason().orElse(new NoSuchName(destination.target.port().owner()));
-      while (!destination.waiting.isEmpty()) {
-        outcomes.returnToSender(release(destination.waiting.remove()), why);
-      }
+    for (; destination.settled < progress.begun() + progress.dropped(); destination.settled++) {
+      outcomes.returnToSender(release(destination.removeOldest()), progress.reason().orElseThrow());
     }
   }
 
   /** Frees what a message has held while it was waiting. */
   private Outgoing release(Outgoing message) {
     waiting--;
-    message.destination.closed();
+    message.destination.open--;
     credit.release(message);
-    memory.release(message);
+
     return message;
   }
 
   /** Ends the epoch. Returns all messages in the order in which they were posted. */
   List<Outgoing> close() {
     List<Outgoing> all = new ArrayList<>();
-    destinations.forEach(destination -> all.addAll(destination.waiting));
+    destinations.forEach(destination -> all.addAll(destination.waiting.values()));
     window.messages().forEach(all::add);
     lanes.messages().forEach(all::add);
     all.sort(Comparator.comparingLong(message -> message.position));
-    all.forEach(memory::release);
+
     return all;
   }
 }

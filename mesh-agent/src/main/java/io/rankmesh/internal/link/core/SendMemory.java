@@ -1,87 +1,154 @@
 package io.rankmesh.internal.link.core;
 
-import java.util.IdentityHashMap;
-import java.util.List;
+import io.rankmesh.actor.FailureCause.Overflow;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bounds the memory that all links of a node use for messages without an outcome. Thread-safe.
+ * Bounds the messages of a node that have no outcome yet, whether they wait for an address, in a
+ * link or in a mailbox. This is the only limit at which a sender's messages are returned for
+ * overload. Thread-safe; concurrent senders may exceed a limit by a message each.
  *
- * <p>The message that reaches the limit may exceed it, so any size fits. Fragmented messages are
- * counted separately, so that small ones can queue behind them. Beyond the limit, each destination
- * can still use a small share, so that a slow one does not stop the others. An attachment that is
- * sent to several nodes counts once, and does not keep its own message from being sent to the other
- * nodes.
+ * <p>The message that reaches the limit may exceed it, so any size fits. Large messages are counted
+ * separately, so that small ones can queue behind them. Beyond the limit, each receiver can still
+ * use a small share, so that a slow one does not stop the others. The payload of a cast, and an
+ * attachment that several messages share, count once.
  */
 public final class SendMemory {
+  /** Approximate memory that an envelope needs besides its payload. */
+  public static final int ENVELOPE_BYTES = 128;
+
   private static final int SHARES = 64;
+  private static final int IDLE_ACCOUNTS = 4096;
 
   private final LinkSettings limits;
-  private final Account small = new Account();
-  private final Account large = new Account();
+  private final Pool small = new Pool();
+  private final Pool large = new Pool();
+  private final Map<Object, Account> accounts = new ConcurrentHashMap<>();
+  private volatile int sweepAt = IDLE_ACCOUNTS;
 
   public SendMemory(LinkSettings limits) {
     this.limits = limits;
   }
 
-  private static final class Account {
+  /**
+   * Counts a message until its outcome, or returns the limit that it would exceed. A repetition has
+   * no effect.
+   *
+   * @param receiver equal for the messages that share a queue
+   */
+  public Optional<Overflow> admit(Outgoing message, Object receiver) {
+    if (message.account != null) {
+      return Optional.empty();
+    }
+    Account account = accountOf(receiver);
+    if (account.messages.get() >= limits.queued()) {
+      return overflow("%d messages to the receiver are queued", limits.queued(), "queue");
+    }
+    if (!fits(message, account)) {
+      return overflow(
+          "%d bytes are queued", limits.queueBytes(), "queue-bytes or a quarter of the heap");
+    }
+    message.account = account;
+    account.add(message, 1);
+    return Optional.empty();
+  }
+
+  private static Optional<Overflow> overflow(String what, long limit, String setting) {
+    return Optional.of(
+        new Overflow(
+            what.formatted(limit)
+                + ", the limit of mesh.link.advanced."
+                + setting
+                + "; wait for the outcomes of earlier messages"));
+  }
+
+  /** The shares of many receivers of small messages must not add up to a multiple of the limit. */
+  private boolean fits(Outgoing message, Account account) {
+    boolean isLarge = isLarge(message);
+    long limit = limits.queueBytes();
+    long used = (isLarge ? large : small).bytesBesides(message.content);
+    long own = (isLarge ? account.largeBytes : account.smallBytes).get();
+    return used < limit
+        || own == 0
+        || own <= limit / SHARES && (isLarge || used - limit < limit / 2);
+  }
+
+  /** Returns the size of all messages that are counted. */
+  long bytes() {
+    return small.bytes.get() + large.bytes.get();
+  }
+
+  private boolean isLarge(Outgoing message) {
+    return message.size() > limits.frameBytes();
+  }
+
+  /** An account that is removed while it gets a message still counts that message. */
+  private Account accountOf(Object receiver) {
+    Account known = accounts.get(receiver);
+    if (known != null) {
+      return known;
+    }
+    if (accounts.size() >= sweepAt) {
+      accounts.values().removeIf(account -> account.messages.get() == 0);
+      sweepAt = 2 * accounts.size() + IDLE_ACCOUNTS;
+    }
+    return accounts.computeIfAbsent(receiver, first -> new Account());
+  }
+
+  /** The messages to one receiver. */
+  final class Account {
+    private final AtomicInteger messages = new AtomicInteger();
+    private final AtomicLong smallBytes = new AtomicLong();
+    private final AtomicLong largeBytes = new AtomicLong();
+
+    void release(Outgoing message) {
+      add(message, -1);
+    }
+
+    private void add(Outgoing message, int sign) {
+      boolean isLarge = isLarge(message);
+      messages.addAndGet(sign);
+      (isLarge ? largeBytes : smallBytes).addAndGet(sign * (message.size() + ENVELOPE_BYTES));
+      (isLarge ? large : small).add(message.content, sign);
+    }
+  }
+
+  private static final class Pool {
     private final AtomicLong bytes = new AtomicLong();
-    private final Map<byte[], Integer> attachments = new IdentityHashMap<>(); // guarded by this
+    private final Map<byte[], Integer> attachments = new ConcurrentHashMap<>(); // by identity
 
-    void add(Outgoing message, int sign) {
-      bytes.addAndGet((long) sign * message.payload().bytes().length);
-      for (byte[] attachment : message.payload().attachments()) {
-        count(attachment, sign);
+    /** Counts a payload from the admission of its first envelope to the outcome of its last. */
+    void add(Outgoing.Content content, int sign) {
+      long size = ENVELOPE_BYTES;
+      if (isFirstOrLast(content.admitted.addAndGet(sign), sign) && content.payload != null) {
+        size += content.payload.bytes().length;
+        for (byte[] attachment : content.payload.attachments()) {
+          Integer uses = attachments.merge(attachment, sign, (a, b) -> a + b == 0 ? null : a + b);
+          size += isFirstOrLast(uses == null ? 0 : uses, sign) ? attachment.length : 0;
+        }
       }
+      bytes.addAndGet(sign * size);
     }
 
-    /** Omits the attachments of a message that another link has already counted. */
-    long bytesBesides(Outgoing message) {
-      List<byte[]> own = message.payload().attachments();
-      return own.isEmpty() ? bytes.get() : bytesBesides(own);
+    private static boolean isFirstOrLast(int usesAfter, int sign) {
+      return usesAfter == (sign > 0 ? 1 : 0);
     }
 
-    private synchronized long bytesBesides(List<byte[]> own) {
-      return bytes.get()
-          - own.stream()
-              .distinct()
-              .filter(attachments::containsKey)
-              .mapToLong(array -> array.length)
-              .sum();
-    }
-
-    /** Counts the bytes of an attachment from its first use until the end of its last. */
-    private synchronized void count(byte[] attachment, int sign) {
-      Integer uses = attachments.merge(attachment, sign, (a, b) -> a + b == 0 ? null : a + b);
-      if (uses == null || uses == sign && sign > 0) {
-        bytes.addAndGet((long) sign * attachment.length);
+    /** Omits what is already counted for other receivers of the same content. */
+    long bytesBesides(Outgoing.Content content) {
+      long own = 0;
+      if (content.admitted.get() > 0) {
+        own = content.size;
+      } else if (content.payload != null) {
+        for (byte[] attachment : content.payload.attachments()) {
+          own += attachments.containsKey(attachment) ? attachment.length : 0;
+        }
       }
-    }
-  }
-
-  boolean admits(Outgoing message) {
-    boolean isLarge = message.isLarge(limits);
-    long ofDestination = isLarge ? message.destination.largeBytes : message.destination.smallBytes;
-    return (isLarge ? large : small).bytesBesides(message) < limits.queueBytes()
-        || ofDestination <= limits.queueBytes() / SHARES;
-  }
-
-  void charge(Outgoing message) {
-    add(message, 1);
-  }
-
-  void release(Outgoing message) {
-    add(message, -1);
-  }
-
-  private void add(Outgoing message, int sign) {
-    if (message.isLarge(limits)) {
-      large.add(message, sign);
-      message.destination.largeBytes += sign * message.size();
-    } else {
-      small.add(message, sign);
-      message.destination.smallBytes += sign * message.size();
+      return bytes.get() - own;
     }
   }
 }

@@ -1,13 +1,13 @@
 package io.rankmesh.internal.link.core;
 
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
-import io.rankmesh.actor.UndeliverableReason.NodeUnreachable;
-import io.rankmesh.actor.UndeliverableReason.Overflow;
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
-import io.rankmesh.actor.UndeliverableReason.TimedOut;
-import io.rankmesh.admin.LinkStats;
-import io.rankmesh.admin.LinkStats.State;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.NodeRemoved;
+import io.rankmesh.actor.FailureCause.NodeUnreachable;
+import io.rankmesh.actor.FailureCause.Overflow;
+import io.rankmesh.actor.FailureCause.ProcLost;
+import io.rankmesh.actor.FailureCause.TimedOut;
+import io.rankmesh.admin.MeshLinks.LinkStats;
+import io.rankmesh.admin.MeshLinks.LinkStats.State;
 import io.rankmesh.internal.link.core.Lease.LeaseEcho;
 import io.rankmesh.internal.link.core.LinkAck.LeaseState;
 import java.time.Duration;
@@ -26,8 +26,14 @@ import java.util.function.Predicate;
  * pauses}: the sender only waits for leases, and holds none. Not thread-safe.
  */
 public final class Sender {
-  /** How long after the last message a link that is down keeps probing. */
+  /**
+   * How long after the last message a link that is down keeps probing. The node of a lost proc does
+   * not return, so only a later message makes the link look for a successor, and only briefly.
+   */
   private static final long PROBED_FOR = TimeUnit.MINUTES.toNanos(10);
+
+  /** Time that a node gets to exit after its final ack. A probe would reset its connections. */
+  private static final long EXIT_TIME = TimeUnit.SECONDS.toNanos(2);
 
   /** Bounds the attempts to transfer a large message whose receiver loses the lease each time. */
   private static final int MAX_RESTARTS = 8;
@@ -35,7 +41,7 @@ public final class Sender {
   private final String address;
   private final long self;
   private final LinkSettings limits;
-  private final SendMemory memory;
+
   private final Outcomes outcomes = new Outcomes();
   private final LeaseEcho echo;
   private final ProbeTimer probes;
@@ -46,7 +52,7 @@ public final class Sender {
   private Optional<ProcLost> loss = Optional.empty(); // why the other node is gone or leaving
   private long epoch;
   private State state = State.IDLE;
-  private UndeliverableReason down;
+  private FailureCause down;
   private SendBuffer buffer;
   private boolean isAcknowledged; // in this epoch
   private boolean mayBeLeased; // whether a frame of this epoch may have given a lease
@@ -63,24 +69,17 @@ public final class Sender {
    *
    * @param address address of the other node
    * @param self unique id of this node
-   * @param memory shared by the senders of this node
    * @param firstEpoch positive, and greater than the epochs of earlier senders to that node
    */
-  public Sender(
-      String address,
-      long self,
-      LinkSettings limits,
-      SendMemory memory,
-      long firstEpoch,
-      long now) {
+  public Sender(String address, long self, LinkSettings limits, long firstEpoch, long now) {
     this.address = address;
     this.self = self;
     this.limits = limits;
-    this.memory = memory;
+
     this.echo = new LeaseEcho(limits.fence());
     this.probes = new ProbeTimer(limits.probeAfter());
     this.epoch = firstEpoch;
-    this.buffer = new SendBuffer(limits, memory, outcomes);
+    this.buffer = new SendBuffer(limits, outcomes);
     this.probedUntil = now;
   }
 
@@ -91,7 +90,7 @@ public final class Sender {
   public void post(Outgoing message, long now) {
     outcomes.posted++;
     if (!message.target().isForReplies()) {
-      probedUntil = now + PROBED_FOR;
+      probedUntil = now + (down instanceof ProcLost ? limits.lease() : PROBED_FOR);
       if (down != null) {
         outcomes.returnToSender(message, down);
         return;
@@ -188,7 +187,7 @@ public final class Sender {
   }
 
   /** Closes the link with certain outcomes. The node has accepted nothing of a later epoch. */
-  private void onFinalAck(LinkAck ack, UndeliverableReason why, long now) {
+  private void onFinalAck(LinkAck ack, FailureCause why, long now) {
     boolean isCurrent = ack.epoch() == epoch;
     if (peer == 0 && isCurrent && !formerPeers.contains(ack.from())) {
       peer = ack.from();
@@ -200,6 +199,7 @@ public final class Sender {
       }
       mayBeLeased &= !hasState;
       closeForGood(why, now);
+      probes.postpone(now + EXIT_TIME);
     }
     goodbyeTo = formerPeers.contains(ack.from()) ? ack.from() : 0;
   }
@@ -231,7 +231,7 @@ public final class Sender {
    * #onRemoved} then return. If no process has responded yet, they are taken to be meant for this
    * one. No lease was given in that case, so returning them is safe whoever runs at the address.
    */
-  public void onLost(long uid, ProcLost why) {
+  public void onLost(long uid, ProcLost why, long now) {
     if (peer == 0 && !formerPeers.contains(uid)) {
       peer = uid;
     }
@@ -239,6 +239,7 @@ public final class Sender {
       loss = Optional.of(why);
     } else if (uid == lastPeer && state == State.CLOSED && down instanceof NodeRemoved) {
       down = why;
+      probedUntil = now;
     }
   }
 
@@ -275,7 +276,7 @@ public final class Sender {
   }
 
   /** Returns all messages to their senders, and says goodbye, because this node is terminating. */
-  public void terminate(UndeliverableReason why, long now) {
+  public void terminate(FailureCause why, long now) {
     close(State.CLOSED, why, why, message -> false, now);
     goodbyeTo = peer;
     probedUntil = now;
@@ -284,6 +285,16 @@ public final class Sender {
   /** Returns true while {@link #tick} must be called. */
   public boolean isBusy(long now) {
     return isLeaving || awaitsAck(now);
+  }
+
+  /** Returns true if the link is busy only with probes, which need few ticks. */
+  public boolean isOnlyProbing() {
+    return !isLeaving && buffer.isEmpty();
+  }
+
+  /** Returns true if the other node was a proc that is lost, so that the link can be discarded. */
+  public boolean isToLostProc() {
+    return down instanceof ProcLost;
   }
 
   private boolean awaitsAck(long now) {
@@ -343,14 +354,17 @@ public final class Sender {
     closeForGood(new NodeRemoved(address), now);
   }
 
-  private void closeForGood(UndeliverableReason cause, long now) {
+  private void closeForGood(FailureCause cause, long now) {
     formerPeers.add(peer);
     lastPeer = peer;
     peer = 0;
     isLeaving = false;
     echo.reset();
-    UndeliverableReason why = loss.isPresent() && cause instanceof NodeRemoved ? loss.get() : cause;
+    FailureCause why = loss.isPresent() && cause instanceof NodeRemoved ? loss.get() : cause;
     loss = Optional.empty();
+    if (why instanceof ProcLost) {
+      probedUntil = now;
+    }
     close(State.CLOSED, why, why, m -> m.target().isForReplies() && !m.isAccepted(), now);
   }
 
@@ -358,7 +372,7 @@ public final class Sender {
    * Closes the link until the other node responds. Its messages are returned to their senders, and
    * new ones are refused.
    */
-  private void closeForNow(UndeliverableReason why, long now) {
+  private void closeForNow(FailureCause why, long now) {
     if (state == State.CLOSED) {
       close(State.CLOSED, down, down, message -> false, now);
     } else {
@@ -367,11 +381,7 @@ public final class Sender {
   }
 
   private void close(
-      State next,
-      UndeliverableReason fromNowOn,
-      UndeliverableReason why,
-      Predicate<Outgoing> isKept,
-      long now) {
+      State next, FailureCause fromNowOn, FailureCause why, Predicate<Outgoing> isKept, long now) {
     List<Outgoing> all = buffer.close();
     if (!mayBeLeased) {
       all.forEach(Outgoing::onUnleased);
@@ -391,8 +401,7 @@ public final class Sender {
 
   /**
    * Retransmits all messages in a new epoch after the receiver has sealed the current one. None of
-   * them has begun or will begin in the old epoch. The exception is a message for several
-   * recipients, which may have partially begun.
+   * them has begun or will begin in the old epoch.
    */
   private void retransmitAll(long now) {
     List<Outgoing> all = buffer.close();
@@ -411,7 +420,7 @@ public final class Sender {
 
   private void reopen(long now) {
     epoch++;
-    buffer = new SendBuffer(limits, memory, outcomes);
+    buffer = new SendBuffer(limits, outcomes);
     isAcknowledged = false;
     mayBeLeased = false;
     probes.restart(now);

@@ -3,6 +3,7 @@ package io.rankmesh.internal.link.core;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.WorldId;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -16,12 +17,6 @@ import java.util.Optional;
 public record Target(PortId port, long incarnation, String lane, Optional<ChannelId> channel) {
   /** Any incarnation of the proc. */
   public static final long ANY_INCARNATION = -1;
-
-  /**
-   * A port of the node itself, which receives messages for many recipients. Its queue limit is that
-   * of the whole link.
-   */
-  public static final long OF_NODE = 0;
 
   /**
    * A port for replies, of whichever process runs at the address. Its messages need no lease, so
@@ -51,11 +46,12 @@ public record Target(PortId port, long incarnation, String lane, Optional<Channe
     return world + "." + actor;
   }
 
-  boolean isOfNode() {
-    return incarnation == OF_NODE || isForReplies();
+  /** Returns what the messages to one receiver have in common, whatever its incarnation. */
+  public Object receiver() {
+    return channel.isEmpty() ? port : List.of(port, channel.get());
   }
 
-  boolean isForReplies() {
+  public boolean isForReplies() {
     return incarnation == FOR_REPLIES;
   }
 }

@@ -21,6 +21,8 @@
  * <p>Messages keep their order within a <b>lane</b>. The lanes of a link take turns, like the
  * streams of HTTP/2, so a large message delays only its own lane.
  *
+ * <p>The envelopes of a cast to one node share a head and a payload. Each has its own outcome.
+ *
  * <p>Five rules make each outcome final:
  *
  * <ul>

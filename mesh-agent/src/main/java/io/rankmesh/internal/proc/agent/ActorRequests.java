@@ -13,15 +13,14 @@ import io.rankmesh.internal.proc.core.ActorLedger.Origin;
 import io.rankmesh.internal.proc.core.SupervisionEvents;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.StartRefusedException;
-import io.rankmesh.protocol.proc.GspawnResult;
+import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
-import io.rankmesh.protocol.proc.MeshAgentMessage.KeepAlive;
+import io.rankmesh.protocol.proc.MeshAgentMessage.GspawnResult;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.proc.ResourceMessage.CreateOrUpdate;
-import io.rankmesh.protocol.proc.ResourceName;
-import io.rankmesh.protocol.proc.ResourceState;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceState;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Slice;
 import java.time.Instant;
@@ -34,7 +33,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * ID or as a resource. Both have the same effect, except that the name of a resource is never
  * reused.
  */
-record ActorRequests(
+public record ActorRequests(
     ProcSetup setup,
     Configuration configuration,
     ActorLedger ledger,
@@ -44,7 +43,7 @@ record ActorRequests(
     PayloadCodec codec) {
 
   /** Starts an actor, and replies when the actor has started or has failed to start. */
-  void onGspawn(Gspawn spawn) {
+  public void onGspawn(Gspawn spawn) {
     Instant startedAt = setup.now();
     boolean isStopping = ledger.isStopping();
     start(spawn)
@@ -73,7 +72,7 @@ record ActorRequests(
   }
 
   /** Starts an actor without a registered type. Only code in this JVM can request this. */
-  <M> void onSpawnLocally(SpawnLocally<M> spawn) {
+  public <M> void onSpawnLocally(SpawnLocally<M> spawn) {
     Origin origin = new Origin("started in its JVM", Optional.empty(), configuration.rank(), false);
     actors
         .start(
@@ -91,28 +90,34 @@ record ActorRequests(
             });
   }
 
-  void onKeepAlive(KeepAlive keep) {
-    Optional.of(keep.actorName())
-        .filter(ActorId::isActorName)
-        .map(name -> setup.proc().actor(name, 0))
-        .filter(actor -> ledger.isRunning(actor, keep.spawnId()))
-        .ifPresent(actor -> leases.renew(actor, keep.expiresAfter(), setup.awakeTime()));
+  public void onCreateOrUpdate(CreateOrUpdate create) {
+    create.replyTo().tell(create(create));
   }
 
-  /** Handles all resource messages except StopAll, which concerns the whole proc. */
-  void onResource(ResourceMessage message) {
-    if (message instanceof CreateOrUpdate create) {
-      create.replyTo().tell(create(create));
-    } else if (message instanceof ResourceMessage.Stop stop) {
-      stop(actor(stop.name()), stop.reason());
-    } else if (message instanceof ResourceMessage.GetRankStatus get) {
-      get.replyTo().tell(ledger.rankStatus(get.name()));
-    } else if (message instanceof ResourceMessage.GetState get) {
-      get.replyTo().tell(ledger.state(get.name(), setup.now()));
-    } else if (message instanceof ResourceMessage.KeepaliveGetState keep) {
-      leases.lease(actor(keep.name()), keep.expiresAfter(), setup.awakeTime());
-      keep.replyTo().tell(ledger.state(keep.name(), setup.now()));
+  /** Stops an actor without waiting for it. A failed one counts as stopped afterwards. */
+  public void onStop(ResourceMessage.Stop stop) {
+    ActorId actor = actor(stop.name());
+    if (ledger.isRunning(actor, Optional.empty())) {
+      actors.stop(actor, stop.reason());
+    } else {
+      ledger.stop(actor, stop.reason(), setup.now());
     }
+  }
+
+  public void onGetRankStatus(ResourceMessage.GetRankStatus get) {
+    get.replyTo().tell(ledger.rankStatus(get.name()));
+  }
+
+  public void onGetState(ResourceMessage.GetState get) {
+    get.replyTo().tell(ledger.state(get.name(), setup.now()));
+  }
+
+  public void onKeepaliveGetState(ResourceMessage.KeepaliveGetState keep) {
+    ActorId actor = actor(keep.name());
+    if (ledger.isRunning(actor, keep.spawnId())) {
+      leases.lease(actor, keep.expiresAfter(), setup.awakeTime());
+    }
+    onGetState(new ResourceMessage.GetState(keep.name(), keep.replyTo()));
   }
 
   /** Creates a resource unless its name is in use, and returns the state afterwards. */
@@ -151,15 +156,6 @@ record ActorRequests(
 
   private ResourceState refused(ResourceName name, String why) {
     return new ResourceState(name, new Status.Failed(why), Optional.empty(), setup.now());
-  }
-
-  /** Stops an actor without waiting for it. A failed one counts as stopped afterwards. */
-  private void stop(ActorId actor, String reason) {
-    if (ledger.isRunning(actor, Optional.empty())) {
-      actors.stop(actor, reason);
-    } else {
-      ledger.stop(actor, reason, setup.now());
-    }
   }
 
   /** Starts an actor of a type that this proc knows. */

@@ -2,27 +2,27 @@ package io.rankmesh.internal.proc.agent;
 
 import akka.actor.typed.ActorRef;
 import io.rankmesh.internal.proc.ProcMode;
-import io.rankmesh.protocol.Refusal;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent;
-import io.rankmesh.protocol.proc.ConfigureReply;
+import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Configure;
+import io.rankmesh.protocol.proc.MeshAgentMessage.ConfigureReply;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Rank;
 import java.util.Optional;
 
 /** The configuration of a proc's agent. A proc can be configured only once. */
-final class Configuration {
+public final class Configuration {
   private final ProcId proc;
   private final ProcMode mode;
   private Optional<Configure> configure = Optional.empty();
 
-  Configuration(ProcId proc, ProcMode mode) {
+  public Configuration(ProcId proc, ProcMode mode) {
     this.proc = proc;
     this.mode = mode;
   }
 
   /** Configures the proc, or returns the reason for the refusal. */
-  Optional<Refusal> accept(Configure message) {
+  public Optional<Refusal> accept(Configure message) {
     if (mode == ProcMode.JOINING) {
       return Optional.of(
           refusal("it was started with its proc and can't be configured", "spawn actors on it"));
@@ -36,7 +36,7 @@ final class Configuration {
   }
 
   /** Returns the reply to a Status request. */
-  ConfigureReply status() {
+  public ConfigureReply status() {
     if (configure.isPresent()) {
       return new ConfigureReply.Configured(configure.get().rank());
     }
@@ -52,7 +52,7 @@ final class Configuration {
   }
 
   /** Returns the configured rank, or the rank of the proc if none is configured. */
-  Rank rank() {
+  public Rank rank() {
     return configure.map(Configure::rank).orElse(proc.rank());
   }
 

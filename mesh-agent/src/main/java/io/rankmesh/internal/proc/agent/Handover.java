@@ -2,20 +2,18 @@ package io.rankmesh.internal.proc.agent;
 
 import akka.Done;
 import akka.actor.typed.javadsl.ActorContext;
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
+import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.proc.Command;
-import io.rankmesh.internal.proc.Command.Resume;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
 import io.rankmesh.internal.proc.messaging.ProcMessaging;
+import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.proc.ProcMessage.HandOver;
-import io.rankmesh.protocol.time.Timers;
-import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +24,7 @@ import java.util.concurrent.CompletionStage;
  * closes the inboxes, and stops each actor when that has finished its mailbox and replied to its
  * asks. After half of the grace period it stops the others, which leaves them time to clean up.
  */
-final class Handover {
+public final class Handover {
   /** Interval of the checks for outstanding replies and messages. */
   static final Duration POLL = Duration.ofMillis(20);
 
@@ -38,7 +36,7 @@ final class Handover {
   private Optional<ProcLost> reason = Optional.empty(); // present if the stop is planned
   private boolean isWaiting;
 
-  Handover(
+  public Handover(
       ActorContext<Command> context,
       Timers<Command> timers,
       ProcSetup setup,
@@ -59,43 +57,45 @@ final class Handover {
     isWaiting = true;
     messaging.closeInboxes(why);
     for (GuardedActor actor : actors.running()) {
-      Resume finished = new Resume(() -> stopWhenReplied(actor));
+      Command finished = new Command.HandedOver(actor.id(), actor.ref());
       actor.ref().tell(Delivery.marker(() -> context.getSelf().tell(finished)));
     }
-    timers.startSingleTimer(new Resume(this::stopActors), request.gracePeriod().dividedBy(2));
+    timers.startSingleTimer(new Command.HandoverTimeout(), request.gracePeriod().dividedBy(2));
   }
 
-  private void stopWhenReplied(GuardedActor actor) {
-    if (isWaiting && Casts.get(context.getSystem()).awaitsReply(actor.id())) {
-      timers.startSingleTimer(new Resume(() -> stopWhenReplied(actor)), POLL);
+  /** Stops the actor when it has replied to its asks. */
+  public void onHandedOver(Command.HandedOver done) {
+    if (isWaiting && messaging.owesReply(done.actor())) {
+      timers.startSingleTimer(done, POLL);
     } else {
-      context.stop(actor.ref());
+      context.stop(done.ref());
     }
   }
 
   /** Stops all actors after their current message, whether or not the stop is planned. */
-  void stopActors() {
+  public void stopActors() {
     isWaiting = false;
     actors.running().forEach(actor -> context.stop(actor.ref()));
   }
 
   /** Returns true while the proc should stay for messages that wait for their destinations. */
   boolean isSending() {
-    return isWaiting && messaging.router().isBuffering();
+    return isWaiting && messaging.addresses().isBuffering();
   }
 
   /**
    * Returns the messages of the actors that have not stopped. Completes when the proc may exit: if
-   * it has its node to itself, that is when the other nodes know the outcomes of their messages.
+   * it is the last proc of its JVM, that is when the other nodes know the outcomes of their
+   * messages.
    */
   CompletionStage<?> end() {
     if (reason.isEmpty()) {
       return CompletableFuture.completedFuture(Done.getInstance());
     }
     actors.running().forEach(actor -> messaging.closeAll(actor.id(), Optional.empty()));
-    if (!context.getSelf().path().name().equals(ProcAddress.SOLE_AGENT)) {
+    if (!context.getSelf().path().name().startsWith(ProcAddress.JVM_AGENT)) {
       return CompletableFuture.completedFuture(Done.getInstance());
     }
-    return Links.get(context.getSystem()).close(reason.get());
+    return Links.get(context.getSystem()).closeAfterLast(setup.proc(), reason.get());
   }
 }

@@ -10,13 +10,13 @@ import io.rankmesh.internal.proc.EpochGuard;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
-import io.rankmesh.protocol.Ack;
-import io.rankmesh.protocol.host.ProcStarts;
+import io.rankmesh.internal.time.Timers;
+import io.rankmesh.protocol.ProtocolMessage.Ack;
+import io.rankmesh.protocol.host.HostMessage.ProcStarts;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.proc.ProcStopResult;
+import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.system.HostReport;
-import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
  * Stops a proc. Actors that do not stop in time are interrupted. Shortly afterwards the proc
  * terminates, even if actors are still running.
  */
-record ProcStop(
+public record ProcStop(
     ActorContext<Command> context,
     Timers<Command> timers,
     ProcSetup setup,
@@ -43,7 +43,7 @@ record ProcStop(
   /** Maximum time to wait for an acknowledgement from the control plane. */
   private static final Duration ACK_TIMEOUT = Duration.ofSeconds(2);
 
-  Behavior<Command> onStop(ProcMessage.Stop stop) {
+  public Behavior<Command> onStop(ProcMessage.Stop stop) {
     Optional<String> refusal = refusal(stop);
     if (refusal.isPresent()) {
       context.getLog().warn("{}: Stop is ignored: {}", setup.proc(), refusal.get());
@@ -65,11 +65,17 @@ record ProcStop(
         : Optional.empty();
   }
 
-  Behavior<Command> onStopAll(ResourceMessage.StopAll stop) {
+  public Behavior<Command> onStopAll(ResourceMessage.StopAll stop) {
     return begin(stop.timeout().orElse(setup.settings().stopActorTimeout()), stop.reason());
   }
 
-  Behavior<Command> onHandOver(ProcMessage.HandOver request) {
+  public Behavior<Command> onJvmExits() {
+    return ledger.isStopping()
+        ? Behaviors.same()
+        : begin(setup.settings().stopActorTimeout(), "another proc of its JVM has terminated");
+  }
+
+  public Behavior<Command> onHandOver(ProcMessage.HandOver request) {
     if (!ledger.isStopping()) {
       handover.begin(request);
       markStopping(request.gracePeriod(), request.reason());
@@ -90,22 +96,22 @@ record ProcStop(
   private void markStopping(Duration stopTimeout, String reason) {
     context.getLog().debug("{}: stopping: {}", setup.proc(), reason);
     ledger.stopAll(reason, setup.now());
-    timers.startSingleTimer(new Command.Resume(() -> onTimeout(stopTimeout)), stopTimeout);
+    timers.startSingleTimer(new Command.ProcStopTimeout(stopTimeout), stopTimeout);
   }
 
   /** Interrupts the actors that are still running. */
-  private void onTimeout(Duration stopTimeout) {
-    actors.abortAll(stopTimeout);
+  public void onTimeout(Command.ProcStopTimeout timeout) {
+    actors.abortAll(timeout.after());
     timers.startSingleTimer(new Command.ProcAbortTimeout(), setup.settings().abortGrace());
   }
 
-  Behavior<Command> kill() {
+  public Behavior<Command> kill() {
     actors.interruptAll();
     actors.abandon();
     return Behaviors.stopped();
   }
 
-  Behavior<Command> terminateIfStopped() {
+  public Behavior<Command> terminateIfStopped() {
     if (!ledger.isStopped()) {
       return Behaviors.same();
     }
@@ -120,7 +126,7 @@ record ProcStop(
    * Terminates the proc. Actors that are still running die with the process, or stop when they next
    * yield. The exit code is then 1.
    */
-  Behavior<Command> end(int exitCode) {
+  public Behavior<Command> end(int exitCode) {
     if (ledger.aborted().isEmpty()) {
       actors.abortAll(Duration.ZERO);
     }

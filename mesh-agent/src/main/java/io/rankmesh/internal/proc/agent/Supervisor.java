@@ -8,16 +8,15 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.proc.Command;
-import io.rankmesh.internal.proc.Command.Resume;
 import io.rankmesh.internal.proc.ProcMode;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.SupervisionEvents;
-import io.rankmesh.protocol.Ack;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent;
-import io.rankmesh.protocol.system.ProcSupervisionState;
+import io.rankmesh.internal.time.Timers;
+import io.rankmesh.protocol.ProtocolMessage.Ack;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.time.Timers;
-import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.protocol.system.SystemMessage.ProcSupervisionState;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +27,7 @@ import java.util.Optional;
  * This report is delayed briefly, so that a burst of failures needs only one message, and is resent
  * until it is acknowledged.
  */
-final class Supervisor {
+public final class Supervisor {
   /** Maximum number of failures in one report, so that the report fits into one message. */
   private static final int MAX_REPORTED = 50;
 
@@ -39,7 +38,7 @@ final class Supervisor {
   private final Timers<Command> timers;
   private final ProcSetup setup;
   private final SupervisionEvents events;
-  private final Resume report = new Resume(this::report);
+  private final Command report = new Command.ReportDue();
   private final List<ActorSupervisionEvent> failures = new ArrayList<>(); // oldest first
   private int acknowledged; // number of failures that the control plane has received
   private int inFlight;
@@ -47,7 +46,7 @@ final class Supervisor {
   private boolean isStopping;
   private Optional<ActorRef<Ack>> ackReceiver = Optional.empty();
 
-  Supervisor(
+  public Supervisor(
       ActorContext<Command> context,
       Timers<Command> timers,
       ProcSetup setup,
@@ -62,7 +61,7 @@ final class Supervisor {
    * Records and reports an event. Returns false if the configuration neither records events nor
    * names a supervisor. The proc can't continue then.
    */
-  boolean on(ActorSupervisionEvent event, Configuration configuration) {
+  public boolean on(ActorSupervisionEvent event, Configuration configuration) {
     if (configuration.records()) {
       events.record(event);
     }
@@ -97,7 +96,7 @@ final class Supervisor {
     isStopping = true;
   }
 
-  boolean hasJoined() {
+  public boolean hasJoined() {
     return joins > 0;
   }
 
@@ -105,7 +104,7 @@ final class Supervisor {
    * Starts reporting to a control plane. After a takeover, the new control plane receives all kept
    * failures again.
    */
-  void joined() {
+  public void joined() {
     joins++;
     timers.cancel(report);
     ackReceiver.ifPresent(context::stop);
@@ -117,7 +116,8 @@ final class Supervisor {
     }
   }
 
-  private void report() {
+  /** Sends the next failures, or those that have not been acknowledged. */
+  public void report() {
     if (inFlight == 0) {
       inFlight = Math.min(failures.size() - acknowledged, MAX_REPORTED);
     }
@@ -127,12 +127,9 @@ final class Supervisor {
 
   /**
    * Continues with the next failures. Acknowledgements from an earlier control plane are ignored.
-   *
-   * @param joinsThen number of times the proc had joined when it sent the report, which identifies
-   *     the control plane
    */
-  private void onAcknowledged(int joinsThen) {
-    if (joinsThen != joins) {
+  public void onAcknowledged(Command.ReportAcknowledged ack) {
+    if (ack.joins() != joins) {
       return;
     }
     acknowledged += inFlight;
@@ -151,8 +148,7 @@ final class Supervisor {
   private ActorRef<Ack> ackReceiver() {
     if (ackReceiver.isEmpty()) {
       ActorRef<Command> agent = context.getSelf();
-      int joinsNow = joins;
-      Resume acknowledged = new Resume(() -> onAcknowledged(joinsNow));
+      Command acknowledged = new Command.ReportAcknowledged(joins);
       Behavior<Ack> behavior =
           Behaviors.receiveMessage(
               ack -> {

@@ -7,14 +7,14 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.EpochGuard;
 import io.rankmesh.internal.proc.ProcSetup;
-import io.rankmesh.protocol.Ack;
+import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.system.JoinReply;
-import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.protocol.system.SystemMessage.JoinReply;
+import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
 import java.time.Duration;
 
 /**
@@ -24,7 +24,7 @@ import java.time.Duration;
  *
  * <p>Replies from a control plane that has been replaced are ignored, including refusals.
  */
-final class SystemJoin {
+public final class SystemJoin {
   private final ActorContext<Object> context;
   private final Timers<Object> timers;
   private final ProcSetup setup;
@@ -70,7 +70,7 @@ final class SystemJoin {
    * @param agent the proc's agent, as others address it
    * @param parent receives the reply
    */
-  static Behavior<Object> create(
+  public static Behavior<Object> create(
       ProcSetup setup, Epoch atLeast, ActorRef<ProcMessage> agent, ActorRef<Command> parent) {
     return Behaviors.setup(
         context -> {

@@ -1,5 +1,5 @@
 /**
- * ProcAgent and its handlers: joining the control plane, requests to spawn and stop actors, failure
+ * The handlers of ProcAgent: joining the control plane, requests to spawn and stop actors, failure
  * reports, and the stop of the proc.
  */
 package io.rankmesh.internal.proc.agent;

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.proc.core;
 
-import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
+import io.rankmesh.actor.FailureCause.LeaseExpired;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,13 +40,6 @@ public final class ActorLeases {
   /** Sets the lease of a running actor, which expires unless it is renewed. */
   public synchronized void lease(ActorId actor, Duration length, Instant awakeTime) {
     running.replace(actor, Optional.of(new Lease(length, awakeTime)));
-  }
-
-  /** Renews a lease. Has no effect if the actor has none. */
-  public synchronized void renew(ActorId actor, Duration length, Instant awakeTime) {
-    if (running.getOrDefault(actor, Optional.empty()).isPresent()) {
-      lease(actor, length, awakeTime);
-    }
   }
 
   /** Ends the lease of an actor that is stopping or has terminated. */

@@ -1,17 +1,17 @@
 package io.rankmesh.internal.proc.core;
 
 import io.rankmesh.actor.Status;
-import io.rankmesh.admin.ActorInfo;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
-import io.rankmesh.protocol.proc.RankStatus;
-import io.rankmesh.protocol.proc.ResourceName;
-import io.rankmesh.protocol.proc.ResourceState;
-import io.rankmesh.protocol.proc.ResourceState.ActorState;
+import io.rankmesh.admin.Inspection.ActorInfo;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
+import io.rankmesh.protocol.proc.ResourceMessage.RankStatus;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceState;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceState.ActorState;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Rank;
-import io.rankmesh.topology.ValueOverlay;
+import io.rankmesh.topology.ValueMesh.ValueOverlay;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
@@ -307,11 +307,8 @@ public final class ActorLedger {
   }
 
   private Status failed(Entry entry) {
-    return new Status.Failed(
-        entry.hasBegun
-            ? "because of supervision events: "
-                + eventsOf(entry).stream().map(event -> event.cause().toString()).toList()
-            : entry.failure.orElseThrow());
+    List<Cause> causes = eventsOf(entry).stream().map(ActorSupervisionEvent::cause).toList();
+    return new Status.Failed(entry.failure.orElse("because of supervision events: " + causes));
   }
 
   /** Returns the events of an actor, without those of an earlier actor with the same name. */

@@ -1,11 +1,11 @@
 package io.rankmesh.internal.proc.core;
 
 import io.rankmesh.actor.Status;
-import io.rankmesh.admin.ActorChildren;
-import io.rankmesh.admin.ActorInfo;
-import io.rankmesh.admin.ProcSnapshot;
-import io.rankmesh.protocol.proc.IntrospectReply;
-import io.rankmesh.protocol.proc.IntrospectReply.ProcNode;
+import io.rankmesh.admin.Inspection.ActorChildren;
+import io.rankmesh.admin.Inspection.ActorInfo;
+import io.rankmesh.admin.Inspection.ProcSnapshot;
+import io.rankmesh.protocol.proc.IntrospectMessage.IntrospectReply;
+import io.rankmesh.protocol.proc.IntrospectMessage.IntrospectReply.ProcNode;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;

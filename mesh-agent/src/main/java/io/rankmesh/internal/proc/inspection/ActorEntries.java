@@ -1,10 +1,10 @@
 package io.rankmesh.internal.proc.inspection;
 
-import io.rankmesh.actor.PeerProgress;
-import io.rankmesh.actor.PeerWait;
-import io.rankmesh.admin.Activity;
-import io.rankmesh.admin.Activity.State;
-import io.rankmesh.admin.RankActivity;
+import io.rankmesh.actor.ActorRuntime.PeerProgress;
+import io.rankmesh.actor.ActorRuntime.PeerWait;
+import io.rankmesh.admin.WorldStacks.Activity;
+import io.rankmesh.admin.WorldStacks.Activity.State;
+import io.rankmesh.admin.WorldStacks.RankActivity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

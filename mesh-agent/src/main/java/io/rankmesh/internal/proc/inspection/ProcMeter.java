@@ -3,14 +3,20 @@ package io.rankmesh.internal.proc.inspection;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
-import io.rankmesh.admin.Measure;
+import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.admin.WorldUsage.Usage;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
-import io.rankmesh.protocol.proc.ProcUsage;
+import io.rankmesh.internal.proc.lifecycle.LocalProcs;
+import io.rankmesh.protocol.proc.IntrospectMessage.ProcUsage;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.WorldId;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 
 /** Measures what the host of a JVM proc cannot see from outside. Thread-safe. */
 public final class ProcMeter implements Extension {
@@ -18,8 +24,13 @@ public final class ProcMeter implements Extension {
 
   private final JvmMeter jvm;
   private final WaitMeter waits = new WaitMeter();
+  private final ActorSystem<?> system;
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(LocalSampler::newThread);
+  private LocalSampler shared; // from the first sample of several procs on
 
   private ProcMeter(ActorSystem<?> system) {
+    this.system = system;
     this.jvm = new JvmMeter(system);
   }
 
@@ -35,14 +46,28 @@ public final class ProcMeter implements Extension {
   }
 
   private synchronized CompletableFuture<ProcUsage> sample(LocalProc proc) {
+    List<ProcId> procs = LocalProcs.get(system).all().stream().map(LocalProc::id).toList();
+    if (procs.size() > 1) {
+      return CompletableFuture.completedFuture(procs)
+          .thenComposeAsync(this::sampleShared, thread)
+          .thenApply(worlds -> worlds.get(proc.id().world()))
+          .thenApply(all -> new ProcUsage(all.get(0).values(), all.subList(1, all.size())));
+    }
     Map<Measure, Double> values = new EnumMap<>(jvm.sample());
     return waits
         .sample(List.of(proc))
         .thenApply(
             fractions -> {
               fractions.values().forEach(fraction -> values.put(Measure.WAIT, fraction));
-              return new ProcUsage(values);
+              return new ProcUsage(values, List.of());
             });
+  }
+
+  private CompletableFuture<Map<WorldId, List<Usage>>> sampleShared(List<ProcId> procs) {
+    if (shared == null) {
+      shared = new LocalSampler(system, thread);
+    }
+    return shared.sample(procs);
   }
 
   private static final class Id extends ExtensionId<ProcMeter> {

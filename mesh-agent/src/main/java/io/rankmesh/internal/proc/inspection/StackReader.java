@@ -3,14 +3,14 @@ package io.rankmesh.internal.proc.inspection;
 import akka.actor.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
-import io.rankmesh.actor.PeerProgress;
-import io.rankmesh.admin.Activity;
-import io.rankmesh.admin.Activity.State;
-import io.rankmesh.admin.ActorProgress;
-import io.rankmesh.admin.AskProgress;
-import io.rankmesh.admin.RankActivity;
+import io.rankmesh.actor.ActorRuntime.PeerProgress;
 import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.internal.cast.Casts;
+import io.rankmesh.admin.WorldStacks.Activity;
+import io.rankmesh.admin.WorldStacks.Activity.State;
+import io.rankmesh.admin.WorldStacks.ActorProgress;
+import io.rankmesh.admin.WorldStacks.AskProgress;
+import io.rankmesh.admin.WorldStacks.RankActivity;
+import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.proc.lifecycle.ActorCells;
 import io.rankmesh.internal.proc.lifecycle.ActorGuard;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
@@ -20,7 +20,7 @@ import io.rankmesh.internal.proc.lifecycle.BlockingTasks;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.internal.proc.lifecycle.UserCode;
-import io.rankmesh.stacks.StackAnalysis;
+import io.rankmesh.internal.stacks.StackAnalysis;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -52,8 +52,8 @@ public final class StackReader {
   /** Main class of the mesh's own programs. */
   private static final String MAIN = "io.rankmesh.cli.Main";
 
-  /** The messages and asks of this package are internal, so only its tasks are shown. */
-  private static final String COMPUTE = "io.rankmesh.compute";
+  /** The messages and asks of these packages are internal, so only its tasks are shown. */
+  private static final String COMPUTE = "io.rankmesh.internal.compute.";
 
   private final WorldId world;
   private final Set<String> computeActors = new HashSet<>();
@@ -92,7 +92,7 @@ public final class StackReader {
       for (GuardedActor actor : running) {
         if (proc.id().world().equals(world)) {
           classes.add(actor.messages());
-          if (actor.messages().getPackageName().equals(COMPUTE)) {
+          if (actor.messages().getPackageName().startsWith(COMPUTE)) {
             computeActors.add(actor.id().name());
           }
         } else {
@@ -113,7 +113,7 @@ public final class StackReader {
     LocalProcs.get(system).blockingTasks().running().forEach(this::observe);
     this.now = System.nanoTime();
     this.asks =
-        Casts.get(system).asks(world).stream()
+        Router.get(system).requests().progress(world).stream()
             .filter(request -> !computeActors.contains(request.actor()))
             .filter(
                 request ->

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.proc.inspection;
 
-import io.rankmesh.admin.Activity.State;
+import io.rankmesh.admin.WorldStacks.Activity.State;
 import io.rankmesh.internal.proc.lifecycle.ActorThread.Observation;
 import io.rankmesh.internal.proc.lifecycle.UserCode;
 import io.rankmesh.topology.ActorId;

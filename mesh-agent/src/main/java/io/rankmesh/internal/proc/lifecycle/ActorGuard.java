@@ -7,12 +7,14 @@ import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.admin.ActorChildren;
+import io.rankmesh.admin.Inspection.ActorChildren;
 import io.rankmesh.internal.link.Delivery;
+import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.topology.ActorId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -30,11 +32,20 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   private final BooleanSupplier mayRun;
   private volatile Optional<akka.actor.ActorContext> started = Optional.empty();
   private Delivery handed; // accessed only by the thread that runs the actor
+  private OptionalLong skippedAt = OptionalLong.empty();
 
   public ActorGuard(ActorId actor, BooleanSupplier mayRun) {
     super(Object.class);
     this.thread = new ActorThread(actor);
     this.mayRun = mayRun;
+  }
+
+  /**
+   * Returns whether a message was left to its link since this time, which will send it again or
+   * return it. Call it on the actor's thread.
+   */
+  boolean hasSkippedSince(long awakeNanos) {
+    return skippedAt.isPresent() && skippedAt.getAsLong() - awakeNanos >= 0;
   }
 
   /** Returns the record of the thread that runs the actor's handlers. */
@@ -52,7 +63,7 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   public Behavior<M> aroundReceive(
       TypedActorContext<Object> context, Object message, ReceiveTarget<M> target) {
     if (!mayRun.getAsBoolean()) {
-      // As for a stopped actor, so that a delivery is returned to its sender.
+      // As for a stopped actor. A delivery is returned when its port closes.
       context.asJava().getSystem().deadLetters().tell(message);
       return Behaviors.same();
     }
@@ -60,6 +71,9 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
       return receive(context, message, target);
     }
     if (!delivery.begin()) {
+      if (!Delivery.isMarker(delivery)) {
+        skippedAt = OptionalLong.of(AwakeClock.nanos());
+      }
       return Behaviors.same();
     }
     handed = delivery;

@@ -8,12 +8,12 @@ import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.ActorRuntime;
+import io.rankmesh.actor.FailureCause.LeaseExpired;
 import io.rankmesh.actor.Ports;
-import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
-import io.rankmesh.admin.ActorChildren;
+import io.rankmesh.admin.Inspection.ActorChildren;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.proc.Command;
-import io.rankmesh.internal.proc.Command.Resume;
+import io.rankmesh.internal.proc.Command.StopRequest;
 import io.rankmesh.internal.proc.ProcMode;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLeases;
@@ -22,12 +22,13 @@ import io.rankmesh.internal.proc.core.ActorLedger.Origin;
 import io.rankmesh.internal.proc.messaging.ActorPorts;
 import io.rankmesh.internal.proc.messaging.MemberChannels;
 import io.rankmesh.internal.proc.messaging.ProcMessaging;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
+import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
-import io.rankmesh.protocol.proc.StopActorResult;
+import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.system.SystemMessage.ReportCheckpoint;
-import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,6 +52,9 @@ import org.slf4j.LoggerFactory;
  * slow or throw. An actor that does not stop in time is interrupted.
  */
 public final class ActorLifecycle {
+  /** The assumed upper bound of the time between the arrival of a request and its handling. */
+  private static final Duration IN_AGENTS_MAILBOX = Duration.ofSeconds(1);
+
   private static final String ORPHANED = "orphaned, because its owner has not renewed its lease";
 
   private static final String LOGBACK = "ch.qos.logback.classic.LoggerContext";
@@ -112,9 +116,6 @@ public final class ActorLifecycle {
     }
   }
 
-  /** A request to stop an actor; the number distinguishes equal requests. */
-  private record StopRequest(long number, StopActor stop) {}
-
   public ActorLifecycle(
       ActorContext<Command> context,
       Timers<Command> timers,
@@ -137,7 +138,7 @@ public final class ActorLifecycle {
     if (!orphanTimeout.isZero()) {
       boolean isTiny = orphanTimeout.compareTo(Duration.ofMillis(2)) < 0;
       timers.startTimerWithFixedDelay(
-          new Resume(this::stopOrphans), isTiny ? orphanTimeout : orphanTimeout.dividedBy(2));
+          new Command.SelfCheck(), isTiny ? orphanTimeout : orphanTimeout.dividedBy(2));
     }
   }
 
@@ -163,22 +164,22 @@ public final class ActorLifecycle {
     GuardedRuntime runtime =
         new GuardedRuntime(actor, mayRun, this::sendCheckpoint, context.getSystem());
     CompletableFuture<ActorRef<Object>> begun = new CompletableFuture<>();
-    Runnable whenBegun = () -> onBegan(actor, begun);
+
     AtomicReference<Optional<String>> refusal = new AtomicReference<>(Optional.empty());
     MemberChannels channels = messaging.channels().onSpawned(actor, origin.spawnId());
     Ports ports = new ActorPorts(actor, messaging, guard::delivery, Optional.of(channels));
     Supplier<Behavior<M>> factory = () -> create(() -> behavior.apply(ports, runtime), refusal);
     ActorRef<Object> ref =
         context.spawn(
-            Behaviors.intercept(() -> guard, begin(actor, messages, factory, whenBegun)),
+            Behaviors.intercept(() -> guard, begin(actor, messages, factory)),
             name,
             DispatcherSelector.fromConfig(setup.settings().actorDispatcher()));
     context.watch(ref);
     Child child =
         new Child(ref, guard, runtime, messages, channels, begun, refusal, new ArrayList<>());
     children.put(actor, child);
-    Resume onTimeout = new Resume(() -> onStartTimeout(actor, child));
-    timers.startSingleTimer(actor, onTimeout, setup.settings().startActorTimeout());
+    timers.startSingleTimer(
+        actor, new Command.StartTimeout(actor), setup.settings().startActorTimeout());
     return begun;
   }
 
@@ -204,8 +205,7 @@ public final class ActorLifecycle {
     }
   }
 
-  private <M> Behavior<M> begin(
-      ActorId actor, Class<M> messages, Supplier<Behavior<M>> behavior, Runnable whenBegun) {
+  private <M> Behavior<M> begin(ActorId actor, Class<M> messages, Supplier<Behavior<M>> behavior) {
     ActorRef<Command> agent = context.getSelf();
     return Behaviors.setup(
         child -> {
@@ -213,23 +213,27 @@ public final class ActorLifecycle {
           Behavior<M> created = behavior.get();
           Behavior<M> begun = Behavior.validateAsInitial(Behavior.start(created, child));
           if (Behavior.isAlive(begun)) {
-            agent.tell(new Resume(whenBegun));
+            agent.tell(new Command.ActorBegan(actor, child.getSelf()));
           }
           return begun;
         });
   }
 
   /** Has no effect if the actor has terminated or its start has timed out. */
-  private void onBegan(ActorId actor, CompletableFuture<ActorRef<Object>> begun) {
-    if (!begun.isDone()) {
+  public void onBegan(Command.ActorBegan began) {
+    ActorId actor = began.actor();
+    Child child = children.get(actor);
+    if (child != null && child.ref().equals(began.ref()) && !child.begun().isDone()) {
       timers.cancel(actor);
       ledger.began(actor, setup.now());
-      begun.complete(children.get(actor).ref());
+      child.begun().complete(child.ref());
     }
   }
 
   /** Stops and interrupts an actor whose behaviour was not created in time. */
-  private void onStartTimeout(ActorId actor, Child child) {
+  public void onStartTimeout(Command.StartTimeout timeout) {
+    ActorId actor = timeout.actor();
+    Child child = children.get(actor);
     String doing = child.guard().thread().activity().orElse("waiting for a thread");
     long seconds = setup.settings().startActorTimeout().toSeconds();
     String why = text(actor.name(), "did not start in " + seconds + " s: " + doing);
@@ -244,11 +248,21 @@ public final class ActorLifecycle {
    * not stop in time. If several callers wait for the same actor, the first timeout interrupts it
    * for all of them.
    */
-  public void stop(StopActor stop) {
+  public void onStopActor(StopActor stop) {
     ActorId actor = stop.actor();
     if (ledger.isRunning(actor, stop.spawnId())) {
-      ActorRef<Object> ref = beginStop(stop).ref();
-      ref.tell(Delivery.marker(() -> context.getSelf().tell(new Resume(() -> context.stop(ref)))));
+      Child child = beginStop(stop);
+      long arrivedAt = AwakeClock.nanos() - IN_AGENTS_MAILBOX.toNanos();
+      // Skipped messages come again, behind the marker. The timeout then stops the actor.
+      child
+          .ref()
+          .tell(
+              Delivery.marker(
+                  () -> {
+                    if (!child.guard().hasSkippedSince(arrivedAt)) {
+                      context.getSelf().tell(new Command.MailboxDrained(child.ref()));
+                    }
+                  }));
     } else {
       stop.replyTo().tell(new StopActorResult.NotFound(actor));
     }
@@ -260,8 +274,7 @@ public final class ActorLifecycle {
     Child child = children.get(actor);
     StopRequest request = new StopRequest(stopRequests++, stop);
     child.stops().add(request);
-    Resume onTimeout = new Resume(() -> onStopTimeout(child, request));
-    timers.startSingleTimer(request, onTimeout, stop.timeout());
+    timers.startSingleTimer(request, new Command.StopTimeout(request), stop.timeout());
     ledger.stop(actor, stop.reason(), setup.now());
     leases.release(actor);
     return child;
@@ -269,7 +282,7 @@ public final class ActorLifecycle {
 
   /** Stops an actor for a reason of the agent itself, with the default timeout. */
   public void stop(ActorId actor, String reason) {
-    stop(ownRequest(actor, reason));
+    onStopActor(ownRequest(actor, reason));
   }
 
   private StopActor ownRequest(ActorId actor, String reason) {
@@ -281,18 +294,21 @@ public final class ActorLifecycle {
    * Interrupts the actor. After a grace period, replies with a timeout to this caller. Other
    * callers may have longer timeouts.
    */
-  private void onStopTimeout(Child child, StopRequest request) {
+  public void onStopTimeout(Command.StopTimeout timeout) {
+    StopRequest request = timeout.request();
     StopActor stop = request.stop();
+    Child child = children.get(stop.actor());
     ledger.interrupted(stop.actor(), stop.timeout(), setup.now());
     context.stop(child.ref());
     interrupt(stop.actor());
-    Resume afterGrace =
-        new Resume(
-            () -> {
-              child.stops().remove(request);
-              replyTimeout(stop);
-            });
-    timers.startSingleTimer(request, afterGrace, setup.settings().abortGrace());
+    timers.startSingleTimer(
+        request, new Command.AbortTimeout(request), setup.settings().abortGrace());
+  }
+
+  public void onAbortTimeout(Command.AbortTimeout timeout) {
+    StopRequest request = timeout.request();
+    children.get(request.stop().actor()).stops().remove(request);
+    replyTimeout(request.stop());
   }
 
   private static void replyTimeout(StopActor stop) {
@@ -300,7 +316,7 @@ public final class ActorLifecycle {
   }
 
   /** Stops the actors whose lease has expired. The check needs no network. */
-  private void stopOrphans() {
+  public void onSelfCheck() {
     if (ledger.isStopping()) {
       return;
     }

@@ -5,7 +5,7 @@ import akka.dispatch.ExecutorServiceConfigurator;
 import akka.dispatch.ExecutorServiceFactory;
 import akka.dispatch.MonitorableThreadFactory;
 import com.typesafe.config.Config;
-import io.rankmesh.protocol.settings.Settings;
+import io.rankmesh.internal.settings.Settings;
 import java.util.concurrent.ThreadFactory;
 
 /**
@@ -18,8 +18,11 @@ public final class ElasticExecutor extends ExecutorServiceConfigurator {
 
   /** Called by Akka with the dispatcher's own configuration. */
   public ElasticExecutor(Config dispatcher, DispatcherPrerequisites prerequisites) {
+    this(dispatcher, prerequisites, Settings.at(dispatcher, "elastic-executor"));
+  }
+
+  ElasticExecutor(Config dispatcher, DispatcherPrerequisites prerequisites, Settings in) {
     super(dispatcher, prerequisites);
-    Settings in = Settings.at(dispatcher, "elastic-executor");
     int perCore = in.integer("threads-per-core", 1, 1000);
     int width = perCore * Runtime.getRuntime().availableProcessors();
     int min = in.integer("threads-min", 1, 100_000);

@@ -2,9 +2,11 @@ package io.rankmesh.internal.proc.lifecycle;
 
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.actor.ActorRuntime;
-import io.rankmesh.actor.PeerProgress;
+import io.rankmesh.actor.ActorRuntime.PeerProgress;
+import io.rankmesh.internal.code.ProgramFiles;
 import io.rankmesh.internal.proc.lifecycle.BlockingTasks.Task;
 import io.rankmesh.topology.ActorId;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -115,6 +117,11 @@ public final class GuardedRuntime implements ActorRuntime {
   @Override
   public void reportCheckpoint(String checkpoint) {
     checkpoints.add(Objects.requireNonNull(checkpoint, "checkpoint"));
+  }
+
+  @Override
+  public Path file(String name) {
+    return ProgramFiles.find(actor.owner(), System.getenv(), name);
   }
 
   /** Calls the suppliers of the actor. One that throws is skipped, and logged once. */

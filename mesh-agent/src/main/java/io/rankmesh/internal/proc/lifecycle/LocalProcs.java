@@ -3,7 +3,7 @@ package io.rankmesh.internal.proc.lifecycle;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
-import io.rankmesh.internal.proc.messaging.LocalDelivery;
+import io.rankmesh.internal.proc.messaging.ProcMessaging;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import java.util.List;
@@ -68,7 +68,7 @@ public final class LocalProcs implements Extension {
   private static final class Id extends ExtensionId<LocalProcs> {
     @Override
     public LocalProcs createExtension(ActorSystem<?> system) {
-      LocalDelivery.returnUnhandled(system);
+      ProcMessaging.logUnhandledReturns(system);
       return new LocalProcs(system);
     }
   }

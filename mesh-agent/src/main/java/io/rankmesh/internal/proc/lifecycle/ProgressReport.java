@@ -1,6 +1,6 @@
 package io.rankmesh.internal.proc.lifecycle;
 
-import io.rankmesh.actor.PeerProgress;
+import io.rankmesh.actor.ActorRuntime.PeerProgress;
 import io.rankmesh.topology.ActorId;
 import java.util.Objects;
 import java.util.Optional;

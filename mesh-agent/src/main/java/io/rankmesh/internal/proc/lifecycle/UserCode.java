@@ -2,7 +2,7 @@ package io.rankmesh.internal.proc.lifecycle;
 
 import akka.actor.ActorInitializationException;
 import io.rankmesh.admin.StackTrace;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;

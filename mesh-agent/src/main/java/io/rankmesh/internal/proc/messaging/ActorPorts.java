@@ -2,9 +2,9 @@ package io.rankmesh.internal.proc.messaging;
 
 import akka.Done;
 import akka.actor.typed.ActorRef;
-import io.rankmesh.actor.CastPoint;
-import io.rankmesh.actor.Channel;
 import io.rankmesh.actor.Ports;
+import io.rankmesh.actor.Ports.CastPoint;
+import io.rankmesh.actor.Ports.Channel;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.topology.ActorId;
@@ -53,12 +53,12 @@ public class ActorPorts implements Ports {
 
   @Override
   public void send(PortId destination, Object message, Labels headers) {
-    proc.router().send(id, destination, message, headers);
+    proc.send(id, destination, message, headers);
   }
 
   @Override
   public CompletableFuture<Done> deliver(PortId destination, Object message) {
-    return proc.router().deliver(id, destination, message);
+    return proc.deliver(id, destination, message);
   }
 
   @Override

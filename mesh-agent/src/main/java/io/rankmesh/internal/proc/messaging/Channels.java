@@ -1,44 +1,33 @@
 package io.rankmesh.internal.proc.messaging;
 
 import akka.actor.typed.ActorSystem;
-import io.rankmesh.actor.UndeliverableReason.ChannelClosed;
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
-import io.rankmesh.actor.UndeliverableReason.SenderTerminated;
+import io.rankmesh.actor.FailureCause.ChannelClosed;
+import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.ChannelId;
+import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.messaging.MemberChannels.Member;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
-import io.rankmesh.protocol.proc.MailboxAdminMessage;
-import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
-import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
-import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
-import io.rankmesh.protocol.wire.PayloadCodec;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
 import io.rankmesh.topology.ActorId;
-import io.rankmesh.topology.MeshName;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 
 /**
  * The channels of a proc. Finds the member that a message is meant for, whether it is expected,
- * running or terminated, and tells the channels what the control plane reports about other procs.
- * Thread-safe.
+ * running or terminated. Thread-safe.
  */
 public final class Channels {
   private final ActorSystem<?> system;
   private final ProcSetup setup;
   private final Links links;
   private final Router router;
-  private final PayloadCodec codec;
-  private final Set<ChannelPeer> remotePeers = ConcurrentHashMap.newKeySet();
+  private final AddressBook addresses;
 
   // Guarded by "this". A member is in at most one of these maps.
   private final Map<Member, MemberChannels> expected = new HashMap<>();
@@ -46,12 +35,12 @@ public final class Channels {
   private final Map<Member, MemberChannels> terminated = new LinkedHashMap<>(); // oldest first
   private boolean closed;
 
-  Channels(ActorSystem<?> system, ProcSetup setup, Router router) {
+  Channels(ActorSystem<?> system, ProcSetup setup, AddressBook addresses) {
     this.system = system;
     this.setup = setup;
     this.links = Links.get(system);
-    this.router = router;
-    this.codec = new PayloadCodec(system);
+    this.router = Router.get(system);
+    this.addresses = addresses;
   }
 
   /** Returns the channels of an actor that is being spawned. */
@@ -74,7 +63,7 @@ public final class Channels {
     if (terminated.size() > setup.settings().terminatedRetention()) {
       terminated.remove(terminated.keySet().iterator().next());
     }
-    remotePeers.removeIf(ChannelPeer::isFinished);
+    addresses.forgetFinishedChannels();
   }
 
   /** Returns the port of an actor for the messages of a channel. */
@@ -103,56 +92,13 @@ public final class Channels {
     }
   }
 
-  /** Tells a peer from now on what the control plane reports about its proc. */
-  void watch(ChannelPeer peer) {
-    remotePeers.add(peer);
-  }
-
-  /** Handles a message of the control plane. */
-  void on(MailboxAdminMessage message) {
-    remotePeers.removeIf(ChannelPeer::isFinished);
-    if (message instanceof UpdateAddress update) {
-      peers(update.proc()).forEach(peer -> peer.onAddress(update));
-    } else if (message instanceof NoSuchProc missing) {
-      ProcLost loss = missing.loss().orElse(new ProcLost(missing.proc(), "does not exist"));
-      peers(missing.proc()).forEach(peer -> peer.onLost(loss));
-    } else if (message instanceof Unbind unbind) {
-      // The others wait for a reply, and may be meant for a successor.
-      peers(unbind.prefix())
-          .filter(ChannelPeer::isLocated)
-          .forEach(
-              peer ->
-                  peer.onLost(unbind.loss().orElse(new ProcLost(peer.proc(), "was restarted"))));
-    }
-  }
-
-  /** Asks a new control plane about all peers, because it notifies only the procs that have. */
-  public void resolveAgain() {
-    remotePeers.stream().map(ChannelPeer::proc).distinct().forEach(router::resolve);
-  }
-
-  private Stream<ChannelPeer> peers(MeshName prefix) {
-    return remotePeers.stream().filter(peer -> prefix.contains(peer.proc()));
-  }
-
   /** Closes all channels when the proc terminates. Only a kill leaves actors running until then. */
-  void close() {
-    synchronized (this) {
-      closed = true;
-      ProcLost killed = new ProcLost(setup.proc(), "was killed");
-      running.values().forEach(channels -> channels.close(killed));
-      ProcLost exited = new ProcLost(setup.proc(), "has exited");
-      expected.values().forEach(channels -> channels.close(exited));
-    }
-    remotePeers.forEach(peer -> peer.returnUnsent(new SenderTerminated()));
-  }
-
-  Duration addressTimeout() {
-    return setup.settings().controlPlaneGrace().plusNanos(links.settings().delivery());
-  }
-
-  void retryLater(Runnable task) {
-    schedule(setup.settings().retryInterval(), task);
+  synchronized void close() {
+    closed = true;
+    ProcLost killed = new ProcLost(setup.proc(), "was killed");
+    running.values().forEach(channels -> channels.close(killed));
+    ProcLost exited = new ProcLost(setup.proc(), "has exited");
+    expected.values().forEach(channels -> channels.close(exited));
   }
 
   private void schedule(Duration delay, Runnable task) {
@@ -165,15 +111,11 @@ public final class Channels {
     return system.executionContext();
   }
 
-  Links links() {
-    return links;
-  }
-
   Router router() {
     return router;
   }
 
-  PayloadCodec codec() {
-    return codec;
+  AddressBook addresses() {
+    return addresses;
   }
 }

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.proc.messaging;
 
 import akka.Done;
-import io.rankmesh.actor.Channel;
+import io.rankmesh.actor.Ports.Channel;
 import io.rankmesh.internal.link.core.ChannelId;
 import io.rankmesh.topology.ActorId;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.proc.messaging;
 
-import io.rankmesh.actor.Channel;
-import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.Ports.Channel;
 import io.rankmesh.internal.link.core.ChannelId;
 import io.rankmesh.topology.ActorId;
 import java.util.HashMap;
@@ -26,7 +26,7 @@ public final class MemberChannels {
 
   private final Map<String, ChannelPort> ports = new HashMap<>(); // guarded by "this", as below
   private final Set<String> opened = new HashSet<>();
-  private Optional<UndeliverableReason> end = Optional.empty();
+  private Optional<FailureCause> end = Optional.empty();
 
   /** An actor, and the token of its spawn. */
   record Member(ActorId actor, String owner) {}
@@ -72,13 +72,13 @@ public final class MemberChannels {
   private synchronized ChannelPort port(String name) {
     ChannelPort port =
         ports.computeIfAbsent(
-            name, none -> new ChannelPort(member.actor(), name, channels.codec()));
+            name, none -> new ChannelPort(member.actor(), name, channels.router()));
     end.ifPresent(port::close);
     return port;
   }
 
   /** Closes all channels, including those that were never opened. */
-  synchronized void close(UndeliverableReason why) {
+  synchronized void close(FailureCause why) {
     end = Optional.of(why);
     ports.values().forEach(port -> port.close(why));
   }

@@ -1,44 +1,54 @@
 package io.rankmesh.internal.proc.messaging;
 
+import akka.Done;
+import akka.actor.SuppressedDeadLetter;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.LeaseExpired;
+import io.rankmesh.actor.FailureCause.NoSuchName;
+import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
-import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.ChannelId;
 import io.rankmesh.internal.link.core.InboundPort;
+import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.messaging.MailboxPort;
+import io.rankmesh.internal.messaging.Outcome;
+import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.ProcClient;
+import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLeases;
 import io.rankmesh.internal.proc.core.ActorLedger;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
-import io.rankmesh.protocol.proc.MailboxAdminMessage;
-import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
-import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
-import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
 import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
+import io.rankmesh.protocol.routing.MessageBody;
+import io.rankmesh.protocol.routing.MessageEnvelope;
+import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
 import io.rankmesh.protocol.routing.ReturnedMessage;
-import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ActorId;
-import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.Incarnation;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Messaging by name within a proc: the ports of its actors and clients, their listeners for
- * returned messages, and the {@link Router} for what they send. Thread-safe. The messages
+ * returned messages, and the {@link AddressBook} for what they send. Thread-safe. The messages
  * themselves never pass through the agent.
  */
 public final class ProcMessaging implements LinkedProc {
@@ -49,19 +59,21 @@ public final class ProcMessaging implements LinkedProc {
   private static final int MAX_EVENTS = 1000;
 
   private final ProcSetup setup;
-  private final PayloadCodec codec;
+
   private final Links links;
   private final ActorLeases leases;
   private final ActorRef<Command> commands;
-  private final Map<PortId, LocalPort<?>> ports = new ConcurrentHashMap<>();
+  private final Map<PortId, MailboxPort> ports = new ConcurrentHashMap<>();
   private final Map<ActorId, ActorRef<Undeliverable>> listeners = new ConcurrentHashMap<>();
   private final Set<ActorId> owners = ConcurrentHashMap.newKeySet(); // may open ports
   private final Set<ActorId> terminated = ConcurrentHashMap.newKeySet(); // while awaitsSpawns
   private final AtomicInteger events = new AtomicInteger();
   private final Router router;
+  private final AddressBook addresses;
   private final Channels channels;
   private volatile Optional<ProcLost> plannedStop = Optional.empty();
   private volatile boolean awaitsSpawns;
+  private Target lastTarget; // written by any thread
 
   public ProcMessaging(
       ActorSystem<?> system,
@@ -71,23 +83,24 @@ public final class ProcMessaging implements LinkedProc {
       ActorLeases leases) {
     this.leases = leases;
     this.setup = setup;
-    this.codec = new PayloadCodec(system);
+
     this.links = Links.get(system);
     this.commands = commands;
-    this.router = new Router(system, setup, agent, this);
-    this.channels = new Channels(system, setup, router);
+    this.router = Router.get(system);
+    this.addresses = new AddressBook(system, setup, this, agent, commands);
+    this.channels = new Channels(system, setup, addresses);
 
     ActorId name = setup.proc().actor(ActorLedger.AGENT, 0);
     owners.add(name);
     // The agent also receives casts, which start an actor on all ranks of a world.
     open(name.inbox(), ProcMessage.class, agent);
     awaitsSpawns = setup.isPlannedRestart();
-    Casts.get(system); // from now on, this node receives casts
+
     links.add(this);
   }
 
-  public Router router() {
-    return router;
+  public AddressBook addresses() {
+    return addresses;
   }
 
   public Channels channels() {
@@ -100,15 +113,42 @@ public final class ProcMessaging implements LinkedProc {
     return new Client(client);
   }
 
-  public void on(MailboxAdminMessage message) {
-    if (message instanceof UpdateAddress update) {
-      router.update(update.proc(), update.incarnation(), update.address());
-    } else if (message instanceof NoSuchProc missing) {
-      router.noSuchProc(missing);
-    } else if (message instanceof Unbind unbind) {
-      router.unbind(unbind);
+  /**
+   * Sends a message by name.
+   *
+   * @throws IllegalArgumentException if the message must be serialized, and that fails
+   */
+  void send(ActorId sender, PortId destination, Object message, Labels labels) {
+    send(envelope(sender, destination, message, labels), this::returned);
+  }
+
+  /** Sends a message by name, and returns its outcome. */
+  CompletableFuture<Done> deliver(ActorId sender, PortId destination, Object message) {
+    MessageEnvelope envelope = envelope(sender, destination, message, Labels.none());
+    Outcome outcome = new Outcome(router, 1, this::returned);
+    send(envelope, outcome);
+    return outcome.future();
+  }
+
+  private MessageEnvelope envelope(ActorId sender, PortId to, Object message, Labels labels) {
+    MessageBody body = addresses.body(to.owner().owner(), message);
+    return new MessageEnvelope(
+        sender, to, body, labels.isEmpty() ? Headers.NONE : Headers.of(labels));
+  }
+
+  private void send(MessageEnvelope envelope, Outgoing.Listener listener) {
+    Target target = lastTarget;
+    if (target == null || !target.port().equals(envelope.destination())) {
+      target = new Target(envelope.destination(), Target.ANY_INCARNATION);
+      lastTarget = target;
     }
-    channels.on(message); // after the router, which reopens the link to a new node
+    addresses.send(new Outgoing(envelope, target, listener), Optional.empty());
+  }
+
+  /** Returns true if an actor has begun a request that is not long-running, and has not replied. */
+  public boolean owesReply(ActorId actor) {
+    MailboxPort inbox = ports.get(actor.inbox());
+    return inbox != null && inbox.owesReply();
   }
 
   /**
@@ -123,17 +163,17 @@ public final class ProcMessaging implements LinkedProc {
   /** Opens the port on which an actor receives the messages of its type. */
   public void openInbox(ActorId actor, Class<?> messages, ActorRef<?> child) {
     owners.add(actor);
-    open(new LocalPort<>(actor.inbox(), messages, child, true, this));
+    open(actor.inbox(), new MailboxPort(router, this, actor.inbox(), messages, child, true));
   }
 
   <M> void open(PortId port, Class<M> messages, ActorRef<M> receiver) {
-    open(new LocalPort<>(port, messages, receiver, false, this));
+    open(port, new MailboxPort(router, this, port, messages, receiver, false));
   }
 
-  private void open(LocalPort<?> port) {
-    ports.put(port.id(), port);
-    if (!owners.contains(port.id().owner())) { // the owner has terminated in the meantime
-      close(port.id());
+  private void open(PortId id, MailboxPort port) {
+    ports.put(id, port);
+    if (!owners.contains(id.owner())) { // the owner has terminated in the meantime
+      close(id);
     }
   }
 
@@ -142,7 +182,7 @@ public final class ProcMessaging implements LinkedProc {
   }
 
   private void close(PortId port, Optional<String> failure) {
-    LocalPort<?> closed = ports.remove(port);
+    MailboxPort closed = ports.remove(port);
     if (closed != null) {
       closed.close(failure);
     }
@@ -173,8 +213,8 @@ public final class ProcMessaging implements LinkedProc {
     plannedStop = Optional.of(why);
   }
 
-  /** Returns why a port refuses messages after {@link #closeInboxes}, if it does. */
-  Optional<UndeliverableReason> refusal(PortId port) {
+  @Override
+  public Optional<FailureCause> refusal(PortId port) {
     Optional<ProcLost> stop = plannedStop;
     ActorId actor = port.owner();
     if (stop.isEmpty()
@@ -188,11 +228,11 @@ public final class ProcMessaging implements LinkedProc {
 
   /** Returns buffered messages and closes all ports when the proc terminates. */
   public void close() {
-    router.close();
+    addresses.close();
     channels.close();
-    links.remove(this);
     owners.clear();
     ports.keySet().forEach(this::close);
+    links.remove(this); // last, so that the listeners get what the ports have returned
   }
 
   @Override
@@ -216,11 +256,11 @@ public final class ProcMessaging implements LinkedProc {
   }
 
   @Override
-  public UndeliverableReason missing(PortId port) {
+  public FailureCause missing(PortId port) {
     return refusal(port).orElseGet(() -> whyMissing(port));
   }
 
-  private UndeliverableReason whyMissing(PortId port) {
+  private FailureCause whyMissing(PortId port) {
     ActorId actor = port.owner();
     if (awaitsSpawns && port.index() == PortId.INBOX && !terminated.contains(actor)) {
       return new ProcLost(
@@ -232,9 +272,13 @@ public final class ProcMessaging implements LinkedProc {
         : new NoSuchName(owners.contains(actor) ? port : actor);
   }
 
-  @Override
-  public void returned(ReturnedMessage message) {
-    router.onReturned(message);
+  private void returned(ReturnedMessage message) {
+    if (links.local(id())
+        != this) { // the proc is gone, and a later one of its name must not get it
+      links.lost(message);
+      return;
+    }
+    addresses.onReturned(message);
     ActorRef<Undeliverable> listener = listeners.get(message.sender());
     if (listener != null) {
       listener.tell(message);
@@ -254,12 +298,28 @@ public final class ProcMessaging implements LinkedProc {
   public ActorSupervisionEvent event(ReturnedMessage message) {
     events.decrementAndGet();
     Cause cause =
-        new Cause.MessageReturned(message.destination().toString(), message.reason().toString());
+        new Cause.MessageReturned(message.destination().toString(), message.cause().toString());
     return new ActorSupervisionEvent(message.sender(), cause, setup.now());
   }
 
-  PayloadCodec codec() {
-    return codec;
+  /**
+   * Starts logging the returned messages whose listener has terminated. Called once for each
+   * ActorSystem.
+   */
+  public static void logUnhandledReturns(ActorSystem<?> system) {
+    Behavior<SuppressedDeadLetter> behavior =
+        Behaviors.receive(
+            (context, letter) -> {
+              if (letter.message() instanceof Undeliverable returned) {
+                Links.get(context.getSystem()).lost(returned);
+              }
+              return Behaviors.same();
+            });
+    ActorRef<SuppressedDeadLetter> logger =
+        system.systemActorOf(behavior, "mesh-unhandled-messages", ProcSettings.AGENT_DISPATCHER);
+    Adapter.toClassic(system)
+        .eventStream()
+        .subscribe(Adapter.toClassic(logger), SuppressedDeadLetter.class);
   }
 
   private final class Client extends ActorPorts implements ProcClient {

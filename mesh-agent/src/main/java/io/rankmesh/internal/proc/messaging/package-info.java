@@ -1,5 +1,5 @@
 /**
- * Messages by name: the ports of actors and clients, and the router that delivers a message locally
- * or passes it to a link.
+ * The messaging of one proc: the ports and channels of its actors and clients, and the address book
+ * that finds the routes for what they send.
  */
 package io.rankmesh.internal.proc.messaging;

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.process.environment;
 
+import io.rankmesh.internal.shell.UserEnvironment;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -7,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -34,9 +37,17 @@ public record JvmCommand(
   private static final int UNSAFE_WARNS_SINCE = 24;
 
   private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w+GC\\b");
-  private static final Pattern OF_COLLECTOR = Pattern.compile(COLLECTOR + "|-XX:NewRatio=");
+  private static final Pattern OF_COLLECTOR =
+      Pattern.compile(COLLECTOR + "|-XX:(NewRatio|ParallelGCThreads)=");
+
+  /** An option for a debugger, JMX or another agent. Parts of it may be quoted. */
+  private static final Pattern AGENT =
+      Pattern.compile(
+          "(?<!\\S)(?=[\"']?-(javaagent:|agentlib:|agentpath:|Xrun|Dcom\\.sun\\.management\\.))"
+              + "(\"[^\"]*\"|'[^']*'|[^\\s\"']+)+");
+
   private static final List<String> OF_ENVIRONMENT =
-      Stream.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS")
+      UserEnvironment.JVM_OPTIONS.stream()
           .map(name -> System.getenv().getOrDefault(name, ""))
           .toList();
 
@@ -50,12 +61,12 @@ public record JvmCommand(
   private static final Charset NATIVE = Charset.forName(System.getProperty("sun.jnu.encoding"));
 
   /**
-   * Returns a command that runs {@code mainClass} on this JVM's own JDK and class path.
+   * Returns a command that runs {@code mainClass} on this JVM's own JDK.
    *
    * @param options JVM options of every proc of the mesh
    */
   public static JvmCommand ofThisJvm(
-      String mainClass, List<String> options, Optional<Path> cdsArchive) {
+      List<Path> classPath, String mainClass, List<String> options, Optional<Path> cdsArchive) {
     List<String> all = new ArrayList<>();
     if (Runtime.version().feature() >= UNSAFE_WARNS_SINCE) {
       all.add("--sun-misc-unsafe-memory-access=allow");
@@ -63,20 +74,46 @@ public record JvmCommand(
     all.addAll(options);
     return new JvmCommand(
         Path.of(System.getProperty("java.home")),
-        System.getProperty("java.class.path"),
+        classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
         mainClass,
         all,
         cdsArchive);
   }
 
   /**
+   * Adds a heap and a collector for one of several JVMs on a machine, unless the options or the
+   * environment have chosen them. Together, the heaps may take half of the memory of the machine or
+   * container. A JVM with several cores gets the collector with the highest throughput.
+   */
+  public JvmCommand sizedFor(int jvms, int cores) {
+    List<String> all = new ArrayList<>();
+    if (OF_ENVIRONMENT.stream().noneMatch(variable -> variable.contains("RAMPercentage"))) {
+      all.add(String.format(Locale.ROOT, "-XX:MaxRAMPercentage=%.3f", 50.0 / jvms));
+      all.add(String.format(Locale.ROOT, "-XX:InitialRAMPercentage=%.3f", 3.0 / jvms));
+    }
+    if (options.stream().noneMatch(COLLECTOR.asPredicate())) {
+      all.addAll(
+          cores / jvms < 2
+              ? List.of("-XX:+UseSerialGC")
+              : List.of("-XX:+UseParallelGC", "-XX:ParallelGCThreads=" + cores / jvms));
+    }
+    all.addAll(options);
+    return new JvmCommand(javaHome, classPath, mainClass, all, cdsArchive);
+  }
+
+  /**
    * Returns the command line with the options of a world, which override those of the mesh. If the
    * world or the environment selects a garbage collector, that of the mesh and its tuning are
    * omitted, because a JVM refuses two.
+   *
+   * @param variables those that the JVM gets in addition to the environment of this one
    */
-  public List<String> command(List<String> worldOptions) {
+  public List<String> command(List<String> worldOptions, Map<String, String> variables) {
+    Stream<String> ofVariables =
+        UserEnvironment.JVM_OPTIONS.stream()
+            .map(name -> variables.getOrDefault(name, System.getenv().getOrDefault(name, "")));
     boolean otherCollector =
-        Stream.concat(worldOptions.stream(), OF_ENVIRONMENT.stream())
+        Stream.concat(worldOptions.stream(), ofVariables)
             .anyMatch(option -> COLLECTOR.matcher(option).find());
     List<String> command = new ArrayList<>();
     command.add(java(javaHome));
@@ -92,15 +129,23 @@ public record JvmCommand(
     return List.copyOf(command);
   }
 
+  /** Returns the command line of a JVM without additional variables. */
+  public List<String> command(List<String> worldOptions) {
+    return command(worldOptions, Map.of());
+  }
+
   /**
-   * Returns the same command with more jars at the end of the class path. The archive of the
-   * command still fits.
+   * Returns the variables with JVM options, without the agents. An agent observes one JVM, and
+   * often listens at a fixed port.
+   *
+   * @param variables the environment that a proc would inherit
    */
-  public JvmCommand with(List<Path> jars) {
-    String all =
-        Stream.concat(Stream.of(classPath), jars.stream().map(Path::toString))
-            .collect(Collectors.joining(File.pathSeparator));
-    return new JvmCommand(javaHome, all, mainClass, options, cdsArchive);
+  public static Map<String, String> withoutAgents(Map<String, String> variables) {
+    return UserEnvironment.JVM_OPTIONS.stream()
+        .filter(variables::containsKey)
+        .collect(
+            Collectors.toMap(
+                name -> name, name -> AGENT.matcher(variables.get(name)).replaceAll("")));
   }
 
   /**

@@ -2,6 +2,7 @@ package io.rankmesh.internal.process.environment;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigResolveOptions;
@@ -12,24 +13,20 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
- * The settings that a host passes on to its JVM procs: all that differ from the defaults of the
- * libraries, wherever they were set. They are passed in a file that only the user can read, because
- * they can contain passwords. The file of a host that was killed is deleted by the next host.
- * Thread-safe.
+ * The settings that a host passes on to its JVM procs: all but the defaults of the libraries,
+ * wherever they were set. They are passed in a file that only the user can read, because they can
+ * contain passwords. The file of a host that was killed is deleted by the next host. Thread-safe.
  */
 public final class ProcConfig implements AutoCloseable {
   /** Environment variable with the path of the file. */
   public static final String FILE = "MESH_CONFIG_FILE";
 
-  /** Settings that are valid only for the node of the host itself. */
-  private static final Set<String> OF_HOST_ONLY =
-      Set.of("akka.remote.artery.bind.port", "akka.cluster.seed-node-timeout");
+  /** Environment variable that is {@code true} if the proc's world has shipped code. */
+  public static final String HAS_CODE = "MESH_HAS_CODE";
 
   private static final ConfigParseOptions MUST_EXIST =
       ConfigParseOptions.defaults().setAllowMissing(false);
@@ -66,15 +63,22 @@ public final class ProcConfig implements AutoCloseable {
   }
 
   /**
-   * Returns the settings that the host of this process has passed on; empty if there are none.
+   * Returns the settings that the host of this process has passed on; empty if there are none. The
+   * host may have ignored the application.conf on its class path. That file therefore fills in
+   * other settings only if the world has shipped code or has named a file, as with {@code
+   * -Dconfig.file}.
    *
    * @param variables the environment variables of this process
    * @throws com.typesafe.config.ConfigException if the file cannot be read
    */
   public static Config ofHost(Map<String, String> variables) {
+    boolean hasOwnSettings =
+        Boolean.parseBoolean(variables.get(HAS_CODE))
+            || ConfigFactory.systemProperties().hasPath("config");
     return Optional.ofNullable(variables.get(FILE))
         .map(path -> ConfigFactory.parseFile(new File(path), MUST_EXIST))
-        .orElse(ConfigFactory.empty());
+        .orElse(ConfigFactory.empty())
+        .withFallback(hasOwnSettings ? ConfigFactory.defaultApplication() : ConfigFactory.empty());
   }
 
   /**
@@ -116,19 +120,23 @@ public final class ProcConfig implements AutoCloseable {
   }
 
   private Config passedOn() {
-    Config defaults = ConfigFactory.defaultReference();
-    Map<String, Object> values = new HashMap<>();
-    for (Map.Entry<String, ConfigValue> setting : host.entrySet()) {
-      String path = setting.getKey();
-      boolean isDefault =
-          defaults.hasPath(path) && defaults.getValue(path).equals(setting.getValue());
-      // The defaults contain all system properties, such as java.home and settings of the mesh.
-      boolean isSet = System.getProperty(path) == null ? !isDefault : isOfNode(path);
-      if (isSet && !OF_HOST_ONLY.contains(path)) {
-        values.put(path, setting.getValue().unwrapped());
+    return transport(host)
+        .withFallback(withoutDefaults(host.root(), ConfigFactory.defaultReference().root()));
+  }
+
+  /** Keeps a value that was set to its default, because a proc has other defaults than its host. */
+  private static ConfigObject withoutDefaults(ConfigObject section, ConfigObject defaults) {
+    ConfigObject rest = section;
+    for (String key : defaults.keySet()) {
+      ConfigValue value = section.get(key);
+      if (value instanceof ConfigObject inner && defaults.get(key) instanceof ConfigObject its) {
+        rest = rest.withValue(key, withoutDefaults(inner, its));
+      } else if (defaults.get(key).equals(value)
+          && "reference.conf".equals(value.origin().resource())) {
+        rest = rest.withoutKey(key);
       }
     }
-    return transport(host).withFallback(ConfigFactory.parseMap(values));
+    return rest;
   }
 
   /** Returns the settings of Artery's transport. A proc always uses those of its host. */
@@ -137,10 +145,6 @@ public final class ProcConfig implements AutoCloseable {
     return known
         .withOnlyPath("akka.remote.artery.transport")
         .withFallback(known.withOnlyPath("akka.remote.artery.ssl"));
-  }
-
-  private static boolean isOfNode(String path) {
-    return path.startsWith("akka.") || path.startsWith("mesh.");
   }
 
   /** Deletes the file. */

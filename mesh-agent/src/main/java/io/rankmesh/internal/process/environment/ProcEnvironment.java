@@ -1,6 +1,6 @@
 package io.rankmesh.internal.process.environment;
 
-import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import java.util.Collections;
@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The identity of a child and the address of its system, as environment variables.
@@ -57,6 +59,9 @@ public record ProcEnvironment(
   /** Start number of the rank; increases with every restart, so it is a fencing token. */
   public static final String START = "MESH_START";
 
+  /** The ranks in a JVM, separated by commas. The other variables describe the first. */
+  public static final String JVM_RANKS = "MESH_JVM_RANKS";
+
   /** Set to {@code true} after a planned restart, move or drain. */
   private static final String PLANNED_RESTART = "MESH_PLANNED_RESTART";
 
@@ -97,6 +102,18 @@ public record ProcEnvironment(
       read(variables, name, expected.get(name), text -> text, expected.get(name)::equals);
     }
     return environment;
+  }
+
+  /** Returns the value of {@link #JVM_RANKS}. */
+  public static String text(Stream<ProcId> procs) {
+    return procs.map(proc -> proc.rank().toString()).collect(Collectors.joining(","));
+  }
+
+  /** Returns the procs of this JVM, given its variables. */
+  public List<ProcId> procsOfJvm(Map<String, String> variables) {
+    return Stream.of(variables.getOrDefault(JVM_RANKS, proc.rank().toString()).split(","))
+        .map(rank -> proc.world().proc(Integer.parseInt(rank)))
+        .toList();
   }
 
   private static ClusterNode host(Map<String, String> variables) {

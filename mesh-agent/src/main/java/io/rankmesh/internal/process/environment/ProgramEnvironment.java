@@ -1,7 +1,7 @@
 package io.rankmesh.internal.process.environment;
 
 import io.rankmesh.protocol.host.ProcessGroup;
-import io.rankmesh.protocol.host.Rendezvous;
+import io.rankmesh.protocol.host.ProcessGroup.Rendezvous;
 import io.rankmesh.topology.Rank;
 import io.rankmesh.topology.Shape;
 import java.util.HashMap;

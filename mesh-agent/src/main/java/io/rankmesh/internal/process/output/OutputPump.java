@@ -1,7 +1,7 @@
 package io.rankmesh.internal.process.output;
 
 import io.rankmesh.admin.RankOutput.Stream;
-import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.internal.time.AwakeClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;

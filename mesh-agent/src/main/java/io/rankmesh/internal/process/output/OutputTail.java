@@ -1,6 +1,6 @@
 package io.rankmesh.internal.process.output;
 
-import io.rankmesh.admin.LineDecoder;
+import io.rankmesh.admin.RankOutput.LineDecoder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.rankmesh.internal.process.output;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import io.rankmesh.admin.LineDecoder;
+import io.rankmesh.admin.RankOutput.LineDecoder;
 import io.rankmesh.admin.RankOutput.Stream;
-import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +45,8 @@ public final class ProcessOutput {
   private final Map<Stream, LineDecoder> decoders = new ConcurrentHashMap<>();
   private final OutputTail stderr = new OutputTail(STDERR_TAIL_BYTES);
   private final OutputTail latest = new OutputTail(LAST_LINE_BYTES);
+  private final Map<Integer, ProcessOutput> others = new ConcurrentHashMap<>(); // by rank
+  private final Map<Stream, RankFrames.Reader> frames = new ConcurrentHashMap<>();
   private volatile long stderrAtNanos = AwakeClock.nanos();
 
   /**
@@ -69,13 +71,40 @@ public final class ProcessOutput {
     return filterTimeout;
   }
 
+  /**
+   * Passes on what another proc of this JVM writes, in {@link RankFrames}. Output of no known rank
+   * stays here. Call it before the process starts.
+   */
+  public void addOutputOf(ProcessOutput other) {
+    others.put(other.proc.rank().value(), other);
+  }
+
   /** Adds bytes. Blocks while the spool is full, and for a limited time while the echo is. */
   void accept(Stream stream, byte[] bytes) throws InterruptedException {
+    if (others.isEmpty()) {
+      accept(stream, bytes, this);
+    } else {
+      accept(stream, frames.computeIfAbsent(stream, first -> new RankFrames.Reader()).read(bytes));
+    }
+  }
+
+  private void accept(Stream stream, List<RankFrames.Piece> pieces) throws InterruptedException {
+    for (RankFrames.Piece piece : pieces) {
+      accept(stream, piece.bytes(), others.getOrDefault(piece.rank(), this));
+    }
+  }
+
+  private void accept(Stream stream, byte[] bytes, ProcessOutput writer)
+      throws InterruptedException {
     latest.add(bytes);
     if (stream == Stream.STDERR) {
       stderr.add(bytes);
       stderrAtNanos = AwakeClock.nanos();
     }
+    writer.store(stream, bytes);
+  }
+
+  private void store(Stream stream, byte[] bytes) throws InterruptedException {
     spool.append(stream, bytes);
     if (echo.isPresent() || awaited.isPresent() && !printed.isDone()) {
       decoders.computeIfAbsent(stream, this::newDecoder).accept(bytes);
@@ -95,6 +124,15 @@ public final class ProcessOutput {
 
   /** Handles the end of a stream. */
   void end(Stream stream) {
+    try {
+      accept(
+          stream,
+          Optional.ofNullable(frames.get(stream)).map(RankFrames.Reader::rest).orElse(List.of()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    others.values().forEach(other -> other.end(stream));
+
     Optional.ofNullable(decoders.remove(stream)).ifPresent(LineDecoder::end);
   }
 
@@ -126,6 +164,7 @@ public final class ProcessOutput {
   /** Handles the exit of the process, so that the rest of its output need not wait for a reader. */
   public void exited() {
     spool.openReserve();
+    others.values().forEach(ProcessOutput::exited);
   }
 
   /** Tells readers why the output ends early. */
@@ -136,5 +175,6 @@ public final class ProcessOutput {
   /** Ends both streams for readers. */
   public void close() {
     spool.close();
+    others.values().forEach(ProcessOutput::close);
   }
 }

@@ -2,7 +2,7 @@ package io.rankmesh.internal.process.output;
 
 import io.rankmesh.admin.RankOutput.Stream;
 import io.rankmesh.internal.os.NamedPipes;
-import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.internal.time.AwakeClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

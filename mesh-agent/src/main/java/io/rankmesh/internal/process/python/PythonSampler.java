@@ -4,7 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import io.rankmesh.admin.Activity;
+import io.rankmesh.admin.WorldStacks.Activity;
 import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.internal.process.python.PySpy.Unavailable;
 import java.time.Duration;

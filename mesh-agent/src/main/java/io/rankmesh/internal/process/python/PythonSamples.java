@@ -1,7 +1,7 @@
 package io.rankmesh.internal.process.python;
 
-import io.rankmesh.admin.Activity;
-import io.rankmesh.admin.Activity.State;
+import io.rankmesh.admin.WorldStacks.Activity;
+import io.rankmesh.admin.WorldStacks.Activity.State;
 import io.rankmesh.internal.os.ProcessState;
 import java.util.ArrayList;
 import java.util.Collections;

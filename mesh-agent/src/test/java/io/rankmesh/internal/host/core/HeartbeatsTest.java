@@ -3,7 +3,7 @@ package io.rankmesh.internal.host.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.ProcStart;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

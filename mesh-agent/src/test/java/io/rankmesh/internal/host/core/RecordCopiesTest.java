@@ -3,8 +3,8 @@ package io.rankmesh.internal.host.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.RecordVersion;
-import io.rankmesh.protocol.host.RecordCopy;
+import io.rankmesh.protocol.Epoch.RecordVersion;
+import io.rankmesh.protocol.host.HostMessage.RecordCopy;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;

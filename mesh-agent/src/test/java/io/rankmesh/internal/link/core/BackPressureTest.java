@@ -3,8 +3,9 @@ package io.rankmesh.internal.link.core;
 import static io.rankmesh.internal.link.core.TestLink.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.internal.link.core.TestLink.Box;
+import io.rankmesh.protocol.routing.MessageEnvelope;
+import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.topology.PortId;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -19,7 +20,7 @@ class BackPressureTest {
   private static final Target FAST = TestLink.inOwnLane(2);
   private static final int SIZE = 900;
 
-  private TestLink link = new TestLink(TestLink.limits(10_000, 10_000_000, 10_000));
+  private TestLink link = new TestLink(TestLink.limits(10_000, 10_000_000));
 
   private void open() {
     link.box(FAST);
@@ -119,7 +120,7 @@ class BackPressureTest {
   @Test
   @DisplayName("RT-9: messages beyond the credit wait at the sender, and other actors get theirs")
   void waitsForCredit() {
-    link = new TestLink(TestLink.limits(10_000, 10_000_000, 10_000, 10 * SIZE));
+    link = new TestLink(TestLink.limits(10_000, 10_000_000, 10 * SIZE));
     Box slow = link.box(SLOW);
     open();
     post(100);
@@ -140,48 +141,27 @@ class BackPressureTest {
   }
 
   @Test
-  @DisplayName("RT-9: an actor without credit holds up casts, but no messages to other ranks")
+  @DisplayName("RT-9: an actor without credit holds up its agent in its lane, but no other rank")
   void otherRanksPassAnActorWithoutCredit() {
-    link = new TestLink(TestLink.limits(10_000, 10_000_000, 10_000, 2 * SIZE));
+    link = new TestLink(TestLink.limits(10_000, 10_000_000, 2 * SIZE));
     Target busy = new Target(PortId.parse("w[0].a[0][0]"), Target.ANY_INCARNATION);
     Target idle = new Target(PortId.parse("w[1].a[0][0]"), Target.ANY_INCARNATION);
-    Target all = new Target(TestLink.target(5).port(), Target.OF_NODE, busy.lane());
-    List.of(busy, idle, all).forEach(link::box);
+    Target agent = new Target(PortId.parse("w[0].agent[0][0]"), busy.incarnation(), busy.lane());
+    Box ofProc = link.box(busy);
+    link.boxes.put(agent, ofProc);
+    link.box(idle);
     IntStream.rangeClosed(1, 4).forEach(i -> link.post(i, busy, SIZE));
     link.post(5, idle, 1);
-    link.post(6, all, 1);
+    link.post(6, agent, 1);
     link.post(7, idle, 1);
     link.exchange();
-    assertThat(link.box(busy).messages).containsExactly(1, 2);
-    assertThat(link.box(idle).messages).containsExactly(5);
-    assertThat(link.box(all).messages).isEmpty();
-
-    link.box(busy).inboxes.forEach(inbox -> inbox.begin(link.now));
-    link.exchange();
-
-    assertThat(link.box(busy).messages).containsExactly(1, 2, 3, 4);
-    assertThat(link.box(all).messages).containsExactly(6);
+    assertThat(ofProc.messages).containsExactly(1, 2);
     assertThat(link.box(idle).messages).containsExactly(5, 7);
-  }
 
-  @Test
-  @DisplayName("RT-9: the receiver knows while a cast waits for credit")
-  void reportsACastThatWaitsForCredit() {
-    link = new TestLink(TestLink.limits(10_000, 10_000_000, 10_000, SIZE));
-    Target all = new Target(SLOW.port(), Target.OF_NODE);
-    Box box = link.box(all);
-    link.post(1, all, SIZE);
-    link.exchange();
-    Inbox inbox = box.inboxes.get(0);
-    assertThat(inbox.blocksSender()).isFalse();
-    link.post(2, all, 1);
-    link.exchange();
-    assertThat(inbox.blocksSender()).isTrue();
-
-    inbox.begin(link.now);
+    ofProc.inboxes.forEach(inbox -> inbox.begin(link.now));
     link.exchange();
 
-    assertThat(inbox.blocksSender()).isFalse();
+    assertThat(ofProc.messages).containsExactly(1, 2, 3, 4, 6);
   }
 
   @Test
@@ -201,7 +181,9 @@ class BackPressureTest {
   void reportsAnAwaitedMessageAtOnce() {
     Box box = link.box(SLOW);
     open();
-    link.sender.post(new Outgoing(SLOW, TestLink.payload(1, 1), new Awaiting()), link.now);
+    MessageEnvelope envelope =
+        MessageEnvelope.of(TestLink.FROM, SLOW.port(), TestLink.body(TestLink.payload(1, 1)));
+    link.sender.post(new Outgoing(envelope, SLOW, new Awaiting()), link.now);
     link.post(2, SLOW, 1);
     link.roundTrip();
     link.wakes = 0;
@@ -217,8 +199,8 @@ class BackPressureTest {
 
   private static final class Awaiting implements Outgoing.Listener {
     @Override
-    public void onReturned(Outgoing message, UndeliverableReason why) {
-      throw new AssertionError(why);
+    public void onReturned(ReturnedMessage message) {
+      throw new AssertionError(message);
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 
 /** A random sequence of events on a sending and a receiving node. */
 final class History {
@@ -76,7 +77,9 @@ final class History {
       postFor(1, 50);
     }
     postFor(3, 50);
-    nodes.sending().tell(sender -> sender.onLost(exiting.uid(), ReceivingNode.EXIT));
+    nodes
+        .sending()
+        .tell(sender -> sender.onLost(exiting.uid(), ReceivingNode.EXIT, nodes.sending().now()));
     nodes.sending().tell(sender -> sender.onPeerExited(exiting.uid(), nodes.sending().now()));
     ledger.require(nodes.sending().isSettled(), () -> "not settled: " + nodes.sending().stats());
   }
@@ -127,17 +130,29 @@ final class History {
   private void postSome() {
     int count = random.nextInt(4) == 0 ? 150 : 1 + random.nextInt(20);
     SendingNode node = nodes.sending();
-    boolean one = random.nextBoolean();
-    Target first = TwoNodes.target(random.nextInt(TwoNodes.PORTS + 2));
+    boolean isSame = random.nextBoolean();
+    boolean isCast = random.nextInt(4) == 0;
+    List<Target> first = randomTargets(isCast);
     for (int i = 0; i < count; i++) {
-      Target target = one ? first : TwoNodes.target(random.nextInt(TwoNodes.PORTS + 2));
+      List<Target> targets = isSame ? first : randomTargets(isCast);
       int size = random.nextInt(random.nextInt(30) == 0 ? 6 * limits.frameBytes() : 40);
-      node.machine().run(Kind.POST, () -> node.post(target, size));
+      node.machine().run(Kind.POST, () -> node.cast(targets, size));
     }
+  }
+
+  /** Returns one destination, or those of its lane, whose actors are differently busy. */
+  private List<Target> randomTargets(boolean isCast) {
+    Target one = TwoNodes.target(random.nextInt(TwoNodes.PORTS + 2));
+    return IntStream.range(0, TwoNodes.PORTS + 2)
+        .mapToObj(TwoNodes::target)
+        .filter(other -> isCast ? other.lane().equals(one.lane()) : other.equals(one))
+        .toList();
   }
 
   private void changeActor() {
     Target target = TwoNodes.target(random.nextInt(TwoNodes.PORTS));
+    postTo(target); // may still be in the mailbox when the port closes
+    timeline.run(nodes.randomTime(20));
     SimulatedPort port = nodes.receiving().ports().get(target);
     ledger.step(() -> target.port() + (port == null ? " starts" : " ends"));
     if (port != null) {
@@ -145,6 +160,14 @@ final class History {
     }
     if (port == null || random.nextBoolean()) {
       nodes.receiving().open(target, random.nextInt(4) == 0);
+    }
+    postTo(target);
+  }
+
+  private void postTo(Target target) {
+    SendingNode node = nodes.sending();
+    for (int i = random.nextInt(8); i > 0; i--) {
+      node.machine().run(Kind.POST, () -> node.post(target, 5));
     }
   }
 
@@ -176,7 +199,7 @@ final class History {
       Target target = TwoNodes.target(100 + recoveries++);
       nodes.receiving().open(target, false);
       for (int i = 0;
-          i < Math.min(limits.perDestination(), Math.min(limits.queued() / 2, 100));
+          i < Math.min(limits.queued(), Math.min(limits.queueBytes() / 300, 100));
           i++) {
         posted.add(nodes.sending().post(target, 5));
       }

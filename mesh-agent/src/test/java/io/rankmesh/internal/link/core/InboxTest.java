@@ -33,7 +33,7 @@ class InboxTest {
     assertThat(other.begin(99)).isTrue();
     assertThat(other.begin(100)).isFalse();
     assertThat(other.begin(99)).isFalse();
-    assertThat(other.report(1)).isEqualTo(new LinkAck.Progress(7, 1, false, Optional.empty()));
+    assertThat(other.report(1)).isEqualTo(new LinkAck.Progress(7, 1, 0, Optional.empty()));
   }
 
   @Test
@@ -45,7 +45,7 @@ class InboxTest {
     inbox.seal();
 
     assertThat(inbox.begin(2)).isFalse();
-    assertThat(inbox.report(1)).isEqualTo(new LinkAck.Progress(7, 1, false, Optional.empty()));
+    assertThat(inbox.report(1)).isEqualTo(new LinkAck.Progress(7, 1, 0, Optional.empty()));
   }
 
   @Test
@@ -65,23 +65,19 @@ class InboxTest {
   }
 
   @Test
-  @DisplayName("RT-5: the end of a port is reported, and again for each later message")
+  @DisplayName("RT-5: the messages of a closed port are reported as dropped, and never begin")
   void reportsTheEndOfAPort() {
     lease.renew(0);
-    take(2);
+    take(3);
     inbox.begin(1);
     box.closed = true;
+    LinkAck.Progress end = new LinkAck.Progress(7, 1, 2, Optional.of(TestLink.Box.CLOSED));
 
-    assertThat(inbox.report(10)).isEqualTo(new LinkAck.Progress(7, 1, true, Optional.empty()));
+    assertThat(inbox.report(10)).isEqualTo(end);
     assertThat(inbox.begin(2)).isFalse();
+    assertThat(inbox.deactivate(9)).isFalse();
+    assertThat(inbox.report(11)).isEqualTo(end);
     assertThat(inbox.deactivate(10)).isTrue();
-
-    take(1);
-
-    assertThat(inbox.mustReport(10)).isTrue();
-    assertThat(inbox.report(11)).isEqualTo(new LinkAck.Progress(7, 1, true, Optional.empty()));
-    assertThat(inbox.mustReport(10)).isTrue();
-    assertThat(inbox.mustReport(11)).isFalse();
   }
 
   @Test

@@ -4,12 +4,13 @@ import static io.rankmesh.internal.link.core.TestLink.FRAME;
 import static io.rankmesh.internal.link.core.TestLink.LARGEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
-import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
-import io.rankmesh.actor.UndeliverableReason.Overflow;
-import io.rankmesh.actor.UndeliverableReason.TooLarge;
+import io.rankmesh.actor.FailureCause.CannotDeserialize;
+import io.rankmesh.actor.FailureCause.NodeRemoved;
+import io.rankmesh.actor.FailureCause.Overflow;
+import io.rankmesh.actor.FailureCause.TooLarge;
 import io.rankmesh.internal.link.core.TestLink.Box;
 import io.rankmesh.internal.link.core.TestLink.Returned;
+import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.Payload;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +50,7 @@ class LargeMessagesTest {
     one.inboxes.forEach(inbox -> inbox.begin(link.now));
     link.exchange();
 
-    assertThat(one.payloads).containsExactly(plain, attached);
+    assertThat(one.envelopes).map(TestLink::payloadOf).containsExactly(plain, attached);
     assertThat(link.sender.stats(0, 0).bytes()).isEqualTo(plain.size() + attached.size());
     assertThat(link.sender.stats(0, 0).begun()).isEqualTo(2);
   }
@@ -96,29 +97,24 @@ class LargeMessagesTest {
   @Test
   @DisplayName("a large message that cannot be read is returned, and later ones arrive")
   void returnsAMessageThatCannotBeRead() {
-    link.boxes.clear();
-    Receiver.Node node =
-        new Receiver.Node(
-            TestLink.RECEIVER,
-            link.limits,
-            target -> this::readSmallOnly,
-            link.memory,
-            Runnable::run);
-    link.receiver = new Receiver(node, () -> {}, link.now);
+    Box box =
+        new Box() {
+          @Override
+          public MessageBody read(Payload payload) {
+            if (payload.size() > 1) {
+              throw new StackOverflowError();
+            }
+            return super.read(payload);
+          }
+        };
+    link.boxes.put(ONE, box);
     link.post(1, ONE, LARGE);
     link.post(2, ONE, 1);
     link.exchangeUntilQuiet();
 
     assertThat(link.returned)
         .containsExactly(new Returned(1, new CannotDeserialize("java.lang.StackOverflowError")));
-    assertThat(one.messages).containsExactly(2);
-  }
-
-  private InboundPort.Arrival readSmallOnly(Payload payload) {
-    if (payload.size() > 1) {
-      throw new StackOverflowError();
-    }
-    return one.read(payload);
+    assertThat(box.messages).containsExactly(2);
   }
 
   @Test

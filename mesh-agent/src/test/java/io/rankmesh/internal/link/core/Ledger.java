@@ -1,13 +1,15 @@
 package io.rankmesh.internal.link.core;
 
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
-import io.rankmesh.actor.UndeliverableReason.Overflow;
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
-import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
-import io.rankmesh.actor.UndeliverableReason.TooLarge;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.CannotDeserialize;
+import io.rankmesh.actor.FailureCause.NoSuchName;
+import io.rankmesh.actor.FailureCause.Overflow;
+import io.rankmesh.actor.FailureCause.ProcLost;
+import io.rankmesh.actor.FailureCause.StaleIncarnation;
+import io.rankmesh.actor.FailureCause.TooLarge;
+import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.Payload;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -39,16 +41,16 @@ final class Ledger {
     }
   }
 
-  /** A message; its number is its index, and the whole of its payload's first four bytes. */
+  /** An envelope. Its payload starts with the number of the first envelope of its cast. */
   static final class Entry {
     final int id;
     final long sender;
     final Target target;
     final long postedAt; // by the sender's clock
-    Payload payload;
+    MessageEnvelope envelope;
     boolean isNew = true; // until the sender has taken it
     boolean begun;
-    UndeliverableReason returned;
+    FailureCause returned;
 
     Entry(int id, long sender, Target target, long postedAt) {
       this.id = id;
@@ -88,6 +90,22 @@ final class Ledger {
     return entries.get(id);
   }
 
+  /** Identifies an envelope, and checks that it is unchanged. */
+  int idOf(MessageEnvelope envelope) {
+    Payload payload = TestLink.payloadOf(envelope);
+    int id = ByteBuffer.wrap(payload.bytes()).getInt();
+    while (!entry(id).target.port().equals(envelope.destination())) {
+      id++;
+    }
+    MessageEnvelope sent = entry(id).envelope;
+    require(
+        payload.equals(TestLink.payloadOf(sent))
+            && envelope.sender().equals(sent.sender())
+            && envelope.headers().equals(sent.headers()),
+        () -> sent + " has become " + envelope);
+    return id;
+  }
+
   List<Entry> entries() {
     return entries;
   }
@@ -101,7 +119,11 @@ final class Ledger {
     require(last == null || last < id, () -> id + " begins after " + last);
     requireSuffix(entry);
     entry.begun = true;
-    count(entry.payload.attachments().isEmpty() ? "delivered" : "delivered with attachments", 1);
+    count(
+        TestLink.payloadOf(entry.envelope).attachments().isEmpty()
+            ? "delivered"
+            : "delivered with attachments",
+        1);
   }
 
   /** From now on, accepted messages must not be returned. */
@@ -120,16 +142,19 @@ final class Ledger {
     require(begun < refused, () -> begun + " has begun, but " + refused + " is refused");
   }
 
-  void returned(int id, UndeliverableReason why) {
+  void returned(int id, FailureCause why) {
     Entry entry = entries.get(id);
     step(() -> "returns " + id + ": " + why);
     require(entry.returned == null, () -> id + " returned twice");
-    require(!entry.begun || !why.isCertain(), () -> id + " has begun and is returned with " + why);
+    require(
+        !entry.begun || why instanceof FailureCause.Unknown,
+        () -> id + " has begun and is returned with " + why);
     require(!(why instanceof Overflow) || entry.isNew, () -> id + " comes back late: " + why);
     require(
         !calm || why instanceof Overflow || why instanceof NoSuchName || isAnswer(why),
         () -> id + " comes back for no reason: " + why);
-    require(!planned || why.isCertain(), () -> id + " has an unknown outcome");
+    require(
+        !planned || !(why instanceof FailureCause.Unknown), () -> id + " has an unknown outcome");
     if (planned && why instanceof ProcLost) {
       firstRefused.merge(entry.target, id, Math::min);
       requireSuffix(entry);
@@ -141,7 +166,7 @@ final class Ledger {
     }
   }
 
-  private static boolean isAnswer(UndeliverableReason why) {
+  private static boolean isAnswer(FailureCause why) {
     return why instanceof CannotDeserialize
         || why instanceof StaleIncarnation
         || why instanceof TooLarge;

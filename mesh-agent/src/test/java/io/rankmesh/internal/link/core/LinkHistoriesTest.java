@@ -20,11 +20,11 @@ class LinkHistoriesTest {
 
   /** Settings of a link, from small limits to limits that every message reaches. */
   private enum Size {
-    ROOMY(3000, 1000, 200, 4000, 40, 8000, 200, 8),
-    HASTY(800, 300, 500, 100_000, 500, 200_000, 2000, 4),
-    NARROW(5000, 2000, 30, 600, 3, 1024, 60, 1),
-    CROWDED(3000, 1000, 20, 100_000, 500, 64_000, 500, 4),
-    WIDE(4000, 800, 2000, 1_000_000, 2000, 1_000_000, 3000, 64);
+    ROOMY(3000, 1000, 40, 16_000, 1000, 8000, 200, 8),
+    HASTY(800, 300, 500, 100_000, 25_000, 200_000, 2000, 4),
+    NARROW(5000, 2000, 3, 3000, 150, 1024, 60, 1),
+    CROWDED(3000, 1000, 20, 100_000, 25_000, 64_000, 500, 4),
+    WIDE(4000, 800, 2000, 1_000_000, 250_000, 1_000_000, 3000, 64);
 
     private final LinkSettings limits;
 
@@ -33,7 +33,7 @@ class LinkHistoriesTest {
         int leaseMillis,
         int queued,
         int bytes,
-        int perDestination,
+        int credit,
         int window,
         int frameBytes,
         int ackEvery) {
@@ -42,9 +42,8 @@ class LinkHistoriesTest {
               deliveryMillis * MILLI,
               leaseMillis * MILLI,
               queued,
-              perDestination,
               bytes,
-              bytes / 4,
+              credit,
               window,
               frameBytes,
               8L * frameBytes,
@@ -66,6 +65,8 @@ class LinkHistoriesTest {
         .containsKeys(
             "delivered",
             "delivered with attachments",
+            "shared payloads",
+            "acks for a closed port and its successor",
             "TooLarge",
             "refused",
             "resent",

@@ -2,13 +2,13 @@ package io.rankmesh.internal.link.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
+import io.rankmesh.actor.FailureCause.CannotDeserialize;
+import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.internal.link.core.LinkAck.LeaseState;
 import io.rankmesh.internal.link.core.Parcel.Head;
 import io.rankmesh.internal.link.core.Parcel.PayloadType;
 import io.rankmesh.internal.link.core.TestLink.Returned;
-import io.rankmesh.topology.Labels;
+import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,16 +16,22 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class ReceiverTest {
+  private static final Parcel NAME = new Parcel.Name(0, TestLink.target(1));
+
   private final TestLink link = new TestLink();
 
   private Frame frame(long echo, long number, Parcel... messages) {
-    return new Frame(1, TestLink.RECEIVER, 1, echo, 0, number, 1, false, List.of(messages));
+    List<Parcel> parcels = new ArrayList<>(List.of(messages));
+    if (number == 1) {
+      parcels.add(0, NAME);
+    }
+    return new Frame(1, TestLink.RECEIVER, 1, echo, 0, number, 1, false, parcels);
   }
 
   private Parcel parcel(int number) {
-    Optional<Target> target = Optional.of(TestLink.target(1)).filter(named -> number == 1);
-    Optional<PayloadType> type = target.map(named -> new PayloadType(1, "text"));
-    Head head = new Head(0, target, 0, type, Labels.none(), false);
+    Optional<PayloadType> type = Optional.of(new PayloadType(1, "text"));
+    Head head =
+        new Head(List.of(0), 0, type, Optional.of(TestLink.FROM), Optional.of(Headers.NONE), false);
     return new Parcel.Whole(head, new byte[] {(byte) number}, List.of());
   }
 
@@ -99,7 +105,7 @@ class ReceiverTest {
     link.box(1);
     link.receiver.onFrame(frame(link.now, 1, parcel(1)), link.now);
     Inbox before = link.box(1).inboxes.get(0);
-    Frame next = new Frame(1, 2, 2, link.now, 0, 1, 1, false, List.of(parcel(1)));
+    Frame next = new Frame(1, 2, 2, link.now, 0, 1, 1, false, List.of(NAME, parcel(1)));
     link.receiver.onFrame(next, link.now);
     link.receiver.onFrame(frame(link.now, 2, parcel(2)), link.now);
 
@@ -120,8 +126,7 @@ class ReceiverTest {
     for (int i = 0; i < 3; i++) {
       LinkAck ack = ack();
       assertThat(ack.lease()).isEqualTo(LeaseState.SEALED);
-      assertThat(ack.progress())
-          .containsExactly(new LinkAck.Progress(0, 1, false, Optional.empty()));
+      assertThat(ack.progress()).containsExactly(new LinkAck.Progress(0, 1, 0, Optional.empty()));
       link.receiver.onFrame(frame(link.now, 2, parcel(3)), link.now);
       link.pass(200);
     }
@@ -186,6 +191,31 @@ class ReceiverTest {
     assertThat(link.returned).extracting(Returned::message).contains(1, 2);
     assertThat(link.returned).extracting(Returned::why).hasOnlyElementsOfType(NoSuchName.class);
     assertThat(link.sender.stats(0, 0).waiting()).isZero();
+  }
+
+  @Test
+  @DisplayName("RT-5: a message reaches the new port of a name, and those of the old are returned")
+  void reachesTheNewPortOfAName() {
+    TestLink.Box old = link.box(1);
+    link.post(1, 1);
+    link.post(2, 1);
+    link.exchange();
+    old.inboxes.get(0).begin(link.now);
+    old.closed = true;
+    link.boxes.clear();
+    TestLink.Box next = link.box(1);
+
+    link.post(3, 1);
+    link.frames().forEach(frame -> link.receiver.onFrame(frame, link.now));
+    assertThat(next.inboxes.get(0).begin(link.now)).isTrue();
+    assertThat(old.inboxes.get(1).begin(link.now)).isFalse();
+    link.pass(20);
+    ack(); // is lost
+    link.exchangeUntilQuiet();
+
+    assertThat(next.messages).containsExactly(3);
+    assertThat(link.returned).containsExactly(new Returned(2, TestLink.Box.CLOSED));
+    assertThat(link.sender.stats(0, 0).begun()).isEqualTo(2);
   }
 
   @Test

@@ -1,12 +1,12 @@
 package io.rankmesh.internal.link.core;
 
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
-import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
+import io.rankmesh.actor.FailureCause.NoSuchName;
+import io.rankmesh.actor.FailureCause.ProcLost;
+import io.rankmesh.actor.FailureCause.StaleIncarnation;
 import io.rankmesh.internal.link.core.InboundPort.Directory;
 import io.rankmesh.internal.link.core.Machine.Kind;
-import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.Incarnation;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -87,7 +87,7 @@ final class ReceivingNode implements Directory {
     if (port != null && !port.isClosed()) {
       return port;
     }
-    return InboundPort.missing(
+    return new InboundPort.Missing(
         target.port().index() == STALE
             ? new StaleIncarnation(new Incarnation(1, uid))
             : new NoSuchName(target.port().owner()));
@@ -121,6 +121,10 @@ final class ReceivingNode implements Directory {
     LinkAck ack = link.receiver.poll(machine.now());
     if (ack != null) {
       link.usedAt = machine.now();
+      if (ack.progress().stream().map(LinkAck.Progress::destination).distinct().count()
+          < ack.progress().size()) {
+        ledger.count("acks for a closed port and its successor", 1);
+      }
       out.accept(sender, ack);
     }
   }

@@ -2,12 +2,12 @@ package io.rankmesh.internal.link.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
-import io.rankmesh.actor.UndeliverableReason.NodeUnreachable;
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
-import io.rankmesh.actor.UndeliverableReason.TimedOut;
-import io.rankmesh.actor.UndeliverableReason.Unknown;
-import io.rankmesh.admin.LinkStats.State;
+import io.rankmesh.actor.FailureCause.NodeRemoved;
+import io.rankmesh.actor.FailureCause.NodeUnreachable;
+import io.rankmesh.actor.FailureCause.ProcLost;
+import io.rankmesh.actor.FailureCause.TimedOut;
+import io.rankmesh.actor.FailureCause.Unknown;
+import io.rankmesh.admin.MeshLinks.LinkStats.State;
 import io.rankmesh.internal.link.core.LinkAck.LeaseState;
 import io.rankmesh.internal.link.core.TestLink.Returned;
 import io.rankmesh.topology.ProcId;
@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SenderEndsTest {
   private static final long OTHER = 3;
@@ -129,7 +131,7 @@ class SenderEndsTest {
   void namesTheLoss() {
     fill();
 
-    link.sender.onLost(TestLink.RECEIVER, KILLED);
+    link.sender.onLost(TestLink.RECEIVER, KILLED, link.now);
     link.sender.onPeerExited(TestLink.RECEIVER, link.now);
     link.post(8, 1);
 
@@ -146,7 +148,7 @@ class SenderEndsTest {
     link.post(1, 1);
 
     for (int i = 0; i < 2; i++) {
-      link.sender.onLost(OTHER, KILLED);
+      link.sender.onLost(OTHER, KILLED, link.now);
       link.sender.onPeerExited(OTHER, link.now);
       link.sender.onKnown(TestLink.RECEIVER);
       link.post(2 + i, 1);
@@ -157,12 +159,46 @@ class SenderEndsTest {
     assertThat(link.box(1).messages).containsExactly(2, 3);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @DisplayName("RT-5: a link probes the address of a lost proc only briefly after a later message")
+  void doesNotRedialALostProc(boolean isExitKnownFirst) {
+    fill();
+    if (isExitKnownFirst) {
+      link.sender.onPeerExited(TestLink.RECEIVER, link.now);
+    }
+    link.sender.onLost(TestLink.RECEIVER, KILLED, link.now);
+    link.sender.onPeerExited(TestLink.RECEIVER, link.now);
+    link.pass(1000);
+    assertThat(link.frames()).isEmpty();
+
+    link.post(8, 1);
+    assertThat(link.frames()).hasSize(1);
+    link.pass(10_000);
+    assertThat(link.frames()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("RT-5: a link lets a node finish its exit before it probes for a successor")
+  void doesNotProbeAnExitingNode() {
+    link.box(1);
+    link.post(1, 1);
+    link.exchange();
+    link.receiver.exit(REMOVED, link.now);
+    link.exchange();
+
+    link.pass(1000);
+    assertThat(link.frames()).allMatch(Frame::isGoodbye);
+    link.pass(2000);
+    assertThat(link.frames()).singleElement().matches(Frame::ackRequested);
+  }
+
   @Test
   @DisplayName("RT-5: the loss of another process at the address does not affect an open link")
   void aLateLossChangesNothing() {
     fill();
 
-    link.sender.onLost(OTHER, KILLED);
+    link.sender.onLost(OTHER, KILLED, link.now);
     link.sender.onPeerExited(OTHER, link.now);
 
     assertThat(link.returned).isEmpty();

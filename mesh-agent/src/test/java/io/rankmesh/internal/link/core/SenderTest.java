@@ -2,9 +2,10 @@ package io.rankmesh.internal.link.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.actor.UndeliverableReason.Overflow;
+import io.rankmesh.actor.FailureCause.Overflow;
 import io.rankmesh.internal.link.core.TestLink.Returned;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -44,21 +45,9 @@ class SenderTest {
   }
 
   @Test
-  @DisplayName(
-      "RT-5: a message over the queue limit is returned immediately, and the reason names the limit")
-  void returnsWhatDoesNotFitTheQueue() {
-    for (int i = 1; i <= 11; i++) {
-      link.post(i, i);
-    }
-    assertThat(returned()).containsExactly(11);
-    assertThat(link.returned.get(0).why())
-        .isEqualTo(new Overflow("10 messages are queued, the limit of mesh.link.advanced.queue"));
-  }
-
-  @Test
   @DisplayName("RT-5: messages over the byte limit are returned until others have begun")
   void returnsMessagesOverTheByteLimit() {
-    link = new TestLink(TestLink.limits(10, 1000, 8));
+    link = new TestLink(TestLink.limits(10, 1000));
     link.box(1);
     link.post(1, TestLink.target(1), 600);
     link.post(2, TestLink.target(1), 400);
@@ -67,7 +56,7 @@ class SenderTest {
     assertThat(link.returned.get(0).why())
         .isEqualTo(
             new Overflow(
-                "1000 bytes are queued, the limit of mesh.link.advanced.queue-bytes or a quarter of the heap"));
+                "1000 bytes are queued, the limit of mesh.link.advanced.queue-bytes or a quarter of the heap; wait for the outcomes of earlier messages"));
 
     link.exchange();
     link.post(4, 1);
@@ -81,6 +70,7 @@ class SenderTest {
   @Test
   @DisplayName("RT-5: a slow destination cannot use the whole queue, including accepted messages")
   void limitsEachDestination() {
+    link = new TestLink(TestLink.limits(8, 1_000_000));
     link.box(1);
     link.box(2);
     for (int i = 1; i <= 8; i++) {
@@ -95,7 +85,7 @@ class SenderTest {
     assertThat(link.returned.get(0).why())
         .isEqualTo(
             new Overflow(
-                "8 messages to the actor are queued, the limit of mesh.link.advanced.destination-queue"));
+                "8 messages to the receiver are queued, the limit of mesh.link.advanced.queue; wait for the outcomes of earlier messages"));
     begin(2, 1);
     begin(1, 1);
     link.exchange();
@@ -104,37 +94,15 @@ class SenderTest {
   }
 
   @Test
-  @DisplayName("RT-5: casts that wait for members leave the queue to further casts")
-  void leavesTheQueueToFurtherCasts() {
-    Target mesh = new Target(TestLink.target(1).port(), Target.OF_NODE);
-    link.boxes.put(mesh, new TestLink.Box());
-    postCasts(mesh, 1, 9);
-    link.exchange();
-
-    postCasts(mesh, 10, 19);
-    assertThat(returned()).isEmpty();
-    link.exchange();
-
-    postCasts(mesh, 20, 20);
-    assertThat(returned()).containsExactly(20);
-  }
-
-  private void postCasts(Target mesh, int first, int last) {
-    for (int i = first; i <= last; i++) {
-      link.post(i, mesh, 1);
-    }
-  }
-
-  @Test
   @DisplayName("RT-5: the messages in flight fit the window, and those of a frame its size")
   void sendsNoMoreThanTheWindow() {
-    link = new TestLink(TestLink.limits(1000, 1_000_000, 1000));
+    link = new TestLink(TestLink.limits(1000, 1_000_000));
     for (int i = 1; i <= 100; i++) {
       link.post(i, TestLink.target(1), TestLink.FRAME / 2 - Outgoing.OVERHEAD);
     }
 
     List<Frame> first = link.frames();
-    assertThat(first).extracting(f -> f.parcels().size()).containsExactly(1);
+    assertThat(first).extracting(f -> f.parcels().size()).containsExactly(2); // with its name
     link.arrive(first.get(0));
     assertThat(link.frames()).hasSize(32).allMatch(f -> f.parcels().size() == 2);
     assertThat(link.sender.stats(0, 0).inFlight()).isEqualTo(64);
@@ -144,7 +112,7 @@ class SenderTest {
   @Test
   @DisplayName("RT-5: messages that a sealed epoch has not begun are sent again in order")
   void resendsMessagesOfASealedEpoch() {
-    link = new TestLink(TestLink.limits(4, 1000, 8));
+    link = new TestLink(TestLink.limits(8, 10_000));
     link.box(1);
     link.box(2);
     for (int i = 1; i <= 8; i++) {
@@ -203,5 +171,23 @@ class SenderTest {
 
     assertThat(returned()).containsExactly(1);
     assertThat(link.box(3).messages).containsExactly(2);
+  }
+
+  @Test
+  @DisplayName("RT-9: a full queue of messages to a missing name is returned in order")
+  void returnsAFullQueue() {
+    int queue = 131_072;
+    link = new TestLink(TestLink.limits(queue, 100_000_000));
+    Target missing = TestLink.target(1);
+    for (int i = 0; i < queue; i++) {
+      link.post(i, missing, 1);
+    }
+    for (int round = 0; round < 1000 && link.returned.size() < queue; round++) {
+      link.frames().forEach(frame -> link.receiver.onFrame(frame, link.now));
+      link.pass(20);
+      link.hear();
+    }
+    assertThat(returned())
+        .isEqualTo(IntStream.range(0, queue).mapToObj(i -> (int) (byte) i).toList());
   }
 }

@@ -1,9 +1,12 @@
 package io.rankmesh.internal.link.core;
 
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.admin.LinkStats;
+import io.rankmesh.admin.MeshLinks.LinkStats;
 import io.rankmesh.internal.link.core.Machine.Kind;
+import io.rankmesh.protocol.routing.MessageEnvelope;
+import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
 import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.protocol.routing.ReturnedMessage;
+import io.rankmesh.topology.Labels;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
@@ -20,9 +23,10 @@ final class SendingNode {
   private final LinkSettings limits;
   private final Ledger ledger;
   private final Consumer<Frame> out;
+  private final SendMemory memory;
   private final Sender sender;
   private long posted;
-  private long returned;
+  private long outcomes;
   private boolean ticks;
   private int firstOpen;
   private long heardAt; // when the last ack of the current epoch arrived
@@ -40,7 +44,8 @@ final class SendingNode {
     this.limits = limits;
     this.ledger = ledger;
     this.out = out;
-    this.sender = new Sender("akka://peer", uid, limits, new SendMemory(limits), 1, machine.now());
+    this.memory = new SendMemory(limits);
+    this.sender = new Sender("akka://peer", uid, limits, 1, machine.now());
   }
 
   /** There are more types than type numbers, so that numbers are reused. */
@@ -61,25 +66,42 @@ final class SendingNode {
   }
 
   boolean isSettled() {
-    return posted == returned + sender.stats(0, 0).begun();
+    return posted == outcomes;
   }
 
   /** Posts a message to a destination. */
   Ledger.Entry post(Target target, int size) {
-    Ledger.Entry entry = ledger.post(uid, target, machine.now());
-    ledger.step(() -> uid + " posts " + entry.id + " to " + target.port());
+    return cast(List.of(target), size).get(0);
+  }
+
+  /** Posts an envelope for each destination. They share a payload. */
+  List<Ledger.Entry> cast(List<Target> targets, int size) {
+    List<Ledger.Entry> entries =
+        targets.stream().map(target -> ledger.post(uid, target, machine.now())).toList();
+    MessageEnvelope envelope = envelope(entries.get(0), size);
+    Outgoing first = new Outgoing(envelope, targets.get(0), new Outcome(entries));
+    for (Ledger.Entry entry : entries) {
+      ledger.step(() -> uid + " posts " + entry.id + " to " + entry.target.port());
+      Outgoing message = first.copyFor(entry.target, envelope.body());
+      entry.envelope = message.envelope();
+      posted++;
+      memory
+          .admit(message, entry.target)
+          .ifPresentOrElse(message::returned, () -> sender.post(message, machine.now()));
+      entry.isNew = false;
+    }
+    send();
+    return entries;
+  }
+
+  private MessageEnvelope envelope(Ledger.Entry entry, int size) {
     byte[] bytes = ByteBuffer.wrap(random(4 + size)).putInt(entry.id).array();
     List<byte[]> attachments = size < 40 ? List.of() : List.of(random(size / 2), random(size % 3));
-    entry.payload = new Payload(1, manifest(entry.id), bytes, attachments);
-    posted++;
-    sender.post(new Outgoing(target, entry.payload, this::onReturned), machine.now());
-    entry.isNew = false;
-    LinkStats stats = sender.stats(0, 0);
-    ledger.require(
-        !entry.isOpen() || stats.queued() + stats.inFlight() <= limits.queued(),
-        () -> "too many are kept: " + stats);
-    send();
-    return entry;
+    return new MessageEnvelope(
+        TwoNodes.target(random.nextInt(2)).port().owner(),
+        entry.target.port(),
+        TestLink.body(new Payload(1, manifest(entry.id), bytes, attachments)),
+        random.nextInt(4) == 0 ? Headers.of(Labels.of("n", "" + size % 2)) : Headers.NONE);
   }
 
   private byte[] random(int length) {
@@ -88,9 +110,36 @@ final class SendingNode {
     return bytes;
   }
 
-  private void onReturned(Outgoing message, UndeliverableReason why) {
-    returned++;
-    ledger.returned(ByteBuffer.wrap(message.payload().bytes()).getInt(), why);
+  /** Receives the outcomes of the envelopes of a cast. */
+  private final class Outcome implements Outgoing.Listener {
+    private final List<Ledger.Entry> entries;
+    private int reported;
+    private int reportedBegun;
+
+    Outcome(List<Ledger.Entry> entries) {
+      this.entries = entries;
+    }
+
+    @Override
+    public void onBegun() {
+      count();
+      ledger.require(
+          ++reportedBegun <= entries.stream().filter(entry -> entry.begun).count(),
+          () -> entries.get(0).id + " is reported before it has begun");
+    }
+
+    @Override
+    public void onReturned(ReturnedMessage message) {
+      count();
+      ledger.returned(ledger.idOf(message.envelope()), message.cause());
+    }
+
+    private void count() {
+      outcomes++;
+      ledger.require(++reported <= entries.size(), () -> entries.get(0).id + " is reported twice");
+      ledger.require(
+          outcomes < posted || memory.bytes() == 0, () -> memory.bytes() + " bytes have leaked");
+    }
   }
 
   void onAck(LinkAck ack) {
@@ -122,6 +171,9 @@ final class SendingNode {
     for (Frame f = sender.frame(machine.now()); f != null; f = sender.frame(machine.now())) {
       Frame frame = f;
       ledger.step(() -> uid + " sends " + Texts.of(frame));
+      if (Parcel.envelopes(frame.parcels()) > frame.parcels().size()) {
+        ledger.count("shared payloads", 1);
+      }
       out.accept(frame);
     }
     if (!ticks && sender.isBusy(machine.now())) {

@@ -1,10 +1,11 @@
 package io.rankmesh.internal.link.core;
 
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.CannotDeserialize;
+import io.rankmesh.actor.FailureCause.ProcLost;
+import io.rankmesh.protocol.routing.MessageBody;
+import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.Payload;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -39,16 +40,13 @@ final class SimulatedPort implements InboundPort {
   }
 
   @Override
-  public Arrival read(Payload payload) {
-    int id = ByteBuffer.wrap(payload.bytes()).getInt();
-    boolean isIntact = payload.equals(ledger.entry(id).payload);
-    return (inbox, headers) -> {
-      ledger.require(isIntact, () -> id + " is read as " + payload);
-      return deliver(id, inbox);
-    };
+  public MessageBody read(Payload payload) {
+    return TestLink.body(payload);
   }
 
-  private Optional<UndeliverableReason> deliver(int id, Inbox inbox) {
+  @Override
+  public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox) {
+    int id = ledger.idOf(envelope);
     if (id % 13 == 5) {
       return Optional.of(new CannotDeserialize("13"));
     }
@@ -68,6 +66,11 @@ final class SimulatedPort implements InboundPort {
   @Override
   public boolean isClosed() {
     return closed;
+  }
+
+  @Override
+  public Optional<FailureCause> whyClosed() {
+    return closed ? Optional.of(TestLink.Box.CLOSED) : Optional.empty();
   }
 
   /** Sets the share of messages whose handling takes seconds. */

@@ -1,10 +1,14 @@
 package io.rankmesh.internal.link.core;
 
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.internal.link.core.InboundPort.Directory;
 import io.rankmesh.internal.link.core.LinkAck.LeaseState;
+import io.rankmesh.protocol.routing.MessageBody;
+import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.PortId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,12 +25,14 @@ final class TestLink implements Directory {
   static final int FRAME = 1000;
   static final int WINDOW = 256_000;
   static final int LARGEST = 5_000_000;
-  static final LinkSettings LIMITS = limits(10, 1_000_000, 8);
+  static final ActorId FROM = ActorId.parse("w[0].sender[0]");
+  static final LinkSettings LIMITS = limits(10, 1_000_000);
 
   long now = 100 * MILLI;
   final List<Returned> returned = new ArrayList<>();
   final Map<Target, Box> boxes = new HashMap<>();
   final LinkSettings limits;
+  final SendMemory sendMemory;
   final Sender sender;
   ReassemblyMemory memory;
   Executor readers = Runnable::run;
@@ -34,31 +40,41 @@ final class TestLink implements Directory {
   int wakes;
 
   /** A returned message, identified by its first byte. */
-  record Returned(int message, UndeliverableReason why) {}
+  record Returned(int message, FailureCause why) {}
 
   /** A mailbox. */
-  static final class Box implements InboundPort {
+  static class Box implements InboundPort {
+    static final NoSuchName CLOSED = new NoSuchName(MeshName.parse("closed"));
+
     final List<Integer> messages = new ArrayList<>();
-    final List<Payload> payloads = new ArrayList<>();
+    final List<MessageEnvelope> envelopes = new ArrayList<>();
     final List<Inbox> inboxes = new ArrayList<>();
     boolean closed;
-    Optional<UndeliverableReason> rejects = Optional.empty();
+    Optional<FailureCause> rejects = Optional.empty();
 
     @Override
-    public Arrival read(Payload payload) {
-      return (inbox, headers) -> {
-        if (rejects.isEmpty()) {
-          messages.add((int) payload.bytes()[0]);
-          payloads.add(payload);
-          inboxes.add(inbox);
-        }
-        return rejects;
-      };
+    public MessageBody read(Payload payload) {
+      return body(payload);
+    }
+
+    @Override
+    public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox) {
+      if (rejects.isEmpty()) {
+        messages.add(numberOf(envelope));
+        envelopes.add(envelope);
+        inboxes.add(inbox);
+      }
+      return rejects;
     }
 
     @Override
     public boolean isClosed() {
       return closed;
+    }
+
+    @Override
+    public Optional<FailureCause> whyClosed() {
+      return closed ? Optional.of(CLOSED) : Optional.empty();
     }
   }
 
@@ -68,7 +84,8 @@ final class TestLink implements Directory {
 
   TestLink(LinkSettings limits, SendMemory sendMemory) {
     this.limits = limits;
-    sender = new Sender("there", SENDER, limits, sendMemory, 1, now);
+    this.sendMemory = sendMemory;
+    sender = new Sender("there", SENDER, limits, 1, now);
     memory = new ReassemblyMemory(limits.queueBytes());
     replaceReceiver(RECEIVER);
   }
@@ -83,16 +100,15 @@ final class TestLink implements Directory {
     receiver = new Receiver(node, () -> wakes++, now);
   }
 
-  static LinkSettings limits(int queued, int bytes, int perDestination) {
-    return limits(queued, bytes, perDestination, bytes);
+  static LinkSettings limits(int queued, int bytes) {
+    return limits(queued, bytes, bytes);
   }
 
-  static LinkSettings limits(int queued, int bytes, int perDestination, int credit) {
+  static LinkSettings limits(int queued, int bytes, int credit) {
     return new LinkSettings(
         10_000 * MILLI,
         1000 * MILLI,
         queued,
-        perDestination,
         bytes,
         credit,
         WINDOW,
@@ -116,6 +132,18 @@ final class TestLink implements Directory {
     byte[] bytes = new byte[size];
     bytes[0] = (byte) number;
     return new Payload(1, "text", bytes);
+  }
+
+  static MessageBody body(Payload payload) {
+    return MessageBody.serialized(Payload.class, payload, same -> same);
+  }
+
+  static Payload payloadOf(MessageEnvelope envelope) {
+    return envelope.body().payload().orElseThrow();
+  }
+
+  private static int numberOf(MessageEnvelope envelope) {
+    return payloadOf(envelope).bytes()[0];
   }
 
   /** Returns an ack that accepts frames and reports nothing else. */
@@ -147,23 +175,38 @@ final class TestLink implements Directory {
   @Override
   public InboundPort find(Target target) {
     Box box = boxes.get(target);
-    return box != null ? box : InboundPort.missing(new NoSuchName(target.port().owner()));
+    return box != null ? box : new InboundPort.Missing(new NoSuchName(target.port().owner()));
   }
 
   void post(int number, int target) {
     post(number, target(target), 1);
   }
 
-  Outgoing post(int number, Target target, int size) {
-    return post(target, payload(number, size));
+  void post(int number, Target target, int size) {
+    post(target, payload(number, size));
   }
 
-  Outgoing post(Target target, Payload payload) {
-    Outgoing message =
+  void post(Target target, Payload payload) {
+    post(MessageEnvelope.of(FROM, target.port(), body(payload)), List.of(target));
+  }
+
+  /** Posts a copy of the envelope for each target, as a cast does. */
+  void post(MessageEnvelope envelope, List<Target> targets) {
+    Outgoing first =
         new Outgoing(
-            target, payload, (m, why) -> returned.add(new Returned(m.payload().bytes()[0], why)));
-    sender.post(message, now);
-    return message;
+            envelope,
+            targets.get(0),
+            back -> returned.add(new Returned(numberOf(back.envelope()), back.cause())));
+    for (Target target : targets) {
+      Outgoing message = first.copyFor(target, envelope.body());
+      sendMemory
+          .admit(message, target)
+          .ifPresentOrElse(message::returned, () -> sender.post(message, now));
+    }
+  }
+
+  void cast(int number, List<Target> targets, int size) {
+    post(MessageEnvelope.of(FROM, targets.get(0).port(), body(payload(number, size))), targets);
   }
 
   void pass(long millis) {

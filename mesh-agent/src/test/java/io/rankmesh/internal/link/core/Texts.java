@@ -30,7 +30,7 @@ final class Texts {
             ack.grants(),
             ack.rejects().stream().map(LinkAck.Reject::number).toList(),
             ack.progress().stream()
-                .map(p -> p.destination() + ":" + p.begun() + (p.ended() ? "!" : ""))
+                .map(p -> p.destination() + ":" + p.begun() + "+" + p.dropped())
                 .toList());
   }
 }

@@ -2,7 +2,7 @@ package io.rankmesh.internal.proc.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
+import io.rankmesh.actor.FailureCause.LeaseExpired;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,19 +36,18 @@ class ActorLeasesTest {
   }
 
   @Test
-  @DisplayName("PA-11: a renewal counts from its arrival, can shorten a lease and creates none")
+  @DisplayName("PA-11: a renewal counts from its arrival, and can shorten a lease")
   void aRenewalCountsFromItsArrival() {
     leases.started(A);
     leases.started(B);
     leases.lease(A, FIVE, T0);
 
-    leases.renew(A, FIVE, T0.plusSeconds(4));
-    leases.renew(B, FIVE, T0);
+    leases.lease(A, FIVE, T0.plusSeconds(4));
     assertThat(leases.expire(T0.plusSeconds(9))).isEmpty();
-    leases.renew(A, Duration.ofSeconds(Long.MAX_VALUE), T0);
+    leases.lease(A, Duration.ofSeconds(Long.MAX_VALUE), T0);
     assertThat(leases.expire(T0.plusSeconds(1_000_000_000_000L))).isEmpty();
 
-    leases.renew(A, Duration.ZERO, T0.plusSeconds(5));
+    leases.lease(A, Duration.ZERO, T0.plusSeconds(5));
     assertThat(leases.expire(T0.plusSeconds(6))).extracting(LeaseExpired::actor).containsExactly(A);
   }
 

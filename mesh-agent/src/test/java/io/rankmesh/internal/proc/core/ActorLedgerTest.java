@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.actor.Status;
 import io.rankmesh.internal.proc.core.ActorLedger.Origin;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
-import io.rankmesh.protocol.proc.ResourceName;
-import io.rankmesh.protocol.proc.ResourceState;
-import io.rankmesh.protocol.proc.ResourceState.ActorState;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceState;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceState.ActorState;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Rank;
-import io.rankmesh.topology.ValueOverlay;
+import io.rankmesh.topology.ValueMesh.ValueOverlay;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -154,7 +154,7 @@ class ActorLedgerTest {
     events.record(event);
     ledger.terminated(A, true, "boom", T0);
 
-    Status failed = new Status.Failed("because of supervision events: [failed: boom]");
+    Status failed = new Status.Failed("boom");
     assertThat(ledger.state(NAME, T0))
         .isEqualTo(
             new ResourceState(

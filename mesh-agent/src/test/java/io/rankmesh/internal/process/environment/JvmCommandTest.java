@@ -53,12 +53,35 @@ class JvmCommandTest {
   }
 
   @Test
-  @DisplayName("the jars of a world follow the class path of the host")
-  void theJarsOfAWorldFollowTheHosts() {
+  @DisplayName("HA-35: the JVMs of a machine divide its memory and cores")
+  void dividesMemoryAndCores() {
     JvmCommand jvm = new JvmCommand(Path.of("/jdk"), "a.jar", "Main", List.of(), Optional.empty());
 
-    assertThat(jvm.with(List.of(Path.of("w.jar"), Path.of("v.jar"))).command(List.of()))
-        .endsWith("-cp", "a.jar:w.jar:v.jar", "Main");
+    assertThat(jvm.sizedFor(2, 16).command(List.of()))
+        .contains("-XX:MaxRAMPercentage=25.000", "-XX:+UseParallelGC", "-XX:ParallelGCThreads=8");
+    assertThat(jvm.sizedFor(10, 16).command(List.of()))
+        .contains("-XX:MaxRAMPercentage=5.000", "-XX:+UseSerialGC");
+    assertThat(jvm.sizedFor(2, 16).command(List.of("-XX:+UseZGC")))
+        .noneMatch(option -> option.contains("Parallel"));
+    assertThat(jvm.sizedFor(2, 16).command(List.of(), Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseZGC")))
+        .noneMatch(option -> option.contains("Parallel"));
+  }
+
+  @Test
+  @DisplayName("HA-32: a proc inherits the options in its host's environment, except agents")
+  void removesAgentsFromTheEnvironment() {
+    Map<String, String> host =
+        Map.of(
+            "JAVA_TOOL_OPTIONS",
+            "-agentlib:jdwp=address=5005 -Xmx1g -Dcom.sun.management.jmxremote.port=9010",
+            "JDK_JAVA_OPTIONS",
+            "'-javaagent:/my agent.jar' -javaagent:\"/an agent.jar\"=9404 -Dmy-javaagent:a=b",
+            "OTHER",
+            "-javaagent:a.jar");
+
+    assertThat(JvmCommand.withoutAgents(host))
+        .isEqualTo(
+            Map.of("JAVA_TOOL_OPTIONS", " -Xmx1g ", "JDK_JAVA_OPTIONS", "  -Dmy-javaagent:a=b"));
   }
 
   @Test

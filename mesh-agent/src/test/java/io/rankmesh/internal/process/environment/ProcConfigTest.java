@@ -23,7 +23,6 @@ class ProcConfigTest {
       mesh.proc.advanced.orphan-timeout = 3s
       mesh.proc.advanced.report-delay = 100ms # the default
       akka.remote.artery.ssl.config-ssl-engine.key-store-password = secret
-      akka.remote.artery.bind.port = 25520
       training { data = [a, b] }
       """;
 
@@ -40,18 +39,39 @@ class ProcConfigTest {
   }
 
   @Test
-  @DisplayName("a proc receives the settings of its host that differ from the defaults")
+  @DisplayName("HA-32: a proc receives the settings of its host, but not the defaults")
   void aProcReceivesTheSettingsOfItsHost() throws IOException {
     Config received = ProcConfig.ofHost(Map.of(ProcConfig.FILE, config.file().toString()));
 
     assertThat(received.entrySet())
-        .filteredOn(setting -> System.getProperty(setting.getKey()) == null) // not set by the build
+        .filteredOn(setting -> !ConfigFactory.systemProperties().hasPath(setting.getKey()))
+        .filteredOn(setting -> !setting.getKey().equals("akka.version")) // from an included file
         .containsExactlyInAnyOrderElementsOf(
             ConfigFactory.parseString(SETTINGS)
-                .withoutPath("mesh.proc.advanced.report-delay")
-                .withoutPath("akka.remote.artery.bind")
                 .withFallback(ProcConfig.transport(ConfigFactory.defaultReference()))
                 .entrySet());
+  }
+
+  @Test
+  @DisplayName("HA-32: a proc receives settings that are system properties of its host")
+  void aProcReceivesSystemProperties() throws IOException {
+    Config received = ProcConfig.ofHost(Map.of(ProcConfig.FILE, config.file().toString()));
+
+    assertThat(received.getString("user.dir")).isEqualTo(System.getProperty("user.dir"));
+  }
+
+  @Test
+  @DisplayName("HA-32: a proc receives copies of defaults, empty sections and nulls")
+  void aProcReceivesWholeSections() throws IOException {
+    Config host =
+        ConfigFactory.load(
+            ConfigFactory.parseString(
+                "shop { dispatcher = ${akka.actor.internal-dispatcher}, tags {}, limit = null }"));
+    try (ProcConfig shop = new ProcConfig(host)) {
+      Config received = ProcConfig.ofHost(Map.of(ProcConfig.FILE, shop.file().toString()));
+
+      assertThat(received.root().get("shop")).isEqualTo(host.root().get("shop"));
+    }
   }
 
   @Test

@@ -3,8 +3,8 @@ package io.rankmesh.internal.process.environment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.protocol.host.ProcessGroup;
-import io.rankmesh.protocol.host.Rendezvous;
-import io.rankmesh.protocol.host.RestartCounts;
+import io.rankmesh.protocol.host.ProcessGroup.Rendezvous;
+import io.rankmesh.protocol.host.ProcessGroup.RestartCounts;
 import io.rankmesh.topology.Rank;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;

@@ -2,7 +2,7 @@ package io.rankmesh.internal.controlplane.core;
 
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.internal.controlplane.core.state.Effect;
-import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.internal.protocol.WorldRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,11 +51,24 @@ public final class DurableCommits {
    * Runs the effects of the last input, then sends the reply, as soon as all changes so far are
    * stored. A reply to a stop request therefore means that everyone was notified.
    */
+  public void submitRequest(Runnable reply, Instant now) {
+    waiting.add(new Batch(worlds.takeEffects(now), reply));
+    advance(now);
+  }
+
+  /**
+   * Like {@link #submitRequest}, for an input that has no reply, or that its sender repeats until
+   * it gets one. Behind an overdue write, that reply may be dropped.
+   */
   public void submit(Runnable reply, Instant now) {
     List<Effect> effects = worlds.takeEffects(now);
     if (!isOverdue || !effects.isEmpty() || waiting.size() < MAX_WAITING) {
       waiting.add(new Batch(effects, reply));
     }
+    advance(now);
+  }
+
+  private void advance(Instant now) {
     latestInput = now;
     if (saving.isEmpty()) {
       next();

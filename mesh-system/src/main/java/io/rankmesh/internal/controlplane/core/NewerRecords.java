@@ -1,6 +1,6 @@
 package io.rankmesh.internal.controlplane.core;
 
-import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.topology.WorldId;
 import java.util.Collection;
 import java.util.Comparator;

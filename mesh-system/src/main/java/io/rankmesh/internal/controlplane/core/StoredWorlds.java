@@ -2,8 +2,8 @@ package io.rankmesh.internal.controlplane.core;
 
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.protocol.host.ClusterNode;
-import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -6,12 +6,17 @@ import static io.rankmesh.internal.controlplane.core.Scene.EVAL;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
-import io.rankmesh.protocol.system.ChangeReply;
-import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.protocol.system.Change.ChangeReply;
+import io.rankmesh.protocol.system.WorldRequest.Recovery;
+import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -194,6 +199,23 @@ class HostDrainTest {
 
     assertThat(scene.ended()).last().asString().startsWith("q: eval");
     assertThat(endedHosts()).containsExactly("q");
+  }
+
+  @Test
+  @DisplayName("HA-34: by force, no rank moves without the others of its JVM")
+  void byForceASharedJvmStopsAsAWhole() {
+    Scene shared = new Scene();
+    shared.poolHosts("p", "q");
+    Environment jvms = new Environment.Jvm(List.of()).withProcsPerJvm(3);
+    shared.create(
+        Given.with(
+            Given.worldSpec(TRAIN, Shape.of(5), 3, jvms, Labels.none()),
+            new Recovery.Respawn(2, Duration.ofMinutes(1), false)));
+    shared.join(TRAIN, 5);
+
+    shared.forceDrain("p");
+
+    assertThat(shared.ended()).containsExactly("p: train[0] train[1] train[2]");
   }
 
   @Test

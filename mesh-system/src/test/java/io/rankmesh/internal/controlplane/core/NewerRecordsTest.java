@@ -2,11 +2,11 @@ package io.rankmesh.internal.controlplane.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.RecordVersion;
-import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.protocol.Epoch.RecordVersion;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldUid;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -10,11 +10,11 @@ import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
-import io.rankmesh.protocol.Refusal;
-import io.rankmesh.protocol.host.FindPortReply;
-import io.rankmesh.protocol.host.Rendezvous;
+import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.host.HostMessage.FindPortReply;
+import io.rankmesh.protocol.host.ProcessGroup.Rendezvous;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
-import io.rankmesh.protocol.system.Recovery;
+import io.rankmesh.protocol.system.WorldRequest.Recovery;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
@@ -302,7 +302,7 @@ class ProgramWorldsTest {
   @DisplayName("rank 0 has no input after a restart, because the input can't be repeated")
   void aRestartedRankHasNoInput() {
     scene.poolHosts(P, Q);
-    Environment program = new Environment.Exec("train.py", List.of()).hasInput(true);
+    Environment program = new Environment.Exec("train.py", List.of()).withInput(true);
     scene.create(Given.with(Given.worldSpec(TRAIN, Shape.of(4), 2, program, Labels.none()), JOINT));
     scene.portIsFound(29_500);
     assertThat(scene.all(Effect.SpawnProcs.class))

@@ -10,16 +10,17 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
-import io.rankmesh.protocol.Refusal;
-import io.rankmesh.protocol.system.JoinReply;
-import io.rankmesh.protocol.system.ProcLifecycle;
-import io.rankmesh.protocol.system.Recovery;
-import io.rankmesh.topology.Incarnation;
+import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.system.SystemMessage.JoinReply;
+import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
+import io.rankmesh.protocol.system.WorldRequest.Recovery;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.Shape;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -95,7 +96,8 @@ class RespawnTest {
   void waitsForTheDebugger() {
     Scene debugged = new Scene();
     debugged.poolHosts("p");
-    Environment jvm = new Environment.Jvm(List.of(), List.of(), Optional.of(0));
+    Environment jvm =
+        new Environment.Jvm(List.of(), List.of(), Optional.of(0), Map.of(), List.of(), 1);
     debugged.create(
         Given.with(
             Given.worldSpec(TRAIN, Shape.of(2), 2, jvm, Labels.none()),

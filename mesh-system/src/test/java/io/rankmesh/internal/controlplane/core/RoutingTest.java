@@ -6,15 +6,15 @@ import static io.rankmesh.internal.controlplane.core.Scene.EVAL;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
+import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
-import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.MeshName;
-import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.Optional;

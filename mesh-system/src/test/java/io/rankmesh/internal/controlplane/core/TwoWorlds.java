@@ -4,15 +4,15 @@ import static io.rankmesh.internal.controlplane.core.Given.ownNode;
 import static io.rankmesh.internal.controlplane.core.Scene.EVAL;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 
-import io.rankmesh.actor.UndeliverableReason.ProcLost;
+import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
-import io.rankmesh.protocol.system.ProcLifecycle;
-import io.rankmesh.topology.Incarnation;
+import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.Shape;
 import java.util.Arrays;
 import java.util.List;

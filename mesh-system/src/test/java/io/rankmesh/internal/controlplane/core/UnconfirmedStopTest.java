@@ -9,13 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Environment;
 import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.protocol.host.HostMessage.ProcStarts;
 import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.ProcStarts;
-import io.rankmesh.protocol.system.UpsertWorldReply;
-import io.rankmesh.protocol.system.WorldComparison;
+import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
+import io.rankmesh.protocol.system.SystemMessage.WorldComparison;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.ProcStart;
 import io.rankmesh.topology.Shape;
 import java.util.List;
 import java.util.Optional;

@@ -7,12 +7,12 @@ import static io.rankmesh.internal.controlplane.core.Scene.JVM;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.Environment.CodeJar;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
-import io.rankmesh.protocol.system.UpsertWorldReply;
+import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;

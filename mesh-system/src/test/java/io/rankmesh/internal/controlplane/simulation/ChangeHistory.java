@@ -1,10 +1,10 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.protocol.RecordVersion;
+import io.rankmesh.protocol.Epoch.RecordVersion;
 import io.rankmesh.protocol.system.Change;
-import io.rankmesh.protocol.system.Generation;
-import io.rankmesh.protocol.system.Progress;
+import io.rankmesh.protocol.system.Change.Generation;
+import io.rankmesh.protocol.system.Change.Progress;
 import io.rankmesh.topology.RankSet;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.internal.protocol.WorldRecord;
 
 /** Checks the guarantees of the control plane during a simulation. */
 final class Checker {

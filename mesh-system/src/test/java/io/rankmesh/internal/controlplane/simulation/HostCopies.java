@@ -1,6 +1,6 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.Collection;

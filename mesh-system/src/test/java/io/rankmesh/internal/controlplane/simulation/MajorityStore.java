@@ -1,8 +1,8 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.internal.controlplane.core.NewerRecords;
+import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.List;

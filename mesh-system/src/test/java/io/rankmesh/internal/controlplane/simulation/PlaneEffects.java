@@ -5,7 +5,7 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
-import io.rankmesh.protocol.host.FindPortReply;
+import io.rankmesh.protocol.host.HostMessage.FindPortReply;
 import io.rankmesh.protocol.host.HostNode;
 import java.time.Instant;
 import java.util.HashMap;

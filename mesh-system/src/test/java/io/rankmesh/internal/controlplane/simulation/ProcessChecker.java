@@ -1,6 +1,6 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.ProcStart;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.internal.controlplane.core.state.Effect;
-import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.system.WorldRequest;
 
 /** Formats records and effects briefly. */

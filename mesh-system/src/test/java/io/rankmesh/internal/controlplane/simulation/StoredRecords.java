@@ -1,7 +1,7 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.WorldId;
 import java.util.Collection;
 import java.util.Map;

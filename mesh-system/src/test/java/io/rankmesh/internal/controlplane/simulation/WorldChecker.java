@@ -4,7 +4,7 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.core.state.Effect;
-import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.WorldId;

@@ -1,9 +1,9 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.Environment;
-import io.rankmesh.protocol.system.Recovery;
-import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.system.WorldRequest;
+import io.rankmesh.protocol.system.WorldRequest.Recovery;
 import io.rankmesh.topology.Shape;
 import java.util.ArrayList;
 import java.util.HashMap;

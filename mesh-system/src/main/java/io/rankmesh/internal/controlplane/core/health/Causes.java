@@ -1,9 +1,9 @@
 package io.rankmesh.internal.controlplane.core.health;
 
-import io.rankmesh.admin.FailedActor;
-import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldProblems.Restarts;
+import io.rankmesh.admin.WorldProblems.WorldCause;
+import io.rankmesh.admin.WorldSnapshot.FailedActor;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
@@ -11,12 +11,12 @@ import io.rankmesh.internal.controlplane.core.state.RankState.Ended;
 import io.rankmesh.internal.controlplane.core.state.RankState.Failed;
 import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.internal.protocol.WorldRecord.Death;
 import io.rankmesh.internal.rootcause.FailureHistory;
 import io.rankmesh.internal.rootcause.RootCauses;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent;
-import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
-import io.rankmesh.protocol.system.ProcSupervisionState;
-import io.rankmesh.protocol.system.WorldRecord.Death;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
+import io.rankmesh.protocol.system.SystemMessage.ProcSupervisionState;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import java.util.ArrayList;

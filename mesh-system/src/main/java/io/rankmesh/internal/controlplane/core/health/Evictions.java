@@ -1,9 +1,9 @@
 package io.rankmesh.internal.controlplane.core.health;
 
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -18,12 +18,12 @@ import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
 import io.rankmesh.internal.controlplane.core.state.RankState.Unknown;
 import io.rankmesh.internal.controlplane.core.state.RankTable;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.protocol.host.HostMessage.OutputSelection.OfReader;
 import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.OutputSelection.OfReader;
-import io.rankmesh.protocol.system.ProcLifecycle;
-import io.rankmesh.protocol.system.ProcSupervisionState;
-import io.rankmesh.protocol.system.StopScope;
-import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.protocol.system.SystemMessage.ProcSupervisionState;
+import io.rankmesh.protocol.system.SystemMessage.StopScope;
+import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

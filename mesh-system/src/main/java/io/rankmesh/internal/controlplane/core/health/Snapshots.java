@@ -13,7 +13,7 @@ import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.system.ProcSupervisionState;
+import io.rankmesh.protocol.system.SystemMessage.ProcSupervisionState;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;

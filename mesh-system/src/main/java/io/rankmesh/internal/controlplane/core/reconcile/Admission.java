@@ -7,14 +7,14 @@ import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState.Ended;
 import io.rankmesh.internal.controlplane.core.state.WorldHosts.Target;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
-import io.rankmesh.protocol.Refusal;
+import io.rankmesh.internal.protocol.ChangeRecord;
+import io.rankmesh.internal.protocol.RankGoal.Cause;
+import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.Change;
-import io.rankmesh.protocol.system.ChangeRecord;
-import io.rankmesh.protocol.system.ChangeReply;
-import io.rankmesh.protocol.system.Generation;
-import io.rankmesh.protocol.system.Progress;
-import io.rankmesh.protocol.system.RankGoal.Cause;
+import io.rankmesh.protocol.system.Change.ChangeReply;
+import io.rankmesh.protocol.system.Change.Generation;
+import io.rankmesh.protocol.system.Change.Progress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -131,7 +131,7 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
       ProcId proc = world.id().proc(unplaced.getAsInt());
       return refuse(world, List.of(proc + " is waiting for a host"));
     }
-    List<ProcSlot> slots = world.ranks().get(ranks);
+    List<ProcSlot> slots = world.sharingJvmWith(world.ranks().get(ranks));
     Optional<ProcSlot> lost = slots.stream().filter(world.ranks()::mayStillRun).findFirst();
     if (lost.isPresent()) {
       return mayStillRun(lost.get().proc());

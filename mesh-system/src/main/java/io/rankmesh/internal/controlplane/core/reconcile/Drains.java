@@ -12,16 +12,17 @@ import io.rankmesh.internal.controlplane.core.state.RankState.Starting;
 import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
 import io.rankmesh.internal.controlplane.core.state.WorldHosts.Target;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
-import io.rankmesh.protocol.Refusal;
+import io.rankmesh.internal.protocol.ChangeRecord;
+import io.rankmesh.internal.protocol.RankGoal.Cause;
+import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.Change;
-import io.rankmesh.protocol.system.ChangeRecord;
-import io.rankmesh.protocol.system.Progress;
-import io.rankmesh.protocol.system.RankGoal.Cause;
+import io.rankmesh.protocol.system.Change.Progress;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -142,7 +143,9 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
   private void evacuate(WorldState world, HostNode host, boolean isForced) {
     List<ProcSlot> active =
         toMove(world, host).stream().filter(slot -> slot.state().isActive()).toList();
-    Map<Integer, Target> plan = plan(world, active, host);
+    Map<Integer, Target> plan = new LinkedHashMap<>(plan(world, active, host));
+    List<ProcSlot> stuck = active.stream().filter(slot -> !plan.containsKey(slot.rank())).toList();
+    world.sharingJvmWith(stuck).forEach(slot -> plan.remove(slot.rank())); // a JVM stops as a whole
     if (!plan.isEmpty()) {
       world.goal().outdate(world.ranks().get(RankSet.of(plan.keySet())), Cause.MOVE);
       plan.forEach(world.hosts()::reserve);

@@ -8,11 +8,11 @@ import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Limits;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
-import io.rankmesh.protocol.Refusal;
-import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.internal.protocol.WorldRecord.Remains;
+import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.system.UpsertWorldReply;
-import io.rankmesh.protocol.system.WorldRecord.Remains;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Shape;
@@ -132,7 +132,8 @@ public record WorldAdmission(MeshState state) {
   private static Optional<Refusal> tooManyOnOneHost(WorldRequest request, Limits limits) {
     int maxOnOneHost = Math.min(request.procsPerHost(), request.shape().size());
     boolean local = request.environment() instanceof Environment.Local;
-    int max = local ? MAX_LOCAL_PROCS_PER_HOST : limits.processesPerHost();
+    long inProcesses = (long) limits.processesPerHost() * request.environment().procsPerJvm();
+    long max = local ? MAX_LOCAL_PROCS_PER_HOST : Math.min(inProcesses, MAX_LOCAL_PROCS_PER_HOST);
     return maxOnOneHost <= max
         ? Optional.empty()
         : refuse(

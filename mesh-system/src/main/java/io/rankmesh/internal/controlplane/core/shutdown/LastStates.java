@@ -1,7 +1,7 @@
 package io.rankmesh.internal.controlplane.core.shutdown;
 
-import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.RankFailure.FailureGroup;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;

@@ -1,8 +1,8 @@
 package io.rankmesh.internal.controlplane.core.state;
 
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.topology.WorldId;
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.Collections;

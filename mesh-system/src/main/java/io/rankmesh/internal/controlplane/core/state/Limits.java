@@ -1,7 +1,7 @@
 package io.rankmesh.internal.controlplane.core.state;
 
-import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.WorldRequest;
+import io.rankmesh.protocol.system.WorldRequest.Recovery;
 import java.time.Duration;
 
 /**

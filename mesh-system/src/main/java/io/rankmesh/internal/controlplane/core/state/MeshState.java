@@ -1,18 +1,18 @@
 package io.rankmesh.internal.controlplane.core.state;
 
 import io.rankmesh.internal.controlplane.core.state.RankState.Transition;
+import io.rankmesh.internal.protocol.WorldRecord.Remains;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.RecordVersion;
-import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.Epoch.RecordVersion;
+import io.rankmesh.protocol.host.HostMessage.ProcStarts;
 import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.ProcStarts;
-import io.rankmesh.protocol.system.WorldRecord.Remains;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.ProcId.ProcStart;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldRef;
-import io.rankmesh.topology.WorldUid;
+import io.rankmesh.topology.WorldId.WorldRef;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ public final class MeshState {
   private final SupervisionLedger ledger = new SupervisionLedger();
   private final HostPool hosts = new HostPool();
   private final Map<ClusterNode, Boolean> removedNodes = new Latest<>();
-  private final Map<WorldId, StoppedWorld> stoppedWorlds = new Latest<>();
+  private final Map<WorldId, Tombstone> stoppedWorlds = new Latest<>();
   private final Map<WorldId, Remains> remains = new TreeMap<>();
   private final EndedWorlds ended = new EndedWorlds();
   private final Map<WorldUid, Boolean> stoppedUids = new Latest<>();
@@ -60,7 +60,8 @@ public final class MeshState {
   private long newestNumber;
   private long lastRevision;
 
-  private record StoppedWorld(WorldUid uid, long newestStart, ChangeLog changes) {}
+  /** What is remembered of a stopped world. */
+  private record Tombstone(WorldUid uid, long newestStart, ChangeLog changes) {}
 
   private static final class Latest<K, V> extends LinkedHashMap<K, V> {
     private static final long serialVersionUID = 1;
@@ -239,7 +240,7 @@ public final class MeshState {
         ? Optional.of(hostChanges)
         : world(id)
             .map(WorldState::changes)
-            .or(() -> Optional.ofNullable(stoppedWorlds.get(id)).map(StoppedWorld::changes));
+            .or(() -> Optional.ofNullable(stoppedWorlds.get(id)).map(Tombstone::changes));
   }
 
   public ChangeLog hostChanges() {
@@ -351,7 +352,7 @@ public final class MeshState {
     stoppedUids.put(ref.uid(), true);
     long newest = Math.max(newestStart, newestStartOfStopped(world));
     stoppedWorlds.put(
-        world, new StoppedWorld(ref.uid(), newest, changes(world).orElseGet(() -> newLog(world))));
+        world, new Tombstone(ref.uid(), newest, changes(world).orElseGet(() -> newLog(world))));
     numberUsed(newestStart);
   }
 

@@ -1,8 +1,8 @@
 package io.rankmesh.internal.controlplane.core.state;
 
-import io.rankmesh.protocol.system.RankGoal;
-import io.rankmesh.protocol.system.RankGoal.Cause;
-import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.internal.protocol.RankGoal;
+import io.rankmesh.internal.protocol.RankGoal.Cause;
+import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.topology.RankSet;
 import java.util.Collection;
 import java.util.HashMap;

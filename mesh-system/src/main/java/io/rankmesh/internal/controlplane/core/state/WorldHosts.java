@@ -1,7 +1,7 @@
 package io.rankmesh.internal.controlplane.core.state;
 
+import io.rankmesh.internal.protocol.RankGoal;
 import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.system.RankGoal;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;

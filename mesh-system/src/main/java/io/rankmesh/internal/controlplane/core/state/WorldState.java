@@ -4,23 +4,27 @@ import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.rootcause.FailureHistory;
-import io.rankmesh.protocol.host.RestartCounts;
-import io.rankmesh.protocol.system.ProcLifecycle;
-import io.rankmesh.protocol.system.Recovery.Respawn;
-import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.protocol.host.ProcessGroup.RestartCounts;
 import io.rankmesh.protocol.system.WorldRequest;
+import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
+import io.rankmesh.protocol.system.WorldRequest.Recovery.Respawn;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldRef;
-import io.rankmesh.topology.WorldUid;
+import io.rankmesh.topology.WorldId.WorldRef;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * One world: its request, and the parts of its state. {@link WorldGoal} holds what is desired,
@@ -214,6 +218,18 @@ public final class WorldState {
 
   public boolean restartsJointly() {
     return respawn().filter(Respawn::isJoint).isPresent();
+  }
+
+  /** Adds the ranks that share a JVM with one of these, in rank order. They stop together. */
+  public List<ProcSlot> sharingJvmWith(List<ProcSlot> slots) {
+    Environment environment = request.orElseThrow().environment();
+    if (environment.procsPerJvm() == 1) {
+      return slots;
+    }
+    Function<ProcSlot, List<?>> jvm =
+        slot -> List.of(slot.hostRank(), environment.jvmOf(slot.rank()));
+    Set<List<?>> jvms = slots.stream().map(jvm).collect(Collectors.toSet());
+    return ranks.all().stream().filter(slot -> jvms.contains(jvm.apply(slot))).toList();
   }
 
   /** Returns the ranks that restart if these do. */

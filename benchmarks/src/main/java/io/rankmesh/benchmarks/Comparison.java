@@ -1,0 +1,106 @@
+package io.rankmesh.benchmarks;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.lang.ProcessBuilder.Redirect;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Runs the same work on the mesh and on other systems, one after the other, and prints a table. */
+final class Comparison {
+  private static final String WORKLOAD =
+      "./mesh run --port=0 --main io.rankmesh.benchmarks.Workload benchmarks/target/classes ";
+
+  private static final List<Contestant> CONTESTANTS =
+      List.of(
+          new Contestant("one shared JVM", WORKLOAD + 4),
+          new Contestant("a JVM per rank", WORKLOAD + 1),
+          new Contestant("Monarch", "python3 -B benchmarks/peers/monarch_calls.py"),
+          new Contestant("Ray", "python3 -B benchmarks/peers/ray_calls.py"),
+          new Contestant(
+              "Gloo",
+              "./mesh run --port=0 --shape slot=4 -- \"${TORCH_PYTHON:-python3}\" -B benchmarks/peers/gloo.py"),
+          new Contestant(
+              "MPI over TCP",
+              "mpicc -O2 -o benchmarks/target/allreduce benchmarks/peers/allreduce.c && mpirun -n 4 --oversubscribe --allow-run-as-root --mca mpi_yield_when_idle 1 --mca btl tcp,self --mca btl_tcp_if_include lo benchmarks/target/allreduce"));
+
+  /** A program prints the name of a row and its median in ms, or only {@code READY}. */
+  enum Row {
+    READY("command to first result"),
+    COLD_CALL("call to all, first 500"),
+    WARM_CALL("call to all, warm"),
+    LARGE_CALL("25 MB to all and back"),
+    EMPTY_JOB("empty `Compute.run`"),
+    SMALL_REDUCTION("`allReduce` of 8 B"),
+    MEDIUM_REDUCTION("`allReduce` of 100 kB"),
+    LARGE_REDUCTION("`allReduce` of 25 MB");
+
+    private final String title;
+
+    Row(String title) {
+      this.title = title;
+    }
+  }
+
+  private record Contestant(String name, String command) {}
+
+  private Comparison() {}
+
+  static void run(PrintStream out) throws IOException, InterruptedException {
+    List<Map<Row, Double>> columns = new ArrayList<>();
+    for (Contestant contestant : CONTESTANTS) {
+      columns.add(measure(contestant));
+    }
+    out.println(
+        CONTESTANTS.stream()
+            .map(Contestant::name)
+            .collect(Collectors.joining(" | ", "| 4 ranks, ms | ", " |")));
+    out.println("|---|" + "---:|".repeat(columns.size()));
+    for (Row row : Row.values()) {
+      out.println(
+          columns.stream()
+              .map(column -> column.containsKey(row) ? text(column.get(row)) : "")
+              .collect(Collectors.joining(" | ", "| " + row.title + " | ", " |")));
+    }
+  }
+
+  private static Map<Row, Double> measure(Contestant contestant)
+      throws IOException, InterruptedException {
+    Map<Row, Double> column = new HashMap<>();
+    long start = System.nanoTime();
+    Process process =
+        new ProcessBuilder("sh", "-c", contestant.command())
+            .redirectError(Redirect.INHERIT)
+            .start();
+    process
+        .inputReader()
+        .lines()
+        .forEach(
+            line -> {
+              for (Row row : Row.values()) {
+                if (line.contains(row.name())) {
+                  String last = line.substring(line.lastIndexOf(' ') + 1);
+                  column.put(
+                      row,
+                      row == Row.READY
+                          ? (System.nanoTime() - start) / 1e6
+                          : Double.parseDouble(last));
+                }
+              }
+            });
+    if (process.waitFor() != 0) {
+      System.err.println(
+          contestant.name() + " has failed or is not installed: " + contestant.command());
+    }
+    return column;
+  }
+
+  private static String text(double millis) {
+    return BigDecimal.valueOf(millis).round(new MathContext(2)).toPlainString();
+  }
+}

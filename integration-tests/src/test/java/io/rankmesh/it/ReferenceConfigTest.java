@@ -1,0 +1,71 @@
+package io.rankmesh.it;
+
+import static java.util.stream.Collectors.partitioningBy;
+import static java.util.stream.Collectors.toMap;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
+import java.io.IOException;
+import java.net.URL;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Compares the default configuration of an application with and without the mesh's jars. */
+class ReferenceConfigTest {
+  private static final String REFERENCE = "reference.conf";
+  private static final String OF_MESH = ".*/mesh-[^/]+(\\.jar!|/target/classes)/[^/]+";
+
+  private final Map<Boolean, List<URL>> files =
+      getClass()
+          .getClassLoader()
+          .resources(REFERENCE)
+          .collect(partitioningBy(file -> file.getPath().matches(OF_MESH)));
+  private final List<URL> ofMesh = files.get(true);
+  private final List<URL> ofOthers = files.get(false);
+
+  @Test
+  @DisplayName("SY-11: the mesh's jars change no default of another library")
+  void changeNoDefault() {
+    Map<String, Object> without = settings(ofOthers.stream());
+
+    assertThat(without).containsKey("akka.cluster.roles");
+    assertThat(settings(Stream.concat(ofMesh.stream(), ofOthers.stream())))
+        .containsKey("mesh.protocol")
+        .containsAllEntriesOf(without);
+  }
+
+  @Test
+  @DisplayName("SY-11: the mesh's jars add settings only under their own names and types")
+  void addOnlyTheirOwnNames() {
+    assertThat(settings(ofMesh.stream()).keySet())
+        .isNotEmpty()
+        .filteredOn(path -> ConfigUtil.splitPath(path).stream().noneMatch(this::isOwnName))
+        .isEmpty();
+  }
+
+  private boolean isOwnName(String key) {
+    return key.equals("mesh") || key.startsWith("mesh-") || key.startsWith("io.rankmesh.");
+  }
+
+  /** Earlier files take precedence, as on a class path. */
+  private static Map<String, Object> settings(Stream<URL> files) {
+    List<URL> visible = files.toList();
+    ClassLoader classPath =
+        new ClassLoader(ReferenceConfigTest.class.getClassLoader()) {
+          @Override
+          public Enumeration<URL> getResources(String name) throws IOException {
+            return name.equals(REFERENCE)
+                ? Collections.enumeration(visible)
+                : super.getResources(name);
+          }
+        };
+    return ConfigFactory.parseResources(classPath, REFERENCE).resolve().entrySet().stream()
+        .collect(toMap(Map.Entry::getKey, entry -> entry.getValue().unwrapped()));
+  }
+}

@@ -1,0 +1,378 @@
+package io.rankmesh.agent;
+
+import akka.Done;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.japi.function.Function;
+import io.rankmesh.admin.Inspection.HostProcs;
+import io.rankmesh.internal.host.ChildSupervisor;
+import io.rankmesh.internal.host.Command;
+import io.rankmesh.internal.host.Command.AgentTerminated;
+import io.rankmesh.internal.host.Command.CheckLease;
+import io.rankmesh.internal.host.Command.ChildExited;
+import io.rankmesh.internal.host.Command.ChildLaunched;
+import io.rankmesh.internal.host.Command.Heartbeat;
+import io.rankmesh.internal.host.Command.JoinTimeout;
+import io.rankmesh.internal.host.Command.KillDue;
+import io.rankmesh.internal.host.Command.NextHeartbeat;
+import io.rankmesh.internal.host.Command.NotifyAgain;
+import io.rankmesh.internal.host.Command.OutputRead;
+import io.rankmesh.internal.host.Command.ProgramReady;
+import io.rankmesh.internal.host.Command.Received;
+import io.rankmesh.internal.host.Command.ShutDown;
+import io.rankmesh.internal.host.Command.StopDue;
+import io.rankmesh.internal.host.Command.StopReplySent;
+import io.rankmesh.internal.host.ControlPlaneBatcher;
+import io.rankmesh.internal.host.HostSetup;
+import io.rankmesh.internal.host.HostStacks;
+import io.rankmesh.internal.host.HostStops;
+import io.rankmesh.internal.host.HostUsageReader;
+import io.rankmesh.internal.host.ProcSignals;
+import io.rankmesh.internal.host.RejoinCoordinator;
+import io.rankmesh.internal.host.RendezvousPorts;
+import io.rankmesh.internal.host.core.ChildTable;
+import io.rankmesh.internal.host.core.HostLifecycle;
+import io.rankmesh.internal.host.core.RecordCopies;
+import io.rankmesh.internal.host.core.StoppedWorld;
+import io.rankmesh.internal.host.output.OutputStore;
+import io.rankmesh.internal.link.LinkTransport;
+import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.proc.EpochGuard;
+import io.rankmesh.internal.proc.ProcSettings;
+import io.rankmesh.internal.process.output.OutputForwarder;
+import io.rankmesh.internal.protocol.ControlTransport;
+import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.internal.time.Timers;
+import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.Epoch.OfEpoch;
+import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.host.HostMessage.HostStopResult;
+import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
+import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.topology.ProcId.ProcAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import scala.jdk.javaapi.DurationConverters;
+
+/**
+ * The agent of one host. It announces the host to the control plane, and starts and stops procs at
+ * the control plane's request ({@link ChildSupervisor}).
+ *
+ * <p>While two control planes are running, the host obeys only the one with the newest epoch.
+ * Commands of the other one have no effect. If such a command expects a reply, the reply states
+ * that the command was ignored.
+ */
+public final class HostAgent {
+  private final ActorContext<Command> context;
+  private final HostSetup setup;
+  private final ControlTransport transport;
+  private final ChildTable table;
+  private final OutputStore output;
+  private final ActorRef<Object> batcher;
+  private final HostLifecycle lifecycle;
+  private final ChildSupervisor children;
+  private final HostStops stops;
+  private final HostStacks stacks;
+  private final HostUsageReader usage;
+  private final ProcSignals signals;
+  private final RendezvousPorts ports;
+  private final RejoinCoordinator rejoins;
+  private final EpochGuard epochs = new EpochGuard();
+  private final RecordCopies records = new RecordCopies();
+  private Epoch lastIgnoredAnnounce = new Epoch(0);
+
+  /** The run of the system that this host serves; empty before the first {@code Announce}. */
+  private Optional<String> servedSystem = Optional.empty();
+
+  private HostAgent(ActorContext<Command> context, Timers<Command> timers, HostSetup setup) {
+    context.setLoggerName(HostAgent.class);
+    this.context = context;
+    this.setup = setup;
+    this.transport = LinkTransport.get(context.getSystem());
+    this.table = new ChildTable(setup.settings().endedProcs());
+    this.output =
+        new OutputStore(
+            context,
+            setup.node(),
+            setup.settings().output(),
+            new OutputForwarder(setup.output(), setup.settings().outputTimeout()));
+    this.batcher =
+        context.spawn(
+            ControlPlaneBatcher.create(setup, context.getSelf()),
+            "control-plane-batcher",
+            ProcSettings.AGENT_DISPATCHER);
+    this.rejoins = new RejoinCoordinator(timers, setup.procSettings());
+    this.ports = new RendezvousPorts(setup.node(), setup.settings().ports());
+    this.lifecycle = new HostLifecycle(setup.node(), table);
+    this.children =
+        new ChildSupervisor(context, timers, setup, table, lifecycle, output, batcher, rejoins);
+    this.stops = new HostStops(context, setup, table, lifecycle, children, output, batcher);
+    ActorSystem<?> system = context.getSystem();
+    this.stacks = new HostStacks(table, children, rejoins, system, context.getExecutionContext());
+    this.usage = new HostUsageReader(table, rejoins, system);
+    this.signals =
+        new ProcSignals(
+            table, children, system.dispatchers().lookup(DispatcherSelector.blocking()));
+    stopProcsFirst(CoordinatedShutdown.get(context.getSystem()), context.getSelf());
+  }
+
+  /**
+   * Stops the actors in the host's procs before the host's ActorSystem terminates. The procs of a
+   * host that was removed from the cluster may already be running elsewhere, so they get no grace
+   * period.
+   *
+   * <p>The timeout of the phase belongs to the application. Procs get three quarters of it, which
+   * leaves time to kill them and to report their exits.
+   */
+  private void stopProcsFirst(CoordinatedShutdown shutdown, ActorRef<Command> self) {
+    Duration limit =
+        DurationConverters.toJava(
+                shutdown.timeout(CoordinatedShutdown.PhaseBeforeClusterShutdown()))
+            .multipliedBy(3)
+            .dividedBy(4);
+    Duration actorStopTimeout =
+        DurationConverters.toJava(
+            shutdown.timeout(CoordinatedShutdown.PhaseActorSystemTerminate()));
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseBeforeClusterShutdown(),
+        "mesh-host-procs",
+        () -> {
+          if (shutdown
+              .getShutdownReason()
+              .equals(Optional.of(CoordinatedShutdown.clusterDowningReason()))) {
+            return CompletableFuture.completedFuture(Done.getInstance());
+          }
+          CompletableFuture<Boolean> isHandled = new CompletableFuture<>();
+          self.tell(new ShutDown(limit, isHandled));
+          // An agent that is stopping handles no message, and never ends if an actor is blocked.
+          AwakeClock.after(actorStopTimeout).thenRun(() -> isHandled.complete(false));
+          stops.whenShutDown().thenRun(() -> isHandled.complete(true));
+          return isHandled.thenCompose(
+              handled ->
+                  handled
+                      ? stops.whenShutDown().thenCompose(exited -> output.whenRead())
+                      : CompletableFuture.completedFuture(Done.getInstance()));
+        });
+  }
+
+  /** Creates the behaviour of a host's agent. */
+  public static Behavior<HostMessage> create(HostSetup setup) {
+    Behavior<Command> behavior =
+        Behaviors.setup(
+            context ->
+                Timers.withTimers(timers -> new HostAgent(context, timers, setup).running()));
+    return Behaviors.transformMessages(
+        HostMessage.class, behavior, builder -> builder.match(HostMessage.class, Received::new));
+  }
+
+  private Behavior<Command> running() {
+    return Behaviors.receive(Command.class)
+        .onMessage(Received.class, then(received -> onReceived(received.message())))
+        .onMessage(ChildLaunched.class, then(children::onLaunched))
+        .onMessage(ChildExited.class, then(this::onChildExited))
+        .onMessage(ProgramReady.class, then(ready -> children.onProgramReady(ready.proc())))
+        .onMessage(AgentTerminated.class, then(this::onAgentTerminated))
+        .onMessage(JoinTimeout.class, then(children::onJoinTimeout))
+        .onMessage(StopDue.class, then(children.stopper()::onStopDue))
+        .onMessage(KillDue.class, then(children.stopper()::onKillDue))
+        .onMessage(OutputRead.class, read -> onOutputRead())
+        .onMessage(StopReplySent.class, then(stops::onReplySent))
+        .onMessage(ShutDown.class, then(this::onShutDown))
+        .onMessage(CheckLease.class, then(check -> children.checkLease()))
+        .onMessage(NextHeartbeat.class, then(beat -> children.monitor().beat()))
+        .onMessage(Heartbeat.class, then(beat -> children.monitor().onHeartbeat(beat.proc())))
+        .onMessage(NotifyAgain.class, then(rejoins::onNotifyAgain))
+        .onSignal(PostStop.class, signal -> onPostStop())
+        .build();
+  }
+
+  private void onChildExited(ChildExited exited) {
+    ports.onExited(exited.proc());
+    stops.onExited(children.onExited(exited.proc(), exited.exit()));
+  }
+
+  private void onAgentTerminated(AgentTerminated agent) {
+    stops.onExited(children.onAgentTerminated(agent.proc()));
+  }
+
+  private static <M> Function<M, Behavior<Command>> then(Consumer<M> handler) {
+    return message -> {
+      handler.accept(message);
+      return Behaviors.same();
+    };
+  }
+
+  private void onShutDown(ShutDown shutDown) {
+    shutDown.isHandled().complete(true);
+    stops.shutDown(shutDown.limit());
+  }
+
+  private Behavior<Command> onOutputRead() {
+    setup.onTerminated().accept(lifecycle.requestedStop().orElseThrow());
+    return Behaviors.stopped();
+  }
+
+  private void onReceived(HostMessage message) {
+    if (message instanceof OfEpoch command) {
+      if (epochs.isStale(command.epoch())) {
+        ignore(message, epochs.whyStale(command.epoch()));
+        return;
+      }
+      if (!(message instanceof HostMessage.Announce) || !command.epoch().equals(epochs.newest())) {
+        context
+            .getLog()
+            .info(
+                "host on {}: received {}, epoch {}", setup.node(), kind(message), command.epoch());
+      }
+      observe(command.epoch());
+    }
+    handle(message);
+    if (message instanceof HostMessage.ProcReady ready) {
+      observe(ready.epoch()); // the proc may know a newer epoch than the host
+    }
+  }
+
+  private void observe(Epoch epoch) {
+    if (epoch.compareTo(epochs.newest()) > 0) {
+      epochs.observe(epoch);
+      batcher.tell(new ControlPlaneBatcher.TakenOver(epoch));
+      rejoins.onTakenOver(epoch);
+    }
+  }
+
+  private void ignore(HostMessage message, String why) {
+    if (message instanceof HostMessage.Announce again) {
+      if (again.epoch().equals(lastIgnoredAnnounce)) { // resent until acknowledged, logged once
+        return;
+      }
+      lastIgnoredAnnounce = again.epoch();
+    }
+    context.getLog().warn("host on {}: {} is ignored: {}", setup.node(), kind(message), why);
+    if (message instanceof HostMessage.SpawnProc spawn) {
+      Refusal refusal =
+          new Refusal("host on " + setup.node(), why, "leave it to the newer control plane");
+      spawn.replyTo().tell(new SpawnProcReply.Refused(spawn.procs().world(), refusal));
+    } else if (message instanceof HostMessage.StopWorld stop) {
+      stop.replyTo().tell(HostStopResult.ignored(setup.node(), why));
+    } else if (message instanceof HostMessage.Stop stop) {
+      stop.replyTo().tell(HostStopResult.ignored(setup.node(), why));
+    }
+  }
+
+  private static String kind(HostMessage message) {
+    return message.getClass().getSimpleName();
+  }
+
+  private void handle(HostMessage message) {
+    if (message instanceof HostMessage.StopWorld stop) {
+      stopWorld(stop);
+    } else if (message instanceof HostMessage.Stop stop) {
+      lifecycle.stopRequested(stop.extent());
+      stops.stop(Optional.empty(), stop.gracePeriod(), stop.replyTo());
+    } else if (message instanceof HostMessage.SpawnProc spawn) {
+      ports.onSpawn(spawn);
+      children.spawn(spawn);
+    } else if (message instanceof HostMessage.AbandonOutput abandoned) {
+      output.abandon(abandoned.world(), abandoned.reader());
+    } else if (message instanceof HostMessage.TerminateProcs end) {
+      children.terminate(end);
+    } else if (message instanceof HostMessage.StopProcs stop) {
+      children.stopLocal(stop);
+    } else if (message instanceof HostMessage.StopProc stop) {
+      stop.agent()
+          .tell(
+              new ProcMessage.Stop(
+                  stop.epoch(),
+                  stop.incarnation(),
+                  stop.timeout(),
+                  stop.reason(),
+                  batcher.narrow()));
+    } else if (message instanceof HostMessage.ProcReady ready) {
+      children.onReady(ready);
+    } else if (message instanceof HostMessage.Announce announce) {
+      servedSystem = Optional.of(announce.executionId());
+      transport.send(
+          announce.replyTo(),
+          new HostMessage.Announcement(identity(), ProcStarts.of(table.procs())));
+    } else if (message instanceof HostMessage.KeepRecord keep) {
+      records.keep(keep.copy(), keep.time(), setup.now());
+    } else if (message instanceof HostMessage.ReadRecords read) {
+      transport.send(read.replyTo(), keptRecords());
+    } else if (message instanceof HostMessage.FindPort find) {
+      find.replyTo().tell(ports.offer(find.world()));
+    } else if (message instanceof HostMessage.Refused refused) {
+      context.getLog().error("this host is not used: {}", refused.refusal());
+    } else if (message instanceof HostMessage.ListLinks list) {
+      Links.get(context.getSystem())
+          .report()
+          .thenAccept(links -> transport.send(list.replyTo(), links));
+    } else if (message instanceof HostMessage.ListProcs list) {
+      transport.send(
+          list.replyTo(), new HostProcs(setup.node(), setup.pid(), table.show(setup.now())));
+    } else if (message instanceof HostMessage.ReadOutput read) {
+      output.read(read);
+    } else if (message instanceof HostMessage.ReadStacks read) {
+      stacks.read(read);
+    } else if (message instanceof HostMessage.ReadUsage read) {
+      usage.read(read, setup.now());
+    } else if (message instanceof HostMessage.WriteInput write) {
+      children.writeInput(write);
+    } else if (message instanceof HostMessage.SignalProcs signal) {
+      signals.send(signal);
+    }
+  }
+
+  private void stopWorld(HostMessage.StopWorld stop) {
+    StoppedWorld world = new StoppedWorld(stop.world(), stop.newestStart());
+    if (!table.hasSuccessor(world)) {
+      ports.onStopped(stop.world());
+      output.stopped(stop.world());
+    }
+    stops.stop(Optional.of(world), Optional.of(stop.gracePeriod()), stop.replyTo());
+  }
+
+  private HostMessage.KeptRecords keptRecords() {
+    Optional<String> served = table.procs().isEmpty() ? Optional.empty() : servedSystem;
+    return new HostMessage.KeptRecords(
+        setup.node(), epochs.newest(), served, records.all(setup.now()));
+  }
+
+  private HostNode identity() {
+    ActorRefResolver resolver = ActorRefResolver.get(context.getSystem());
+    return new HostNode(
+        setup.node(),
+        setup.incarnation(),
+        setup.dedicated(),
+        new ProcAddress(resolver.toSerializationFormat(context.getSelf())));
+  }
+
+  private Behavior<Command> onPostStop() {
+    for (ProcStarts procs : ProcStarts.of(table.procs())) {
+      context
+          .getLog()
+          .warn(
+              "host on {} is shutting down with its procs: {} {}",
+              setup.node(),
+              procs.world(),
+              procs.ranks());
+    }
+    output.onStopped();
+    children.close();
+    stops.close();
+    ports.close();
+    usage.close();
+    return Behaviors.same();
+  }
+}

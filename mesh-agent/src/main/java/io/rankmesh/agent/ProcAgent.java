@@ -1,0 +1,493 @@
+package io.rankmesh.agent;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.ChildFailed;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.Terminated;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.japi.function.Function;
+import io.rankmesh.admin.Inspection.ProcSnapshot;
+import io.rankmesh.internal.link.LinkTransport;
+import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.proc.Command;
+import io.rankmesh.internal.proc.Command.CloseClient;
+import io.rankmesh.internal.proc.Command.NewClient;
+import io.rankmesh.internal.proc.EpochGuard;
+import io.rankmesh.internal.proc.ProcMode;
+import io.rankmesh.internal.proc.ProcSettings;
+import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.proc.agent.ActorRequests;
+import io.rankmesh.internal.proc.agent.Configuration;
+import io.rankmesh.internal.proc.agent.Handover;
+import io.rankmesh.internal.proc.agent.ProcStop;
+import io.rankmesh.internal.proc.agent.Supervisor;
+import io.rankmesh.internal.proc.agent.SystemJoin;
+import io.rankmesh.internal.proc.core.ActorLeases;
+import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.internal.proc.core.Introspection;
+import io.rankmesh.internal.proc.core.SupervisionEvents;
+import io.rankmesh.internal.proc.inspection.ProcMeter;
+import io.rankmesh.internal.proc.inspection.StackReader;
+import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
+import io.rankmesh.internal.proc.lifecycle.LocalProc;
+import io.rankmesh.internal.proc.lifecycle.LocalProcs;
+import io.rankmesh.internal.proc.messaging.ProcMessaging;
+import io.rankmesh.internal.time.Timers;
+import io.rankmesh.internal.wire.PayloadCodec;
+import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.Epoch.OfEpoch;
+import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.proc.IntrospectMessage;
+import io.rankmesh.protocol.proc.MailboxAdminMessage;
+import io.rankmesh.protocol.proc.MeshAgentMessage;
+import io.rankmesh.protocol.proc.MeshAgentMessage.Configure;
+import io.rankmesh.protocol.proc.MeshAgentMessage.ConfigureReply;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
+import io.rankmesh.protocol.proc.ResourceMessage;
+import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.SystemMessage.JoinReply;
+import io.rankmesh.topology.ActorId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * The agent of one proc, {@code proc_agent}, and the port of hyperactor's {@code proc_agent.rs}.
+ * The agent joins the control plane, starts and stops actors, and terminates the proc.
+ *
+ * <p>The agent never blocks. Each actor is created on its own thread, and the agent handles other
+ * messages while actors start or stop. An actor that fails does not take down the agent or other
+ * actors.
+ *
+ * <table>
+ *   <caption>The messages of the original</caption>
+ *   <tr><th>original<th>message<th>handler
+ *   <tr><td>{@code MeshAgentMessage::Configure}
+ *       <td>{@link Configure}<td>{@link #onConfigure}
+ *   <tr><td>{@code MeshAgentMessage::Gspawn}
+ *       <td>{@link MeshAgentMessage.Gspawn}<td>{@link ActorRequests#onGspawn}
+ *   <tr><td>{@code MeshAgentMessage::StopActor}
+ *       <td>{@link MeshAgentMessage.StopActor}<td>{@link ActorLifecycle#onStopActor}
+ *   <tr><td>{@code MeshAgentMessage::Status}
+ *       <td>{@link MeshAgentMessage.Status}<td>{@link #onStatus}
+ *   <tr><td>{@code ActorSupervisionEvent}
+ *       <td>{@link ActorSupervisionEvent}<td>{@link #onSupervisionEvent}
+ *   <tr><td>{@code resource::CreateOrUpdate}
+ *       <td>{@link ResourceMessage.CreateOrUpdate}<td>{@link ActorRequests#onCreateOrUpdate}
+ *   <tr><td>{@code resource::Stop}
+ *       <td>{@link ResourceMessage.Stop}<td>{@link ActorRequests#onStop}
+ *   <tr><td>{@code resource::StopAll}
+ *       <td>{@link ResourceMessage.StopAll}<td>{@link ProcStop#onStopAll}
+ *   <tr><td>{@code resource::GetRankStatus}
+ *       <td>{@link ResourceMessage.GetRankStatus}<td>{@link ActorRequests#onGetRankStatus}
+ *   <tr><td>{@code resource::GetState}
+ *       <td>{@link ResourceMessage.GetState}<td>{@link ActorRequests#onGetState}
+ *   <tr><td>{@code resource::KeepaliveGetState}
+ *       <td>{@link ResourceMessage.KeepaliveGetState}<td>{@link ActorRequests#onKeepaliveGetState}
+ *   <tr><td>{@code SelfCheck}
+ *       <td>{@link Command.SelfCheck}<td>{@link ActorLifecycle#onSelfCheck}
+ *   <tr><td>{@code NewClientInstance}
+ *       <td>{@link NewClient}<td>{@link #onNewClient}
+ *   <tr><td>{@code GetProc}
+ *       <td>none: code in this JVM looks the proc up<td>{@link LocalProcs}
+ *   <tr><td>{@code RepublishIntrospect}
+ *       <td>none: {@link IntrospectMessage.Query} reads the live state<td>{@link #onQuery}
+ * </table>
+ *
+ * <p>{@link #onAdded} lists the messages that the port adds.
+ */
+public final class ProcAgent {
+  private final ActorContext<Command> context;
+  private final Timers<Command> timers;
+  private final ActorRef<ProcMessage> self;
+  private final ProcSetup setup;
+  private final EpochGuard epochs;
+  private final Instant startedAt;
+  private final Configuration configuration;
+  private final ProcMessaging messaging;
+  private final ActorLedger ledger;
+  private final ActorLifecycle actors;
+  private final ActorRequests requests;
+  private final SupervisionEvents events = new SupervisionEvents();
+  private final Introspection introspection;
+  private final Supervisor supervisor;
+  private final ProcStop stop;
+  private final LocalProc handle;
+  private Optional<ActorRef<?>> joining = Optional.empty();
+  private Epoch newestJoin = new Epoch(0); // of a join request or its reply
+
+  private ProcAgent(
+      ActorContext<Command> context,
+      Timers<Command> timers,
+      ActorRef<ProcMessage> self,
+      ProcSetup setup,
+      Epoch known,
+      BooleanSupplier mayRun) {
+    context.setLoggerName(ProcAgent.class);
+    this.context = context;
+    this.timers = timers;
+    this.self = self;
+    this.setup = setup;
+    epochs = new EpochGuard(known);
+    startedAt = setup.awakeTime();
+    configuration = new Configuration(setup.proc(), setup.mode());
+    int retention = setup.settings().terminatedRetention();
+    ActorLeases leases = new ActorLeases(retention);
+    messaging = new ProcMessaging(context.getSystem(), setup, self, context.getSelf(), leases);
+    ledger = new ActorLedger(setup.proc(), retention, events);
+    actors = new ActorLifecycle(context, timers, setup, ledger, leases, messaging, mayRun);
+    requests =
+        new ActorRequests(
+            setup,
+            configuration,
+            ledger,
+            leases,
+            events,
+            actors,
+            new PayloadCodec(context.getSystem()));
+    introspection =
+        new Introspection(
+            setup.proc(), ledger, events, retention, actors::activity, actors::childrenOf);
+    supervisor = new Supervisor(context, timers, setup, events);
+    Handover handover = new Handover(context, timers, setup, actors, messaging);
+    stop =
+        new ProcStop(
+            context,
+            timers,
+            setup,
+            ledger,
+            actors,
+            handover,
+            supervisor,
+            epochs,
+            new ArrayList<>());
+    handle = new LocalProc(setup.proc(), self, context.getSelf(), actors);
+  }
+
+  /** Returns the behaviour of an agent that knows no control plane yet. */
+  public static Behavior<ProcMessage> create(ProcSetup setup) {
+    return create(setup, new Epoch(0), () -> true);
+  }
+
+  /**
+   * Returns the behaviour of an agent. Spawn it on {@link ProcSettings#AGENT_DISPATCHER}.
+   *
+   * @param known newest known epoch of the control plane; commands of older epochs are ignored
+   * @param mayRun checked before each message of an actor. Once false it must stay false, and the
+   *     caller must {@link #kill} the proc.
+   */
+  public static Behavior<ProcMessage> create(ProcSetup setup, Epoch known, BooleanSupplier mayRun) {
+    return Behaviors.setup(
+        outer -> {
+          ActorRef<ProcMessage> self = outer.getSelf();
+          Behavior<Command> agent =
+              Behaviors.setup(
+                  context ->
+                      Timers.withTimers(
+                          timers ->
+                              new ProcAgent(context, timers, self, setup, known, mayRun).start()));
+          return Behaviors.transformMessages(
+              ProcMessage.class, agent, cases -> cases.matchAny(Command.Received::new));
+        });
+  }
+
+  /** Interrupts and stops the actors of a proc in this JVM. The agent stops without a report. */
+  public static void kill(ActorRef<ProcMessage> agent) {
+    agent.unsafeUpcast().tell(new Command.Kill());
+  }
+
+  /** Stops a proc because another one in its JVM has terminated, unless it is stopping anyway. */
+  public static void stopWithJvm(ActorRef<ProcMessage> agent) {
+    agent.unsafeUpcast().tell(new Command.JvmExits());
+  }
+
+  private Behavior<Command> start() {
+    LocalProcs.get(context.getSystem()).add(handle);
+    if (setup.mode() == ProcMode.JOINING) {
+      join(epochs.newest());
+    }
+    return Behaviors.receive(Command.class)
+        .onMessage(Command.Received.class, received -> onReceived(received.message()))
+        .onMessage(
+            Command.JoinReplied.class,
+            replied -> isObeyed(replied.reply()) ? onJoined(replied.reply()) : Behaviors.same())
+        .onMessage(
+            Command.RouteMessages.class, then(route -> messaging.addresses().routeMessages()))
+        .onMessage(Command.RetryAddresses.class, then(retry -> messaging.addresses().retry()))
+        .onMessage(Command.SelfCheck.class, then(timer -> actors.onSelfCheck()))
+        .onMessage(Command.ActorBegan.class, then(actors::onBegan))
+        .onMessage(Command.StartTimeout.class, then(actors::onStartTimeout))
+        .onMessage(Command.MailboxDrained.class, then(drained -> context.stop(drained.ref())))
+        .onMessage(Command.StopTimeout.class, then(actors::onStopTimeout))
+        .onMessage(Command.AbortTimeout.class, then(actors::onAbortTimeout))
+        .onMessage(Command.ReportDue.class, then(timer -> supervisor.report()))
+        .onMessage(Command.ReportAcknowledged.class, then(supervisor::onAcknowledged))
+        .onMessage(Command.SpawnsOverdue.class, then(timer -> messaging.stopAwaitingSpawns()))
+        .onMessage(Command.HandedOver.class, then(stop.handover()::onHandedOver))
+        .onMessage(Command.HandoverTimeout.class, then(timer -> stop.handover().stopActors()))
+        .onMessage(Command.ProcStopTimeout.class, then(stop::onTimeout))
+        .onMessage(Command.SpawnLocally.class, this::onSpawnLocally)
+        .onMessage(NewClient.class, then(this::onNewClient))
+        .onMessage(CloseClient.class, then(this::onCloseClient))
+        .onMessage(
+            Command.MessageReturned.class,
+            returned -> onSupervisionEvent(messaging.event(returned.message())))
+        .onMessage(Command.ProcAbortTimeout.class, timer -> stop.end(0))
+        .onMessage(Command.CheckStopped.class, timer -> stop.terminateIfStopped())
+        .onMessage(Command.JvmExits.class, exits -> stop.onJvmExits())
+        .onMessage(Command.Kill.class, kill -> stop.kill())
+        .onSignal(ChildFailed.class, this::onActorTerminated)
+        .onSignal(Terminated.class, this::onActorTerminated)
+        .onSignal(PostStop.class, signal -> onPostStop())
+        .build();
+  }
+
+  /** Handles the messages of the original, in its order. */
+  private Behavior<Command> onReceived(ProcMessage message) {
+    if (message instanceof Configure request) {
+      onConfigure(request);
+    } else if (message instanceof MeshAgentMessage.Gspawn request) {
+      requests.onGspawn(request);
+    } else if (message instanceof MeshAgentMessage.StopActor request) {
+      actors.onStopActor(request);
+    } else if (message instanceof MeshAgentMessage.Status request) {
+      onStatus(request);
+    } else if (message instanceof ActorSupervisionEvent event) {
+      return onSupervisionEvent(event);
+    } else if (message instanceof ResourceMessage.CreateOrUpdate request) {
+      requests.onCreateOrUpdate(request);
+    } else if (message instanceof ResourceMessage.Stop request) {
+      requests.onStop(request);
+    } else if (message instanceof ResourceMessage.StopAll request) {
+      return stop.onStopAll(request);
+    } else if (message instanceof ResourceMessage.GetRankStatus request) {
+      requests.onGetRankStatus(request);
+    } else if (message instanceof ResourceMessage.GetState request) {
+      requests.onGetState(request);
+    } else if (message instanceof ResourceMessage.KeepaliveGetState request) {
+      requests.onKeepaliveGetState(request);
+    } else {
+      return onAdded(message);
+    }
+    return Behaviors.same();
+  }
+
+  /** Handles the messages of the control plane and the host, and the queries of tools. */
+  private Behavior<Command> onAdded(ProcMessage message) {
+    if (message instanceof ProcMessage.Stop request) {
+      return stop.onStop(request);
+    } else if (message instanceof ProcMessage.HandOver request) {
+      return stop.onHandOver(request);
+    } else if (message instanceof IntrospectMessage.Query query) {
+      onQuery(query);
+    } else if (message instanceof ProcMessage.Snapshot request) {
+      request.replyTo().tell(snapshot());
+    } else if (message instanceof IntrospectMessage.Links request) {
+      onLinks(request);
+    } else if (message instanceof IntrospectMessage.Stacks request) {
+      onStacks(request);
+    } else if (message instanceof IntrospectMessage.ReadUsage request) {
+      ProcMeter.sample(context.getSystem(), handle, context.getExecutionContext())
+          .thenAccept(request.replyTo()::tell);
+    } else if (message instanceof MailboxAdminMessage update && isObeyed(update)) {
+      messaging.addresses().on(update);
+    } else if (message instanceof ProcMessage.JoinAgain request && isObeyed(request)) {
+      onJoinAgain(request);
+    } else {
+      return Behaviors.unhandled();
+    }
+    return Behaviors.same();
+  }
+
+  private static <M> Function<M, Behavior<Command>> then(Consumer<M> handler) {
+    return message -> {
+      handler.accept(message);
+      return Behaviors.same();
+    };
+  }
+
+  /**
+   * Returns false and logs a warning if the message is from a control plane that has been replaced.
+   */
+  private boolean isObeyed(OfEpoch message) {
+    if (epochs.isStale(message.epoch())) {
+      context
+          .getLog()
+          .warn(
+              "{}: {} is ignored: {}",
+              setup.proc(),
+              message.getClass().getSimpleName(),
+              epochs.whyStale(message.epoch()));
+      return false;
+    }
+    epochs.observe(message.epoch());
+    return true;
+  }
+
+  /**
+   * Joins the control plane when the proc starts, and again after another control plane has taken
+   * over. The actors of the proc keep running meanwhile.
+   */
+  private void join(Epoch atLeast) {
+    newestJoin = atLeast;
+    joining =
+        Optional.of(
+            context.spawn(
+                SystemJoin.create(setup, atLeast, self, context.getSelf()),
+                "join.system-" + atLeast,
+                DispatcherSelector.sameAsParent()));
+  }
+
+  private void onJoinAgain(ProcMessage.JoinAgain again) {
+    if (setup.mode() == ProcMode.JOINING && again.epoch().compareTo(newestJoin) > 0) {
+      joining.ifPresent(context::stop);
+      join(again.epoch());
+    }
+  }
+
+  /**
+   * Starts sending messages and reporting failures after the proc has joined. After a takeover, the
+   * new control plane receives all failures again. Routes are kept.
+   */
+  private Behavior<Command> onJoined(JoinReply reply) {
+    if (reply instanceof JoinReply.Refused refused) {
+      if (setup.pid() == ProcessHandle.current().pid()) {
+        context.getLog().error("{}", refused.refusal());
+      } else { // of a program, which a newer start replaces in normal operation
+        context.getLog().info("{}", refused.refusal());
+      }
+      return stop.end(1);
+    }
+    newestJoin = reply.epoch();
+    if (!supervisor.hasJoined()) {
+      messaging.addresses().configure(setup.controlPlane(), Map.of());
+      awaitSpawns();
+    } else {
+      messaging.addresses().resolveAgain();
+    }
+
+    supervisor.joined();
+    context.getLog().debug("{}: joined", setup.proc());
+    return Behaviors.same();
+  }
+
+  /** After a planned restart, the owners learn of this proc now, and need time to spawn actors. */
+  private void awaitSpawns() {
+    if (setup.isPlannedRestart()) {
+      Duration timeout = Duration.ofNanos(Links.get(context.getSystem()).settings().delivery());
+      timers.startSingleTimer(new Command.SpawnsOverdue(), timeout);
+    }
+  }
+
+  /** Configures the proc, and replies with the rank or a refusal. */
+  private void onConfigure(Configure message) {
+    Optional<Refusal> refusal = configuration.accept(message);
+    if (refusal.isPresent()) {
+      message.replyTo().tell(new ConfigureReply.NotConfigured(refusal.get()));
+      return;
+    }
+    ActorRef<SystemMessage> forwarder =
+        ActorRefResolver.get(context.getSystem()).resolveActorRef(message.forwarder().reference());
+    messaging.addresses().configure(forwarder, message.addressBook());
+    message.replyTo().tell(new ConfigureReply.Configured(message.rank()));
+  }
+
+  private void onStatus(MeshAgentMessage.Status request) {
+    request.replyTo().tell(configuration.status());
+  }
+
+  private void onQuery(IntrospectMessage.Query query) {
+    query.replyTo().tell(introspection.query(query.name(), setup.now()));
+  }
+
+  private Behavior<Command> onSpawnLocally(Command.SpawnLocally<?> spawn) {
+    requests.onSpawnLocally(spawn);
+    return Behaviors.same();
+  }
+
+  /** Creates a client, which has a name and exchanges messages, but is not an actor. */
+  private void onNewClient(NewClient request) {
+    if (ledger.isStopping()) {
+      String why = setup.proc() + ": can't create a client, because the proc is stopping";
+      request.created().completeExceptionally(new IllegalStateException(why));
+      return;
+    }
+    ActorId client = ledger.addClient(configuration.rank(), setup.now());
+    request.created().complete(messaging.newClient(client, request.returned()));
+  }
+
+  private void onCloseClient(CloseClient close) {
+    if (ledger.removeClient(close.client(), setup.now())) {
+      messaging.closeAll(close.client(), Optional.empty());
+    }
+  }
+
+  private void onStacks(IntrospectMessage.Stacks request) {
+    sendReply(
+        request.replyTo(),
+        StackReader.read(context.getSystem(), setup.proc().world(), request.ranks()));
+  }
+
+  private void onLinks(IntrospectMessage.Links request) {
+    Links.get(context.getSystem())
+        .report()
+        .thenAccept(links -> sendReply(request.replyTo(), links));
+  }
+
+  /** Sends a reply of any size. Thread-safe. */
+  private <T> void sendReply(ActorRef<T> replyTo, T reply) {
+    LinkTransport.get(context.getSystem()).send(replyTo, reply);
+  }
+
+  private ProcSnapshot snapshot() {
+    return new ProcSnapshot(
+        setup.proc(),
+        setup.incarnation(),
+        setup.pid(),
+        Duration.between(startedAt, setup.awakeTime()),
+        introspection.liveActors(),
+        events.failedActors(),
+        introspection.actors(setup.now()));
+  }
+
+  private Behavior<Command> onActorTerminated(Terminated signal) {
+    return actors.onActorTerminated(signal, this::supervise)
+        ? stop.terminateIfStopped()
+        : stop.end(1);
+  }
+
+  /** Handles an event that was not caused by the termination of an actor of this proc. */
+  private Behavior<Command> onSupervisionEvent(ActorSupervisionEvent event) {
+    boolean continues = supervise(event);
+    if (event.isError()) {
+      ledger.reportedFailed(event.actor(), setup.now());
+    }
+    return continues ? Behaviors.same() : stop.end(1);
+  }
+
+  /** Handles a supervision event. Returns false if the proc can't continue. */
+  private boolean supervise(ActorSupervisionEvent event) {
+    if (event.cause() instanceof Cause.Failed failed) {
+      context.getLog().warn("{}: failed: {}", event.actor(), failed.error());
+    }
+    return supervisor.on(event, configuration) || event.cause() instanceof Cause.Stopped;
+  }
+
+  private Behavior<Command> onPostStop() {
+    actors.interruptAll();
+    messaging.close();
+    LocalProcs.get(context.getSystem()).remove(handle);
+    handle.end();
+    return Behaviors.same();
+  }
+}

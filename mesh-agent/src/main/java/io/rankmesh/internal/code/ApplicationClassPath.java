@@ -1,0 +1,131 @@
+package io.rankmesh.internal.code;
+
+import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.internal.shell.NestedJars;
+import java.io.File;
+import java.io.IOException;
+import java.lang.module.ResolvedModule;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The code of a host as a plain class path, with which its JVM procs start. It is derived from the
+ * class loader of the ActorSystem, because {@code java.class.path} holds only the launcher under
+ * Spring Boot, Maven or sbt. The methods read files, and are thread-safe.
+ */
+public final class ApplicationClassPath {
+  /**
+   * An entry of a jar: {@code jar:file:/app.jar!/lib/a.jar!/}, or since Spring Boot 3.2 {@code
+   * jar:nested:/app.jar/!lib/a.jar!/}.
+   */
+  private static final Pattern IN_JAR =
+      Pattern.compile("jar:(?:file|nested):(?<jar>.+?)(?:!/|/!)(?<entry>.*?)/?(?:!/)?");
+
+  private final ClassLoader application;
+  private final NestedJars nested;
+  private Optional<Set<String>> hashes = Optional.empty();
+
+  public ApplicationClassPath(ClassLoader application, NestedJars nested) {
+    this.application = application;
+    this.nested = nested;
+  }
+
+  /**
+   * Returns the jars and directories. Those of a parent loader come first.
+   *
+   * @throws IOException if a loader does not reveal its files, or they can't be unpacked; the
+   *     message states the remedy
+   */
+  public List<Path> files() throws IOException {
+    List<Path> files = new ArrayList<>();
+    for (ClassLoader loader = application; loader != null; loader = loader.getParent()) {
+      if (loader instanceof URLClassLoader listed) {
+        files.addAll(0, filesOf(listed));
+      } else if ("app".equals(loader.getName())) { // the JDK's loader of the class path
+        files.addAll(0, ofJvm());
+      } else if (!seesTheMesh(loader)) {
+        break; // the JDK, or a filter that hides a launcher's own libraries, as in sbt
+      } else if (loader.getDefinedPackages().length > 0) { // otherwise it only delegates
+        throw unknown("its class loader " + loader.getClass().getName() + " lists no files");
+      }
+    }
+    return files;
+  }
+
+  /** Returns whether a jar has the same content as one of the files. */
+  synchronized boolean contains(CodeJar jar) throws IOException {
+    if (hashes.isEmpty()) {
+      List<Path> existing = files().stream().filter(Files::exists).toList();
+      try (ClassPathJars own = ClassPathJars.of(ManifestClassPath.expand(existing))) {
+        hashes = Optional.of(own.jars().stream().map(CodeJar::sha256).collect(Collectors.toSet()));
+      }
+    }
+    return hashes.get().contains(jar.sha256());
+  }
+
+  /** Returns the class path of this JVM, and then its module path. */
+  private static List<Path> ofJvm() {
+    return Stream.concat(
+            Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(entry -> !entry.isEmpty() || System.getProperty("jdk.module.main") == null)
+                .map(Path::of),
+            ModuleLayer.boot().configuration().modules().stream()
+                .map(ResolvedModule::reference)
+                .flatMap(module -> module.location().stream())
+                .filter(location -> location.getScheme().equals("file"))
+                .map(Path::of)
+                .sorted())
+        .toList();
+  }
+
+  private List<Path> filesOf(URLClassLoader loader) throws IOException {
+    List<Path> files = new ArrayList<>();
+    for (URL url : loader.getURLs()) {
+      Matcher inJar = IN_JAR.matcher(url.toString());
+      if (url.getProtocol().equals("file")) {
+        files.add(path(url.toString().substring("file:".length())));
+      } else if (inJar.matches()) {
+        Path jar = path(inJar.group("jar"));
+        files.add(inJar.group("entry").isEmpty() ? jar : nested.unpack(jar, inJar.group("entry")));
+      } else {
+        throw unknown(url + " is not a file");
+      }
+    }
+    return files;
+  }
+
+  private static Path path(String ofUrl) {
+    try {
+      return Path.of(new URI("file:" + ofUrl));
+    } catch (URISyntaxException | IllegalArgumentException e) {
+      return new File(ofUrl).toPath(); // a URL that was not encoded
+    }
+  }
+
+  private static boolean seesTheMesh(ClassLoader loader) {
+    try {
+      return loader.loadClass(ApplicationClassPath.class.getName()) == ApplicationClassPath.class;
+    } catch (ClassNotFoundException e) {
+      return false;
+    }
+  }
+
+  private static IOException unknown(String why) {
+    return new IOException(
+        "the host can't pass its code to a JVM, because "
+            + why
+            + "; start the host with `java -cp` or `java -jar`, or use local procs");
+  }
+}

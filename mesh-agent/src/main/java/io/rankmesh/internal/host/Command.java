@@ -1,0 +1,69 @@
+package io.rankmesh.internal.host;
+
+import akka.actor.DeadLetterSuppression;
+import akka.remote.PriorityMessage;
+import io.rankmesh.admin.ProcExit;
+import io.rankmesh.internal.process.ChildProcess;
+import io.rankmesh.protocol.ProtocolMessage;
+import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.topology.ProcId.ProcStart;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * All messages that a host's agent handles: its protocol, the events of its procs, and its timers.
+ */
+public sealed interface Command extends DeadLetterSuppression {
+  record Received(HostMessage message) implements Command {}
+
+  /** A proc is running; {@code process} is empty for a proc inside this JVM. */
+  record ChildLaunched(ProcStart proc, long pid, Optional<ChildProcess> process)
+      implements Command {}
+
+  /** A proc has exited, or could not be started. */
+  record ChildExited(ProcStart proc, ProcExit exit) implements Command {}
+
+  /** A program is ready, so that its rank can join. */
+  record ProgramReady(ProcStart proc) implements Command {}
+
+  /** The agent of a program or LOCAL proc has terminated, and so have all its actors. */
+  record AgentTerminated(ProcStart proc) implements Command {}
+
+  /** The time for a proc to join has expired. */
+  record JoinTimeout(ProcStart proc) implements Command {}
+
+  /** The readers of a stopped host have had the time to fetch the rest of their output. */
+  record OutputRead() implements Command {}
+
+  /** The control plane's request to stop has had enough time to reach a proc. */
+  record StopDue(ProcStart proc) implements Command {}
+
+  /** The time of a stopping proc is up. The earliest of these messages kills it. */
+  record KillDue(ProcStart proc, Duration after) implements Command {}
+
+  /** The result of a stop has been sent to its caller. */
+  record StopReplySent(long stop) implements Command {}
+
+  /** The host's process is exiting, because of a signal or because its node leaves the cluster. */
+  record ShutDown(Duration limit, CompletableFuture<Boolean> isHandled) implements Command {}
+
+  /** The next heartbeats to JVM procs are due. */
+  record NextHeartbeat() implements Command {}
+
+  /**
+   * The heartbeat of a JVM proc, sent for each request that the proc reads from its pipe. There is
+   * no reply. A lost or repeated heartbeat has no effect if the next ones arrive.
+   *
+   * <p>Send it to an actor selection. Artery then puts a {@link PriorityMessage} on its control
+   * stream, as it does with the heartbeats of Akka Cluster, so that user messages can neither delay
+   * nor displace it.
+   */
+  record Heartbeat(ProcStart proc) implements Command, ProtocolMessage, PriorityMessage {}
+
+  /** The next check of the lease is due. */
+  record CheckLease() implements Command {}
+
+  /** Procs that have not rejoined yet must be notified again. */
+  record NotifyAgain(Duration thenWait) implements Command {}
+}

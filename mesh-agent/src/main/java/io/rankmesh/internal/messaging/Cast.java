@@ -1,0 +1,146 @@
+package io.rankmesh.internal.messaging;
+
+import akka.Done;
+import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.internal.link.UndeliveredLog;
+import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.link.core.SendMemory;
+import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.protocol.routing.MessageBody;
+import io.rankmesh.protocol.routing.MessageEnvelope;
+import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
+import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
+import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.protocol.routing.ReturnedMessage;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Labels;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/**
+ * Serialized messages for many receivers, ready to be sent as one envelope for each. Receivers on
+ * this node get the message object itself.
+ */
+public final class Cast {
+  private final Router router;
+  private final Receivers receivers;
+  private final Map<Integer, Message> ofRank = new HashMap<>();
+  private Message ofAll; // null if each receiver has its own
+  private long payloadBytes;
+
+  /** A message, as receivers on this node and on others get it. */
+  private record Message(MessageBody here, MessageBody elsewhere) {}
+
+  private Cast(Router router, Receivers receivers) {
+    this.router = router;
+    this.receivers = receivers;
+  }
+
+  /**
+   * Serializes one message for all receivers.
+   *
+   * @throws IllegalArgumentException if that fails, or the message is too large
+   */
+  public static Cast ofAll(Router router, Receivers receivers, Object message) {
+    Cast cast = new Cast(router, receivers);
+    cast.ofAll = cast.add(message, router.codec.encode(message));
+    return cast;
+  }
+
+  /**
+   * Serializes a message for each receiver. Messages often differ only in a small part, such as the
+   * reply reference, so a large array that equals that of the previous one is kept once.
+   *
+   * @param messageOf creates a message from the rank in the world and the address of its node
+   * @throws IllegalArgumentException as {@link #ofAll}
+   */
+  public static Cast ofEach(
+      Router router, Receivers receivers, BiFunction<Integer, String, ?> messageOf) {
+    Cast cast = new Cast(router, receivers);
+    Payload last = null;
+    for (Map.Entry<Route, List<Target>> group : receivers.byRoute().entrySet()) {
+      String node = group.getKey() instanceof Route.ToNode to ? to.node() : router.links.self();
+      for (Target target : group.getValue()) {
+        int rank = Receivers.rankOf(target);
+        Object message = messageOf.apply(rank, node);
+        Payload own = router.codec.encode(message);
+        last = last == null ? own : own.sharingAttachmentsWith(last);
+        cast.ofRank.put(rank, cast.add(message, last));
+      }
+    }
+    return cast;
+  }
+
+  private Message add(Object message, Payload payload) {
+    payloadBytes += payload.size();
+    return new Message(
+        MessageBody.serialized(message.getClass(), payload, same -> message),
+        router.body(message.getClass(), payload));
+  }
+
+  /** Returns the memory that the envelopes need until their outcome, in bytes. */
+  public long sizeBytes() {
+    return payloadBytes + (long) SendMemory.ENVELOPE_BYTES * receivers.size();
+  }
+
+  /** Returns the size of the payloads to all nodes together. */
+  public long transferBytes() {
+    return ofAll == null ? payloadBytes : payloadBytes * receivers.byRoute().size();
+  }
+
+  /**
+   * Sends the envelopes.
+   *
+   * @param onReturned receives each envelope that is not delivered; called on any thread, must not
+   *     block
+   */
+  public void send(Consumer<Undeliverable> onReturned) {
+    send(Router.CLIENT, Optional.empty(), guarded(onReturned)::accept);
+  }
+
+  /** Sends the envelopes like {@link #send(Consumer)}, and returns their {@link Outcome}. */
+  public CompletableFuture<Done> deliver(Consumer<Undeliverable> onReturned) {
+    Outcome outcome = new Outcome(router, receivers.size(), guarded(onReturned));
+    send(Router.CLIENT, Optional.empty(), outcome);
+    return outcome.future();
+  }
+
+  /** Sends the envelopes as requests, if there is a reply address. */
+  public void send(ActorId sender, Optional<ReplyAddress> replyTo, Outgoing.Listener listener) {
+    Headers headers = new Headers(Labels.none(), receivers.slice(), replyTo, Optional.empty());
+    Outgoing last = null;
+    for (Map.Entry<Route, List<Target>> group : receivers.byRoute().entrySet()) {
+      boolean isHere = router.isHere(group.getKey());
+      List<Outgoing> messages = new ArrayList<>(group.getValue().size());
+      for (Target target : group.getValue()) {
+        Message message = ofAll == null ? ofRank.get(Receivers.rankOf(target)) : ofAll;
+        MessageBody body = isHere ? message.here() : message.elsewhere();
+        last =
+            ofAll == null || last == null
+                ? new Outgoing(
+                    new MessageEnvelope(sender, target.port(), body, headers), target, listener)
+                : last.copyFor(target, body);
+        messages.add(last);
+      }
+      router.send(group.getKey(), messages);
+    }
+  }
+
+  /** The failure of a user's handler must not stop the link on whose thread it runs. */
+  private Consumer<ReturnedMessage> guarded(Consumer<Undeliverable> handler) {
+    UndeliveredLog log = router.links.undelivered();
+    return message -> {
+      try {
+        handler.accept(message);
+      } catch (Throwable e) { // Kotlin and Scala also throw checked exceptions and their own errors
+        log.add(message + "; its handler has failed: " + e);
+      }
+    };
+  }
+}

@@ -1,0 +1,63 @@
+package io.rankmesh.internal.messaging;
+
+import akka.Done;
+import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.internal.link.PendingOutcomes;
+import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.protocol.routing.ReturnedMessage;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/** The outcome of the envelopes that a sender has sent with one call. Thread-safe. */
+public final class Outcome implements Outgoing.Listener {
+  private final PendingOutcomes pending;
+  private final Consumer<ReturnedMessage> onReturned;
+  private final CompletableFuture<Done> future;
+  private final AtomicInteger open;
+  private final Queue<Undeliverable> returned = new ConcurrentLinkedQueue<>();
+
+  /**
+   * Creates the outcome that a sender waits for.
+   *
+   * @param envelopes at least 1
+   * @param onReturned called on any thread, before the future completes
+   */
+  public Outcome(Router router, int envelopes, Consumer<ReturnedMessage> onReturned) {
+    this.pending = router.links.outcomes();
+    this.onReturned = onReturned;
+    this.future = pending.add();
+    this.open = new AtomicInteger(envelopes);
+  }
+
+  /** Completes when each envelope has begun or was returned, and fails if any was returned. */
+  public CompletableFuture<Done> future() {
+    return future;
+  }
+
+  @Override
+  public boolean isAwaited() {
+    return true;
+  }
+
+  @Override
+  public void onBegun() {
+    settle();
+  }
+
+  @Override
+  public void onReturned(ReturnedMessage message) {
+    returned.add(message);
+    onReturned.accept(message);
+    settle();
+  }
+
+  private void settle() {
+    if (open.decrementAndGet() == 0) {
+      pending.complete(future, List.copyOf(returned));
+    }
+  }
+}

@@ -1,0 +1,173 @@
+package io.rankmesh.internal.messaging;
+
+import akka.actor.DeadLetterSuppression;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.CannotDeserialize;
+import io.rankmesh.actor.Ports.CastPoint;
+import io.rankmesh.internal.link.Delivery;
+import io.rankmesh.internal.link.core.InboundPort;
+import io.rankmesh.internal.link.core.Inbox;
+import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.protocol.routing.MessageBody;
+import io.rankmesh.protocol.routing.MessageEnvelope;
+import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.topology.Labels;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Where the path of an envelope ends: at a mailbox, a callback or an ask that waits for replies.
+ * Thread-safe.
+ *
+ * <p>A link keeps the envelopes from other nodes until their handling begins. The port keeps those
+ * from this node, and returns them when it closes.
+ */
+public abstract class Port implements InboundPort {
+  protected final Router router;
+  private final Queue<FromHere> waiting = new ConcurrentLinkedQueue<>();
+
+  protected Port(Router router) {
+    this.router = router;
+  }
+
+  /**
+   * Takes an envelope, or returns why it can't.
+   *
+   * @throws IllegalArgumentException if the message is invalid; it is then returned
+   */
+  protected abstract Optional<FailureCause> accept(Arrival arrival);
+
+  @Override
+  public MessageBody read(Payload payload) {
+    return MessageBody.of(router.codec.decode(payload, Object.class));
+  }
+
+  @Override
+  public final Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox) {
+    return offer(new FromLink(envelope, inbox));
+  }
+
+  /** Takes an envelope from this node, or returns it. */
+  final void receive(Outgoing message) {
+    FromHere arrival = new FromHere(message);
+    waiting.add(arrival);
+    Optional<FailureCause> refusal = offer(arrival);
+    if (refusal.isPresent() && arrival.claim()) {
+      message.returned(refusal.get());
+    }
+  }
+
+  private Optional<FailureCause> offer(Arrival arrival) {
+    try {
+      Optional<FailureCause> closed = whyClosed();
+      return closed.isPresent() ? closed : accept(arrival);
+    } catch (IllegalArgumentException e) {
+      return Optional.of(new CannotDeserialize(String.valueOf(e.getMessage())));
+    }
+  }
+
+  /**
+   * Returns the envelopes from this node that have not begun. Call it after the port has closed.
+   */
+  protected final void returnWaiting() {
+    for (FromHere left = waiting.poll(); left != null; left = waiting.poll()) {
+      left.outgoing.returned(whyClosed().orElseThrow());
+    }
+  }
+
+  /** An envelope that has reached its port, and waits for its handler. */
+  public abstract static class Arrival extends Delivery implements DeadLetterSuppression {
+    private final MessageEnvelope envelope;
+    private Object content;
+    Requests.Request request; // null unless the envelope has a reply address
+
+    private Arrival(MessageEnvelope envelope) {
+      this.envelope = envelope;
+    }
+
+    public final MessageEnvelope envelope() {
+      return envelope;
+    }
+
+    /** Returns the message as it was sent. One that has waited for an address is deserialized. */
+    public final Object content() {
+      if (content == null) {
+        content = envelope.body().message();
+      }
+      return content;
+    }
+
+    /** Returns true if the message may be handled now. Call {@link #confirm} afterwards. */
+    public abstract boolean claim();
+
+    /** Reports the outcome to a sender on this node, which may then modify the message. */
+    public void confirm() {}
+
+    @Override
+    public final boolean begin() {
+      boolean begins = claim();
+      if (request != null) {
+        request.onDequeued(begins);
+      }
+      if (begins) {
+        confirm();
+      }
+      return begins;
+    }
+
+    @Override
+    public final Object message() {
+      return request == null ? content() : request.withReplyReference(content());
+    }
+
+    @Override
+    public final Labels headers() {
+      return envelope.headers().labels();
+    }
+
+    @Override
+    public final Optional<CastPoint> cast() {
+      int rank = envelope.destination().owner().owner().rank().value();
+      return envelope.headers().cast().map(slice -> new CastPoint(slice, slice.rankOf(rank)));
+    }
+
+    @Override
+    public final String toString() {
+      return "delivery of " + envelope.body();
+    }
+  }
+
+  private static final class FromLink extends Arrival {
+    private final Inbox inbox;
+
+    FromLink(MessageEnvelope envelope, Inbox inbox) {
+      super(envelope);
+      this.inbox = inbox;
+    }
+
+    @Override
+    public boolean claim() {
+      return inbox.begin(System.nanoTime());
+    }
+  }
+
+  private final class FromHere extends Arrival {
+    private final Outgoing outgoing;
+
+    FromHere(Outgoing outgoing) {
+      super(outgoing.envelope());
+      this.outgoing = outgoing;
+    }
+
+    @Override
+    public boolean claim() {
+      return waiting.remove(this); // at or near the head, unless it is refused
+    }
+
+    @Override
+    public void confirm() {
+      outgoing.begun();
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package io.rankmesh.internal.messaging;
+
+import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Slice;
+import io.rankmesh.topology.WorldId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * The actors of one name on ranks of a world.
+ *
+ * @param slice the part of the world; empty if the ranks do not form a slice
+ * @param byRoute the inboxes of the actors, in rank order
+ */
+public record Receivers(
+    WorldId world, String actor, Optional<Slice> slice, Map<Route, List<Target>> byRoute) {
+
+  /** Returns the actor on a rank. */
+  public ActorId member(int rank) {
+    return world.proc(rank).actor(actor, 0);
+  }
+
+  /** Returns the ranks in the world, in no particular order. */
+  public IntStream ranks() {
+    return byRoute.values().stream().flatMap(List::stream).mapToInt(Receivers::rankOf);
+  }
+
+  public int size() {
+    int size = 0;
+    for (List<Target> targets : byRoute.values()) {
+      size += targets.size();
+    }
+    return size;
+  }
+
+  /** Returns these receivers for messages that keep their order with those to another actor. */
+  public Receivers inLaneOf(String other) {
+    String lane = Target.lane(world, other);
+    Map<Route, List<Target>> moved = new LinkedHashMap<>(byRoute);
+    moved.replaceAll(
+        (route, targets) ->
+            targets.stream().map(to -> new Target(to.port(), to.incarnation(), lane)).toList());
+    return new Receivers(world, actor, slice, moved);
+  }
+
+  static int rankOf(Target target) {
+    return target.port().owner().owner().rank().value();
+  }
+}

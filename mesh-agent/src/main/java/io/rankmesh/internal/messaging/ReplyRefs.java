@@ -1,0 +1,142 @@
+package io.rankmesh.internal.messaging;
+
+import akka.actor.ActorPath;
+import akka.actor.ActorRefProvider;
+import akka.actor.ExtendedActorSystem;
+import akka.actor.FunctionRef;
+import akka.actor.InternalActorRef;
+import akka.actor.VirtualPathContainer;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import akka.actor.typed.javadsl.Adapter;
+import akka.event.LogSource;
+import akka.event.Logging;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import scala.collection.Iterator;
+import scala.runtime.BoxedUnit;
+
+/**
+ * The reply references of a node. Thread-safe.
+ *
+ * <p>Like the reference of Akka's ask, a reply reference is not an actor: {@code tell} calls its
+ * handler on the sender's thread. Unlike that one, it has a chosen name and no timer, and it can be
+ * resolved before it has a handler. A caller can therefore put a reference on the member's node
+ * into a request of any class, with any serializer. Messages to a name without a handler are late,
+ * and are dropped.
+ */
+public final class ReplyRefs implements Extension {
+  private static final String NAME = "mesh-replies";
+  private static final Id ID = new Id();
+
+  private final ExtendedActorSystem system;
+  private final ActorRefProvider provider;
+  private final ActorRefResolver resolver;
+  private final ActorPath directory;
+  private final String namePrefix;
+  private final AtomicLong names = new AtomicLong();
+  private final Map<String, Consumer<Object>> handlers = new ConcurrentHashMap<>();
+
+  private ReplyRefs(ActorSystem<?> typed) {
+    this.system = (ExtendedActorSystem) Adapter.toClassic(typed);
+    this.provider = system.provider();
+    this.resolver = ActorRefResolver.get(typed);
+    this.directory = provider.tempContainer().path().child(NAME);
+    this.namePrefix = Long.toHexString(system.uid()) + "-";
+    provider.registerTempActor(new Directory(), directory);
+  }
+
+  public static ReplyRefs get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /** Returns a name that is unique in the whole mesh. */
+  public String newName() {
+    return namePrefix + names.incrementAndGet();
+  }
+
+  /** Returns the name under which a member's node receives its reply to an ask. */
+  public static String nameOf(String ask, int rank) {
+    return ask + "-" + rank;
+  }
+
+  /** Returns the reference with this name on this node. */
+  public <T> ActorRef<T> ref(String name) {
+    return Adapter.toTyped(functionRef(name));
+  }
+
+  /**
+   * Returns the reference with this name on any node.
+   *
+   * @param node {@code akka://mesh@host:port}
+   */
+  public <T> ActorRef<T> refOn(String node, String name) {
+    return resolver.resolveActorRef(node + directory.child(name).toStringWithoutAddress());
+  }
+
+  /**
+   * Passes the messages for a name to a handler until the name is closed.
+   *
+   * @param handler called on any thread, also concurrently; must not throw
+   */
+  public void open(String name, Consumer<Object> handler) {
+    handlers.put(name, handler);
+  }
+
+  /** Closes a name, unless it has another handler by now. Returns true if it did. */
+  public boolean close(String name, Consumer<Object> handler) {
+    return handlers.remove(name, handler);
+  }
+
+  /** Passes a message to the handler of a name on this node. */
+  void tell(String name, Object message) {
+    handlers.getOrDefault(name, late -> {}).accept(message);
+  }
+
+  /** Returns the handlers of a class whose names are open. */
+  <T> Stream<T> handlers(Class<T> type) {
+    return handlers.values().stream().filter(type::isInstance).map(type::cast);
+  }
+
+  private FunctionRef functionRef(String name) {
+    return new FunctionRef(
+        directory.child(name),
+        provider,
+        system,
+        (sender, message) -> {
+          tell(name, message);
+          return BoxedUnit.UNIT;
+        });
+  }
+
+  /** The parent of all reply references, which has a child of every name. */
+  private final class Directory extends VirtualPathContainer {
+    private static final long serialVersionUID = 1L;
+
+    Directory() {
+      super(
+          provider,
+          directory,
+          provider.tempContainer(),
+          Logging.withMarker(system, NAME, LogSource.fromString()));
+    }
+
+    @Override
+    public InternalActorRef getChild(Iterator<String> path) {
+      return path.hasNext() ? functionRef(path.next()).getChild(path) : this;
+    }
+  }
+
+  private static final class Id extends ExtensionId<ReplyRefs> {
+    @Override
+    public ReplyRefs createExtension(ActorSystem<?> system) {
+      return new ReplyRefs(system);
+    }
+  }
+}

@@ -1,0 +1,242 @@
+package io.rankmesh.internal.messaging;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.admin.WorldStacks.AskProgress;
+import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.protocol.routing.AskFailure;
+import io.rankmesh.protocol.routing.MessageBody;
+import io.rankmesh.protocol.routing.MessageEnvelope;
+import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
+import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
+import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.protocol.routing.ReturnedMessage;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.PortId;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * The requests that the actors of a node have received and not answered. Each has its own reply
+ * reference on this node, so the caller is told if its actor terminates without a reply. A reply is
+ * serialized on the thread that replies, which may then modify it. Thread-safe.
+ */
+public final class Requests {
+  /** The port of each node for the replies to its asks. */
+  private static final PortId REPLIES = WorldId.SYSTEM.proc(0).actor("replies", 0).inbox();
+
+  /** The lane of failures, which must not wait for replies. */
+  private static final String FAILURES = "failures";
+
+  /** Time after an ask's timeout at which its caller has certainly stopped waiting. */
+  private static final long LATE = Duration.ofSeconds(1).toNanos();
+
+  /** Time for the last reply of a terminated actor, which may pass through another actor. */
+  private static final Duration LAST_REPLY = Duration.ofMillis(100);
+
+  private final Router router;
+  private final ReplyRefs refs;
+  private final AskLog log = new AskLog();
+  private final Set<CompletableFuture<?>> failing = ConcurrentHashMap.newKeySet();
+
+  Requests(Router router, ReplyRefs refs) {
+    this.router = router;
+    this.refs = refs;
+    router.links.open(REPLIES, new ReplyPort());
+    router.links.beforeClose(this::whenFailuresAreSent);
+  }
+
+  /** Returns which actors of a world have replied to the open and the most recent asks. */
+  public List<AskProgress> progress(WorldId world) {
+    return log.progress(world, refs.handlers(Request.class).map(request -> request.ask));
+  }
+
+  private CompletionStage<Done> whenFailuresAreSent() {
+    return CompletableFuture.allOf(failing.toArray(CompletableFuture<?>[]::new))
+        .handle((all, error) -> Done.getInstance());
+  }
+
+  /** The open requests of one port. */
+  final class OfPort {
+    private final Set<Request> open = ConcurrentHashMap.newKeySet();
+    private volatile long sweptAt = AwakeClock.nanos();
+
+    /** Registers a request that has arrived, and forgets those that have timed out. */
+    Request open(Port.Arrival arrival) {
+      long now = AwakeClock.nanos();
+      if (now - sweptAt > LATE) {
+        sweptAt = now;
+        open.stream().filter(request -> request.isOverdue(now)).forEach(Request::close);
+      }
+      Request request = new Request(this, arrival, now);
+      open.add(request);
+      refs.open(request.name, request);
+      return request;
+    }
+
+    boolean isAnyAwaited() {
+      long now = AwakeClock.nanos();
+      return open.stream()
+          .anyMatch(it -> it.hasBegun && !it.replyTo.isLongRunning() && !it.isOverdue(now));
+    }
+
+    /** Fails the requests that have begun. The others are returned to their senders. */
+    void failAll(FailureCause cause) {
+      if (!open.isEmpty()) {
+        CompletableFuture<?> failed =
+            AwakeClock.after(LAST_REPLY).thenRun(() -> open.forEach(it -> it.fail(cause)));
+        failing.add(failed);
+        failed.whenComplete((done, error) -> failing.remove(failed));
+      }
+    }
+  }
+
+  /**
+   * A request to one actor, and the handler of its reply reference. Keeps no part of the message.
+   */
+  final class Request implements Consumer<Object>, Outgoing.Listener {
+    private final OfPort port;
+    private final ActorId actor;
+    private final int rank;
+    private final ReplyAddress replyTo;
+    private final String name;
+    private final long arrivedAt;
+    private final AskLog.Ask ask;
+    private final AtomicBoolean isSettled = new AtomicBoolean();
+    private volatile boolean hasBegun;
+
+    private Request(OfPort port, Port.Arrival arrival, long now) {
+      MessageEnvelope envelope = arrival.envelope();
+      this.port = port;
+      this.actor = envelope.destination().owner();
+      this.rank = actor.owner().rank().value();
+      this.replyTo = envelope.headers().replyTo().orElseThrow();
+      Template.check(arrival.content(), replyTo);
+      this.name = ReplyRefs.nameOf(replyTo.ask(), rank);
+      this.arrivedAt = now;
+      this.ask = log.onRequest(envelope, arrival.content().getClass(), now);
+    }
+
+    /** A request that does not begin was returned, or arrives again. */
+    void onDequeued(boolean begins) {
+      hasBegun = begins;
+      if (!begins) {
+        close();
+      }
+    }
+
+    Object withReplyReference(Object message) {
+      return replyTo.slot() == ReplyAddress.OWN_REFERENCE
+          ? message
+          : Template.with(message, replyTo.slot(), refs.ref(name));
+    }
+
+    private boolean isOverdue(long now) {
+      return now - arrivedAt > replyTo.timeout().toNanos() + LATE;
+    }
+
+    /** Returns true on the first call, unless a reply has come first. */
+    private boolean close() {
+      boolean isFirst = isSettled.compareAndSet(false, true);
+      if (isFirst) {
+        forget();
+      }
+      return isFirst;
+    }
+
+    private void forget() {
+      refs.close(name, this);
+      port.open.remove(this);
+    }
+
+    /** Sends the first reply. A planned stop waits for the request until the link has that. */
+    @Override
+    public void accept(Object reply) {
+      if (isSettled.compareAndSet(false, true)) {
+        try {
+          send(reply);
+        } finally {
+          forget();
+        }
+      }
+    }
+
+    private void send(Object reply) {
+      long now = AwakeClock.nanos();
+      if (isOverdue(now)) {
+        return;
+      }
+      ask.onReply(rank, now);
+      MessageBody body;
+      try {
+        body = router.serialize(reply);
+      } catch (RuntimeException | Error e) { // such as an OutOfMemoryError
+        report(AskFailure.invalid(rank, e));
+        return;
+      }
+      Headers headers =
+          new Headers(
+              Labels.none(), Optional.empty(), Optional.empty(), Optional.of(replyTo.ask()));
+      // Replies have their own lanes, so that they never wait for the actors of the caller's node.
+      String lane = "replies of " + Target.lane(actor.world(), actor.name());
+      Outgoing message =
+          new Outgoing(
+              new MessageEnvelope(actor, REPLIES, body, headers),
+              new Target(REPLIES, Target.FOR_REPLIES, lane),
+              this);
+      router.send(new Route.ToNode(replyTo.node()), List.of(message));
+    }
+
+    @Override
+    public void onReturned(ReturnedMessage reply) {
+      report(AskFailure.of(rank, new FailureCause.ReplyLost(reply.cause().toString())));
+    }
+
+    private void fail(FailureCause cause) {
+      if (close()) {
+        ask.onReply(rank, AwakeClock.nanos());
+        if (hasBegun) {
+          report(AskFailure.of(rank, cause));
+        }
+      }
+    }
+
+    /** If the link returns the report, such as for a full queue, it bypasses the link. */
+    private void report(AskFailure failure) {
+      ActorRef<AskFailure> caller = refs.refOn(replyTo.node(), replyTo.ask());
+      router.links.tell(caller, failure, FAILURES, returned -> caller.tell(failure));
+    }
+  }
+
+  /** Passes replies to the asks of this node, which deserialize them. Late ones are dropped. */
+  private final class ReplyPort extends Port {
+    ReplyPort() {
+      super(Requests.this.router);
+    }
+
+    @Override
+    public MessageBody read(Payload payload) {
+      return router.body(Object.class, payload);
+    }
+
+    @Override
+    protected Optional<FailureCause> accept(Arrival reply) {
+      if (reply.begin()) {
+        reply.envelope().headers().inReplyTo().ifPresent(ask -> refs.tell(ask, reply.envelope()));
+      }
+      return Optional.empty();
+    }
+  }
+}

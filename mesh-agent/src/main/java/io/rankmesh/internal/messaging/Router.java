@@ -1,0 +1,107 @@
+package io.rankmesh.internal.messaging;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.link.core.InboundPort;
+import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.wire.PayloadCodec;
+import io.rankmesh.protocol.routing.MessageBody;
+import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.WorldId;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Sends the envelopes of a node: over the link to their receiver's node, or directly to a port on
+ * this node. Thread-safe; no method blocks. The envelopes that one thread sends to one receiver
+ * keep their order.
+ */
+public final class Router implements Extension {
+  /** The sender of casts and asks that do not come from an actor on a proc. */
+  public static final ActorId CLIENT = WorldId.SYSTEM.proc(0).actor("client", 0);
+
+  private static final Id ID = new Id();
+
+  final Links links;
+  final PayloadCodec codec;
+  private final Function<Payload, Object> reader;
+  private final Requests requests;
+
+  private Router(ActorSystem<?> system) {
+    this.links = Links.get(system);
+    this.codec = new PayloadCodec(system);
+    this.reader = payload -> codec.decode(payload, Object.class);
+    this.requests = new Requests(this, ReplyRefs.get(system));
+  }
+
+  public static Router get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  public Links links() {
+    return links;
+  }
+
+  /** Returns the requests that actors on this node have received. */
+  public Requests requests() {
+    return requests;
+  }
+
+  /**
+   * Serializes a message.
+   *
+   * @throws IllegalArgumentException if that fails, or the message is too large
+   */
+  public MessageBody serialize(Object message) {
+    return body(message.getClass(), codec.encode(message));
+  }
+
+  MessageBody body(Class<?> type, Payload payload) {
+    return MessageBody.serialized(type, payload, reader);
+  }
+
+  /** Sends envelopes, or returns them to their sender. Those to another node must be serialized. */
+  public void send(Route route, List<Outgoing> messages) {
+    if (route instanceof Route.Back back) {
+      messages.forEach(message -> message.returned(back.why()));
+    } else if (route instanceof Route.ToPort direct) {
+      messages.forEach(message -> sendHere(message, direct.port()));
+    } else if (isHere(route)) {
+      messages.forEach(message -> sendHere(message, links.port(message.target())));
+    } else {
+      links.to(((Route.ToNode) route).node()).post(messages);
+    }
+  }
+
+  boolean isHere(Route route) {
+    return route instanceof Route.ToNode to && to.node().equals(links.self());
+  }
+
+  private void sendHere(Outgoing message, InboundPort found) {
+    if (!(found instanceof Port port)) {
+      message.returned(found.whyClosed().orElseThrow());
+    } else if (admit(message)) {
+      port.receive(message);
+    }
+  }
+
+  /** Counts a message towards the node's limits. Returns false if it was returned instead. */
+  public boolean admit(Outgoing message) {
+    Optional<FailureCause.Overflow> full =
+        links.sendMemory().admit(message, message.target().receiver());
+    full.ifPresent(message::returned);
+    return full.isEmpty();
+  }
+
+  private static final class Id extends ExtensionId<Router> {
+    @Override
+    public Router createExtension(ActorSystem<?> system) {
+      return new Router(system);
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package io.rankmesh.internal.messaging;
+
+import akka.actor.typed.ActorRef;
+import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.util.Arrays;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+
+/**
+ * A message that was sent once and is copied for each member. The message is a record, and one of
+ * its components is the reply reference. Each copy has the member's own reference.
+ */
+public final class Template {
+  private static final ClassValue<Form> FORMS =
+      new ClassValue<>() {
+        @Override
+        protected Form computeValue(Class<?> type) {
+          return Form.of(type);
+        }
+      };
+
+  private Template() {}
+
+  /** The accessors and the canonical constructor of a record class. */
+  private record Form(Constructor<?> constructor, Method[] accessors) {
+    static Form of(Class<?> type) {
+      if (!type.isRecord()) {
+        throw new IllegalArgumentException(type.getName() + " is not a record");
+      }
+      RecordComponent[] components = type.getRecordComponents();
+      Class<?>[] types =
+          Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
+      Method[] accessors =
+          Arrays.stream(components).map(RecordComponent::getAccessor).toArray(Method[]::new);
+      try {
+        Constructor<?> constructor = type.getDeclaredConstructor(types);
+        AccessibleObject.setAccessible(accessors, true);
+        constructor.setAccessible(true);
+        return new Form(constructor, accessors);
+      } catch (NoSuchMethodException e) {
+        throw new IllegalStateException(type + " has no canonical constructor", e);
+      }
+    }
+
+    void check(int slot) {
+      if (slot >= accessors.length
+          || !accessors[slot].getReturnType().isAssignableFrom(ActorRef.class)) {
+        throw new IllegalArgumentException(
+            constructor.getName() + " has no ActorRef as component " + slot);
+      }
+    }
+
+    Object[] components(Object message) {
+      Object[] values = new Object[accessors.length];
+      try {
+        for (int i = 0; i < values.length; i++) {
+          values[i] = accessors[i].invoke(message);
+        }
+        return values;
+      } catch (IllegalAccessException | InvocationTargetException e) {
+        throw new IllegalArgumentException(
+            "cannot read a " + constructor.getName() + ": " + e.getCause(), e);
+      }
+    }
+  }
+
+  /**
+   * Returns the index of the component that contains the reply reference. Returns empty if the
+   * message is not a record, or if not exactly one component contains the reference. The message
+   * must then be created for each member.
+   */
+  public static OptionalInt slot(Object message, ActorRef<?> replyTo) {
+    if (!message.getClass().isRecord()) {
+      return OptionalInt.empty();
+    }
+    Object[] components = FORMS.get(message.getClass()).components(message);
+    int[] slots =
+        IntStream.range(0, components.length).filter(i -> replyTo.equals(components[i])).toArray();
+    return slots.length == 1 ? OptionalInt.of(slots[0]) : OptionalInt.empty();
+  }
+
+  /**
+   * Checks that a message can be copied with another reply reference, if the ask requires that.
+   *
+   * @throws IllegalArgumentException if the message is not a record with a reference in the slot
+   */
+  static void check(Object message, ReplyAddress ask) {
+    if (ask.slot() != ReplyAddress.OWN_REFERENCE) {
+      FORMS.get(message.getClass()).check(ask.slot());
+    }
+  }
+
+  /** Returns a copy of a message with another reply reference. Throws like {@link #check}. */
+  static Object with(Object message, int slot, ActorRef<?> replyTo) {
+    Form form = FORMS.get(message.getClass());
+    form.check(slot);
+    Object[] components = form.components(message);
+    components[slot] = replyTo;
+    try {
+      return form.constructor().newInstance(components);
+    } catch (InstantiationException | IllegalAccessException | InvocationTargetException e) {
+      throw new IllegalArgumentException(
+          "cannot create a " + message.getClass().getName() + ": " + e.getCause(), e);
+    }
+  }
+}

@@ -1,0 +1,16 @@
+/**
+ * The path of every application message. Casts, asks, replies, messages by name and those of
+ * channels are all {@link io.rankmesh.protocol.routing.MessageEnvelope}s for one receiver.
+ *
+ * <ol>
+ *   <li>The {@link io.rankmesh.internal.messaging.Router} passes an envelope to the link to the
+ *       receiver's node, or directly to its {@link io.rankmesh.internal.messaging.Port}.
+ *   <li>The port puts it into a mailbox, or calls a callback.
+ *   <li>The sender's node keeps the envelope until its handling has begun or it is returned, and
+ *       then reports that to its {@link io.rankmesh.internal.messaging.Outcome}.
+ * </ol>
+ *
+ * <p>Senders find the routes themselves: a client in its world's placement, and a proc in its
+ * address book.
+ */
+package io.rankmesh.internal.messaging;

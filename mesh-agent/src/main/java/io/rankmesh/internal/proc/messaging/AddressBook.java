@@ -1,0 +1,459 @@
+package io.rankmesh.internal.proc.messaging;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.NoSuchName;
+import io.rankmesh.actor.FailureCause.ProcLost;
+import io.rankmesh.actor.FailureCause.TimedOut;
+import io.rankmesh.internal.link.LinkedProc;
+import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.link.NodeLost;
+import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.messaging.MailboxPort;
+import io.rankmesh.internal.messaging.Port;
+import io.rankmesh.internal.messaging.Route;
+import io.rankmesh.internal.messaging.Router;
+import io.rankmesh.internal.proc.Command;
+import io.rankmesh.internal.proc.ProcSettings;
+import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.protocol.proc.MailboxAdminMessage;
+import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
+import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
+import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.routing.MessageBody;
+import io.rankmesh.protocol.routing.ReturnedMessage;
+import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.topology.MeshName;
+import io.rankmesh.topology.PortId;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+/**
+ * The addresses that a proc knows, and the one place where a message waits for an address.
+ *
+ * <p>Any thread may call {@link #send}. If the address is known and no earlier message waits for
+ * it, the message goes to the router at once. Otherwise it goes to the proc's agent, which owns the
+ * waiting messages, asks the control plane, and calls all other methods.
+ *
+ * <p>The first messages of a channel wait until the control plane has confirmed the address,
+ * because the known one may be that of a predecessor. If it does not reply within the retry
+ * interval, the known address is used. Without one, they wait for as long as the host keeps its
+ * ranks without a control plane, so that a job outlasts the outage.
+ */
+public final class AddressBook {
+  private static final PortId CONTROL_PLANE = WorldId.SYSTEM.proc(0).actor("root", 0).inbox();
+
+  /** Maximum number of messages that the agent takes before it does its other work. */
+  private static final int MAX_BATCH = 1000;
+
+  private final ActorSystem<?> system;
+  private final ProcSetup setup;
+  private final Router router;
+  private final Links links;
+  private final LinkedProc self;
+  private final ActorRef<ProcMessage> agent;
+  private final ActorRef<Command> commands;
+
+  // Shared with the senders.
+  private final Map<ProcId, Address> addresses = new ConcurrentHashMap<>();
+  private final Queue<Waiting> forAgent = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean isAgentNotified = new AtomicBoolean();
+  private final Map<Object, Integer> unsent =
+      new ConcurrentHashMap<>(); // by the key of their queue
+  private volatile ActorRef<SystemMessage> controlPlane;
+  private volatile boolean isConfigured;
+  private volatile boolean isClosed;
+
+  // Only used by the agent.
+  private final Map<Object, Deque<Waiting>> queues = new LinkedHashMap<>();
+  private final Set<ChannelPeer> peers = new HashSet<>();
+  private boolean isRetryScheduled;
+
+  /**
+   * The address of a proc.
+   *
+   * @param incarnation empty if the address is from a Configure message
+   */
+  private record Address(
+      ProcAddress reference,
+      Optional<Incarnation> incarnation,
+      Located located,
+      AtomicBoolean isReported) {
+    Address(ProcAddress reference, Optional<Incarnation> incarnation) {
+      this(
+          reference,
+          incarnation,
+          new Located(
+              new Route.ToNode(reference.node()),
+              incarnation.map(Incarnation::start).orElse(Target.ANY_INCARNATION)),
+          new AtomicBoolean());
+    }
+  }
+
+  /** The route to an incarnation of a proc. */
+  record Located(Route route, long incarnation) {
+    static Located back(FailureCause why) {
+      return new Located(new Route.Back(why), Target.ANY_INCARNATION);
+    }
+
+    void send(Router router, Outgoing message) {
+      message.bind(incarnation);
+      router.send(route, List.of(message));
+    }
+  }
+
+  /** A message by name, or one of a channel, and the time when it was sent. */
+  private record Waiting(Outgoing message, Optional<ChannelPeer> peer, long since) {
+    Object key() {
+      return peer.isPresent() ? peer.get() : procOf(message);
+    }
+  }
+
+  AddressBook(
+      ActorSystem<?> system,
+      ProcSetup setup,
+      LinkedProc self,
+      ActorRef<ProcMessage> agent,
+      ActorRef<Command> commands) {
+    this.system = system;
+    this.setup = setup;
+    this.router = Router.get(system);
+    this.links = router.links();
+    this.self = self;
+    this.agent = agent;
+    this.commands = commands;
+    this.controlPlane = setup.controlPlane();
+  }
+
+  /** Returns the body of a message, which is serialized unless its receiver is on this node. */
+  MessageBody body(ProcId to, Object message) {
+    boolean isHere = links.local(to) != null || to.equals(CONTROL_PLANE.owner().owner());
+    return isHere ? MessageBody.of(message) : router.serialize(message);
+  }
+
+  /** Sends a message by name, or one of a channel. */
+  void send(Outgoing message, Optional<ChannelPeer> peer) {
+    Object key = peer.isPresent() ? peer.get() : procOf(message);
+    Optional<Located> located = unsent.containsKey(key) ? Optional.empty() : locate(message, peer);
+    if (located.isPresent()) {
+      located.get().send(router, message);
+    } else if (router.admit(message)) {
+      unsent.merge(key, 1, Integer::sum);
+      forAgent.add(new Waiting(message, peer, AwakeClock.nanos()));
+      if (isClosed) {
+        returnQueued();
+      } else {
+        notifyAgent();
+      }
+    }
+  }
+
+  private void notifyAgent() {
+    if (isAgentNotified.compareAndSet(false, true)) {
+      commands.tell(new Command.RouteMessages());
+    }
+  }
+
+  private Optional<Located> locate(Outgoing message, Optional<ChannelPeer> peer) {
+    if (peer.isPresent()) {
+      return peer.get().located();
+    }
+    if (isClosed) { // a thread can outlive its proc, and the others may be those of a later world
+      return Optional.of(Located.back(new NoSuchName(setup.proc())));
+    }
+    PortId port = message.target().port();
+    ProcId to = procOf(message);
+    if (to.equals(CONTROL_PLANE.owner().owner())) {
+      return Optional.of(
+          port.equals(CONTROL_PLANE)
+              ? toControlPlane()
+              : Located.back(new NoSuchName(port.owner())));
+    }
+    LinkedProc here = links.local(to);
+    if (here != null || message.envelope().body().payload().isEmpty()) {
+      long start = here == null ? Target.ANY_INCARNATION : here.incarnation().start();
+      return Optional.of(new Located(new Route.ToNode(links.self()), start));
+    }
+    return address(to).map(Address::located);
+  }
+
+  private Located toControlPlane() {
+    Port port =
+        new MailboxPort(router, self, CONTROL_PLANE, SystemMessage.class, controlPlane, false);
+    return new Located(new Route.ToPort(port), Target.ANY_INCARNATION);
+  }
+
+  private Optional<Address> address(ProcId proc) {
+    return isConfigured ? Optional.ofNullable(addresses.get(proc)) : Optional.empty();
+  }
+
+  private static ProcId procOf(Outgoing message) {
+    return message.target().port().owner().owner();
+  }
+
+  /** Takes the messages that senders have left for the agent. */
+  public void routeMessages() {
+    isAgentNotified.set(false);
+    for (int taken = 0; taken < MAX_BATCH && !forAgent.isEmpty(); taken++) {
+      Waiting waiting = forAgent.remove();
+      Deque<Waiting> queue = queues.computeIfAbsent(waiting.key(), first -> new ArrayDeque<>());
+      queue.add(waiting);
+      waiting.peer().ifPresent(peers::add);
+      if (!flush(queue) && queue.size() == 1) {
+        resolve(procOf(waiting.message()));
+      }
+    }
+    if (!forAgent.isEmpty()) {
+      notifyAgent();
+    }
+    settle();
+  }
+
+  /**
+   * Sends the messages of a queue while their route is known. Returns true if none is left. The
+   * routes can differ, because a message that is not serialized can't leave this node.
+   */
+  private boolean flush(Deque<Waiting> queue) {
+    while (!queue.isEmpty()) {
+      Optional<Located> to = locate(queue.element().message(), queue.element().peer());
+      if (to.isEmpty()) {
+        return false;
+      }
+      send(queue.remove(), to.get());
+    }
+    return true;
+  }
+
+  /** The count falls last, so that no later message of the sender overtakes this one. */
+  private void send(Waiting waiting, Located to) {
+    to.send(router, waiting.message());
+    unsent.computeIfPresent(waiting.key(), (key, count) -> count == 1 ? null : count - 1);
+  }
+
+  /** Sends all messages whose route is known, and schedules a retry for the others. */
+  private void settle() {
+    queues.values().removeIf(this::flush);
+    if (!queues.isEmpty() && !isRetryScheduled) {
+      isRetryScheduled = true;
+      system
+          .scheduler()
+          .scheduleOnce(
+              setup.settings().retryInterval(),
+              () -> commands.tell(new Command.RetryAddresses()),
+              system.dispatchers().lookup(ProcSettings.AGENT_DISPATCHER));
+    }
+  }
+
+  /** Requests missing addresses again, and returns the messages that have waited too long. */
+  public void retry() {
+    isRetryScheduled = false;
+    long now = AwakeClock.nanos();
+    for (Deque<Waiting> queue : queues.values()) {
+      Waiting oldest = queue.element();
+      ProcId to = procOf(oldest.message());
+      if (now - oldest.since() >= setup.settings().retryInterval().toNanos()) {
+        oldest.peer().ifPresent(peer -> address(to).ifPresent(known -> pin(peer, known)));
+      }
+      Duration timeout =
+          Duration.ofNanos(links.settings().delivery())
+              .plus(
+                  oldest.peer().isPresent() ? setup.settings().controlPlaneGrace() : Duration.ZERO);
+      while (!flush(queue) && now - queue.element().since() >= timeout.toNanos()) {
+        send(queue.remove(), Located.back(new TimedOut(timeout)));
+      }
+      if (!queue.isEmpty()) {
+        resolve(to);
+      }
+    }
+    settle();
+  }
+
+  /**
+   * Adds addresses, allows messages to be sent, and sets the control plane that resolves others.
+   */
+  public void configure(ActorRef<SystemMessage> resolver, Map<ProcId, ProcAddress> known) {
+    controlPlane = resolver;
+    known.forEach((proc, at) -> addresses.putIfAbsent(proc, new Address(at, Optional.empty())));
+    isConfigured = true;
+    settle();
+    queues.values().stream()
+        .map(queue -> procOf(queue.element().message()))
+        .distinct()
+        .forEach(this::resolve);
+  }
+
+  /** Asks a new control plane about all procs in use, because it notifies only those that have. */
+  public void resolveAgain() {
+    Stream.concat(addresses.keySet().stream(), peers.stream().map(ChannelPeer::proc))
+        .distinct()
+        .forEach(this::resolve);
+  }
+
+  /** Requests the address of a proc, and notifications of its changes. The agent receives both. */
+  private void resolve(ProcId to) {
+    if (isConfigured) {
+      controlPlane.tell(new SystemMessage.Resolve(setup.start(), to, agent));
+    }
+  }
+
+  /** Applies what the control plane reports about other procs. */
+  public void on(MailboxAdminMessage message) {
+    peers.removeIf(ChannelPeer::isFinished);
+    if (message instanceof UpdateAddress update) {
+      onUpdateAddress(update);
+    } else if (message instanceof NoSuchProc missing) {
+      onNoSuchProc(missing);
+    } else if (message instanceof Unbind unbind) {
+      onUnbind(unbind);
+    }
+    settle();
+  }
+
+  private void onUpdateAddress(UpdateAddress update) {
+    Incarnation incarnation = update.incarnation();
+    Optional<Address> before = Optional.ofNullable(addresses.get(update.proc()));
+    if (before
+        .flatMap(Address::incarnation)
+        .filter(it -> it.isNewerThan(incarnation))
+        .isPresent()) {
+      return;
+    }
+    String node = update.address().node();
+    before
+        .filter(known -> known.reference().node().equals(node))
+        .flatMap(Address::incarnation)
+        .filter(known -> known.nodeUid() != incarnation.nodeUid())
+        .ifPresent(known -> links.ended(known.nodeUid())); // another node has replaced it
+    links.known(node, incarnation.nodeUid());
+    Address address = new Address(update.address(), Optional.of(incarnation));
+    addresses.put(update.proc(), address);
+    peersUnder(update.proc()).forEach(peer -> pin(peer, address));
+  }
+
+  private void pin(ChannelPeer peer, Address address) {
+    if (address.reference().node().equals(links.self()) && peer.located().isEmpty()) {
+      peer.onLost(new ProcLost(peer.proc(), "has exited")); // a running one would have been found
+    } else {
+      peer.onAddress(address.located());
+    }
+  }
+
+  private void onNoSuchProc(NoSuchProc missing) {
+    addresses.remove(missing.proc());
+    Optional.ofNullable(queues.remove(missing.proc()))
+        .ifPresent(
+            queue -> queue.forEach(waiting -> send(waiting, Located.back(missing.reason()))));
+    ProcLost loss = missing.loss().orElse(new ProcLost(missing.proc(), "does not exist"));
+    peersUnder(missing.proc()).forEach(peer -> peer.onLost(loss));
+  }
+
+  /** Removes the addresses of procs that are gone, and closes the links to nodes that are gone. */
+  private void onUnbind(Unbind unbind) {
+    Optional<Address> lost = unbind.loss().map(ProcLost::proc).map(addresses::get);
+    // First, so that the listeners of returned messages do not find the old address again.
+    addresses.keySet().removeIf(unbind.prefix()::contains);
+    // The other channels wait for a reply, and may be meant for a successor.
+    peersUnder(unbind.prefix())
+        .filter(peer -> peer.located().isPresent())
+        .forEach(
+            peer -> peer.onLost(unbind.loss().orElse(new ProcLost(peer.proc(), "was restarted"))));
+    lost.ifPresent(address -> closeLink(address, unbind));
+    unbind.ended().forEach(links::ended);
+    unbind.removed().forEach(links::removed);
+  }
+
+  /** Closes the link to a lost proc with the cause, if its node ends with it. */
+  private void closeLink(Address address, Unbind unbind) {
+    if (address.incarnation().isEmpty() || !address.reference().hasOwnNode()) {
+      return;
+    }
+    long uid = address.incarnation().get().nodeUid();
+    boolean hasExited = unbind.ended().contains(uid);
+    if (hasExited || unbind.removed().contains(uid)) {
+      ProcLost why = unbind.loss().orElseThrow();
+      links.procLost(new NodeLost(address.reference().node(), uid, why, hasExited));
+    }
+  }
+
+  private Stream<ChannelPeer> peersUnder(MeshName prefix) {
+    return peers.stream().filter(peer -> prefix.contains(peer.proc()));
+  }
+
+  /**
+   * Learns from a returned message, on any thread. The address of a proc that has moved or
+   * terminated is removed. An unreachable proc is reported to the control plane, once per address.
+   */
+  void onReturned(ReturnedMessage message) {
+    ProcId to = message.destination().owner().owner();
+    FailureCause why = message.cause();
+    Address address = addresses.get(to);
+    if (address == null) {
+      return;
+    }
+    boolean isElsewhere =
+        why instanceof NoSuchName missing && missing.name().contains(to)
+            || why instanceof FailureCause.StaleIncarnation
+            || why instanceof FailureCause.NodeRemoved
+            || why instanceof ProcLost;
+    if (isElsewhere && address.incarnation().isPresent()) { // those from Configure are kept
+      addresses.remove(to, address);
+    }
+    boolean isOutOfReach = why instanceof FailureCause.NodeUnreachable || why instanceof TimedOut;
+    if (isOutOfReach && isConfigured && address.isReported().compareAndSet(false, true)) {
+      controlPlane.tell(new SystemMessage.ReportUnreachable(to));
+    }
+  }
+
+  /** Returns true while messages wait for the addresses of their destinations. */
+  public boolean isBuffering() {
+    return !unsent.isEmpty();
+  }
+
+  /** Forgets the channels of actors that have terminated. */
+  void forgetFinishedChannels() {
+    peers.removeIf(ChannelPeer::isFinished);
+  }
+
+  /** Returns all waiting messages when the proc terminates. */
+  void close() {
+    isClosed = true;
+    queues.values().forEach(queue -> queue.forEach(this::returnAtClose));
+    queues.clear();
+    returnQueued();
+  }
+
+  private void returnQueued() {
+    for (Waiting waiting = forAgent.poll(); waiting != null; waiting = forAgent.poll()) {
+      returnAtClose(waiting);
+    }
+  }
+
+  private void returnAtClose(Waiting waiting) {
+    send(
+        waiting,
+        Located.back(
+            waiting.peer().isPresent()
+                ? new FailureCause.SenderTerminated()
+                : new NoSuchName(setup.proc())));
+  }
+}

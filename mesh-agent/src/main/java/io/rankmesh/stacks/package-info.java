@@ -1,5 +1,0 @@
-/**
- * Analyzes what the ranks of a world are doing: who waits for whom, deadlocks and outliers. Hosts,
- * the client and the tools share this analysis. Plain Java without Akka.
- */
-package io.rankmesh.stacks;

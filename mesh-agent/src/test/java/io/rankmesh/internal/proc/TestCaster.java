@@ -1,0 +1,141 @@
+package io.rankmesh.internal.proc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.Done;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.messaging.Cast;
+import io.rankmesh.internal.messaging.Receivers;
+import io.rankmesh.internal.messaging.ReplyRefs;
+import io.rankmesh.internal.messaging.Route;
+import io.rankmesh.internal.messaging.Router;
+import io.rankmesh.internal.messaging.Template;
+import io.rankmesh.protocol.routing.AskFailure;
+import io.rankmesh.protocol.routing.MessageEnvelope;
+import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Slice;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Casts and asks from a {@link TestNode}, as the client of a world does. */
+final class TestCaster {
+  private final TestNode node;
+  private final Router router;
+  private final Consumer<Undeliverable> onReturned;
+
+  TestCaster(TestNode node, Consumer<Undeliverable> onReturned) {
+    this.node = node;
+    this.router = Router.get(node.kit.system());
+    this.onReturned = onReturned;
+  }
+
+  /** Returns the actors named {@code worker} on the procs with these incarnations, by rank. */
+  static Receivers workers(
+      WorldId world, Optional<Slice> slice, Map<Integer, Long> starts, IntFunction<TestNode> node) {
+    Map<Route, List<Target>> byRoute = new LinkedHashMap<>();
+    new TreeMap<>(starts)
+        .forEach(
+            (rank, start) ->
+                byRoute
+                    .computeIfAbsent(
+                        new Route.ToNode(node.apply(rank).address()), first -> new ArrayList<>())
+                    .add(new Target(world.proc(rank).actor(CastWorld.ACTOR, 0).inbox(), start)));
+    return new Receivers(world, CastWorld.ACTOR, slice, byRoute);
+  }
+
+  /** Returns the first incarnation of each rank. */
+  static Map<Integer, Long> firstStarts(IntStream ranks) {
+    return ranks.boxed().collect(Collectors.toMap(rank -> rank, rank -> 1L));
+  }
+
+  void cast(Receivers to, Object message) {
+    Cast.ofAll(router, to, message).send(onReturned);
+  }
+
+  CompletableFuture<Done> deliver(Receivers to, Object message) {
+    return Cast.ofAll(router, to, message).deliver(onReturned);
+  }
+
+  void scatter(Receivers to, IntFunction<?> ofRank) {
+    Cast.ofEach(router, to, (rank, at) -> ofRank.apply(rank)).send(onReturned);
+  }
+
+  /** Sends one request, in which each receiver finds its own reply reference. */
+  <R> Answers ask(Receivers to, Function<ActorRef<R>, ?> request) {
+    ActorRef<R> placeholder = node.kit.system().ignoreRef();
+    Object message = request.apply(placeholder);
+    return ask(to, message, Template.slot(message, placeholder).orElseThrow());
+  }
+
+  Answers ask(Receivers to, Object request, int slot) {
+    return new Answers().of(Cast.ofAll(router, to, request), slot);
+  }
+
+  /** Sends a separate request to each rank. */
+  <R> Answers askEach(Receivers to, BiFunction<Integer, ActorRef<R>, ?> request) {
+    Answers answers = new Answers();
+    BiFunction<Integer, String, ?> onNode =
+        (rank, at) ->
+            request.apply(rank, answers.refs.refOn(at, ReplyRefs.nameOf(answers.id, rank)));
+    return answers.of(Cast.ofEach(router, to, onNode), ReplyAddress.OWN_REFERENCE);
+  }
+
+  /** The replies to an ask, and a {@link AskFailure} for each failure. */
+  final class Answers {
+    private final ReplyRefs refs = ReplyRefs.get(node.kit.system());
+    private final String id = refs.newName();
+    private final TestProbe<Object> arrived = node.probe(Object.class);
+
+    private Answers of(Cast cast, int slot) {
+      refs.open(id, arrived.getRef()::tell);
+      cast.send(
+          Router.CLIENT,
+          Optional.of(new ReplyAddress(node.address(), id, slot, Duration.ofHours(1), false)),
+          back ->
+              arrived
+                  .getRef()
+                  .tell(AskFailure.undeliverable(rank(back.destination().owner()), back.cause())));
+      return this;
+    }
+
+    /** Waits for the next answers, and returns them by rank. */
+    SortedMap<Integer, Object> next(int count) {
+      SortedMap<Integer, Object> answers = new TreeMap<>();
+      for (Object answer : arrived.receiveSeveralMessages(count)) {
+        if (answer instanceof MessageEnvelope reply) {
+          answers.put(rank(reply.sender()), reply.body().message());
+        } else {
+          answers.put(((AskFailure) answer).rank(), answer);
+        }
+      }
+      assertThat(answers).as("one answer for each rank").hasSize(count);
+      return answers;
+    }
+
+    void expectNoMore() {
+      arrived.expectNoMessage(Duration.ZERO);
+    }
+  }
+
+  private static int rank(ActorId actor) {
+    return actor.owner().rank().value();
+  }
+}

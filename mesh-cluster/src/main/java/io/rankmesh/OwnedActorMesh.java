@@ -1,0 +1,62 @@
+package io.rankmesh;
+
+import akka.actor.typed.ActorRef;
+import io.rankmesh.Ownership.FailurePolicy;
+import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.supervision.SupervisorHandle;
+import io.rankmesh.topology.Slice;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * An actor mesh that this node has spawned, and supervises according to its {@link Ownership}.
+ * Thread-safe.
+ *
+ * @param <M> type of the messages that the members accept
+ */
+public final class OwnedActorMesh<M> extends ActorMesh<M> {
+  private final SupervisorHandle supervisor;
+
+  OwnedActorMesh(WorldClient world, Shared shared, Slice slice) {
+    super(world, shared, slice);
+    this.supervisor = shared.supervisor().orElseThrow();
+  }
+
+  @Override
+  public OwnedActorMesh<M> withReturnHandler(Consumer<Undeliverable> handler) {
+    return new OwnedActorMesh<>(world(), shared.withReturnHandler(handler), slice());
+  }
+
+  /**
+   * Completes when the actor mesh has failed according to its {@link FailurePolicy} and all members
+   * have been stopped. Never completes if it stops normally.
+   *
+   * @return fails with {@link MeshException} if the ActorSystem terminates first
+   */
+  public CompletableFuture<MeshFailure> whenFailed() {
+    return supervisor.failure().copy();
+  }
+
+  /**
+   * Returns the failures of the members that have not been restarted. After {@link
+   * WorldSlice#whenRunning}, they include each member whose proc was replaced after a failure, and
+   * those that restart after a planned change are running. The listeners of the {@link Ownership}
+   * are called before the future completes.
+   *
+   * @return empty if the actor mesh has terminated; see {@link #whenFailed}
+   */
+  public CompletableFuture<List<MemberFailure>> failures() {
+    return supervisor.failures();
+  }
+
+  /**
+   * Returns a reference that terminates together with this actor mesh, for use with {@code
+   * context.watch(mesh.lifecycleRef())}. A watcher that does not handle the {@code Terminated}
+   * signal fails as well, which escalates a member's failure from owner to owner.
+   */
+  public ActorRef<?> lifecycleRef() {
+    return supervisor.ref();
+  }
+}

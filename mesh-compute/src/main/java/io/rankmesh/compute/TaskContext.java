@@ -1,0 +1,25 @@
+package io.rankmesh.compute;
+
+import io.rankmesh.topology.ProcId;
+import java.nio.file.Path;
+
+/** What a task, or the initializer of a {@link RankLocal}, sees of its rank. Thread-safe. */
+public interface TaskContext {
+  /** Returns the index of this rank among those of the {@link Compute}, from 0. */
+  int index();
+
+  /** Returns the number of ranks of the {@link Compute}. */
+  int size();
+
+  /** Returns the name of this rank in its world, such as {@code train[3]}. */
+  ProcId proc();
+
+  /**
+   * Returns this rank's copy of a file that was shipped with {@link io.rankmesh.WorldSpec#withFile}
+   * or {@code mesh run --file}.
+   *
+   * @param name the last part of the path that was shipped, such as {@code model.onnx}
+   * @throws IllegalArgumentException if there is no such file; the message lists those that exist
+   */
+  Path file(String name);
+}

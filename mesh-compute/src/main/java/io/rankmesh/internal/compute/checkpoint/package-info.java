@@ -1,0 +1,2 @@
+/** The checkpoints of jobs, and the stored results of maps. */
+package io.rankmesh.internal.compute.checkpoint;

@@ -1,0 +1,16 @@
+package io.rankmesh.internal.compute.code;
+
+import akka.actor.typed.ActorRef;
+import io.rankmesh.actor.MeshSerializable;
+
+/**
+ * A serialized function with the values that it has captured.
+ *
+ * @param driver serves the classes that a rank lacks, and the initializers of its state
+ * @param source identifies the class loader of the function on the driver
+ * @param version grows when that loader has redefined a class, as JShell does
+ * @param isOfShell whether the function was typed into JShell
+ */
+public record Closure(
+    byte[] bytes, ActorRef<CodeServer.Fetch> driver, String source, int version, boolean isOfShell)
+    implements MeshSerializable {}

@@ -1,0 +1,41 @@
+package io.rankmesh.internal.compute.collective;
+
+import io.rankmesh.internal.compute.graph.Primitive;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+
+/**
+ * The content of a packet before it is written, so that an array is copied only once.
+ *
+ * @param size number of bytes that {@code writer} puts into a buffer
+ */
+record Body(long size, Consumer<ByteBuffer> writer) {
+  static final Body EMPTY = new Body(0, out -> {});
+
+  /** The longest array that all JVMs can allocate is a little below 2 GiB. */
+  private static final long LARGEST = 2047L << 20;
+
+  /** Returns the remaining bytes of a buffer, whose position does not change. */
+  static Body of(ByteBuffer bytes) {
+    return new Body(bytes.remaining(), out -> out.put(bytes.duplicate()));
+  }
+
+  /** Returns {@code count} elements of an array. */
+  static Body of(Primitive type, Object array, int from, int count) {
+    return new Body((long) count * type.bytes(), out -> type.pack(array, from, count, out));
+  }
+
+  Body followedBy(Body next) {
+    return new Body(size + next.size, writer.andThen(next.writer));
+  }
+
+  ByteBuffer toBuffer() {
+    if (size > LARGEST) {
+      throw new IllegalArgumentException(
+          "cannot send %s bytes in one message; send the array in parts".formatted(size));
+    }
+    ByteBuffer buffer = ByteBuffer.allocate((int) size);
+    writer.accept(buffer);
+    return buffer.flip();
+  }
+}

@@ -1,0 +1,441 @@
+package io.rankmesh.internal.compute.collective;
+
+import akka.Done;
+import akka.actor.typed.ActorSystem;
+import io.rankmesh.actor.ActorRuntime.PeerProgress;
+import io.rankmesh.actor.ActorRuntime.PeerWait;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.Ports.Channel;
+import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.actor.UndeliverableException;
+import io.rankmesh.compute.RankException;
+import io.rankmesh.internal.compute.collective.Matching.Wait;
+import io.rankmesh.internal.compute.collective.Packet.Content;
+import io.rankmesh.internal.compute.collective.Packet.Stream;
+import io.rankmesh.internal.compute.graph.GraphCodec;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Blocking sends and receives of one rank over a {@link Channel}. After the first {@link Fault},
+ * they throw {@link RankException}. Thread-safe.
+ *
+ * <p>The channel calls a receiver in the same JVM on the sender's thread, so nothing is sent while
+ * the lock is held.
+ */
+public final class Endpoint {
+  private static final Logger LOG = LoggerFactory.getLogger(Endpoint.class);
+
+  /** The interval between probes doubles from the first to the longest. No wait times out. */
+  private static final long FIRST_PROBE_NANOS = Duration.ofMillis(100).toNanos();
+
+  private static final long LONGEST_PROBE_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** The first probe that looks for a deadlock; after that, those whose number is a power of 2. */
+  private static final int FIRST_CHASE = 4;
+
+  /** With these, the packets in flight stay within the limits of a link in size and in number. */
+  private static final long BACKLOG_BYTES = 8 << 20;
+
+  private static final int PACKET_BYTES = 4 << 10;
+
+  /**
+   * A rank may stop with this much in flight, because it arrives before the peer's probe is
+   * returned. That does not hold for the first packet to a peer, which therefore counts as more.
+   */
+  static final long UNCONFIRMED_BYTES = 64 << 10;
+
+  private final ProcId self;
+  private final String name;
+  private final GraphCodec codec;
+  private final Executor executor;
+  private final Lock lock = new ReentrantLock();
+  private final Condition changed = lock.newCondition();
+  private final Condition drained = lock.newCondition();
+  private final boolean isSingleThreaded;
+  private final Matching matching;
+  private final WaitTime waitTime = new WaitTime();
+  private volatile boolean isClosing;
+  private final Map<String, Long> entered = new HashMap<>(); // collectives, by group
+  private final CompletableFuture<Channel<Packet>> channel = new CompletableFuture<>();
+  private final CompletableFuture<Done> closed = new CompletableFuture<>();
+  private long backlogBytes;
+
+  /** The sequence number of an admitted packet, and its backlog cost in bytes. */
+  private record Admission(int number, long cost) {}
+
+  private Endpoint(
+      ActorSystem<?> system,
+      SpawnContext spawn,
+      GraphCodec codec,
+      String name,
+      boolean isSingleThreaded) {
+    this.self = spawn.proc();
+    this.name = spawn.meshName() + "/" + name;
+    this.codec = codec;
+    this.executor = system.executionContext();
+    this.isSingleThreaded = isSingleThreaded;
+    this.matching = new Matching(self, isSingleThreaded, this::signal);
+  }
+
+  /**
+   * Opens the endpoint of an actor. It is closed when the actor terminates.
+   *
+   * @param name equal on all ranks, and used only once by the actor
+   * @param isSingleThreaded whether only one thread sends and receives
+   */
+  public static Endpoint open(
+      ActorSystem<?> system,
+      SpawnContext spawn,
+      GraphCodec codec,
+      String name,
+      boolean isSingleThreaded) {
+    Endpoint endpoint = new Endpoint(system, spawn, codec, name, isSingleThreaded);
+    Channel<Packet> channel = spawn.ports().channel(name, Packet.class, endpoint::onPacket);
+    endpoint.channel.complete(channel);
+    Runnable withdraw = spawn.runtime().reportProgress(endpoint::progress);
+    channel
+        .whenClosed()
+        .thenRun(() -> endpoint.isClosing = true)
+        .thenRun(withdraw)
+        .thenRun(endpoint::onClosed);
+    return endpoint;
+  }
+
+  public ProcId proc() {
+    return self;
+  }
+
+  public GraphCodec codec() {
+    return codec;
+  }
+
+  /** Counts a collective, and returns its number in its group, from 1. */
+  long enter(Call call) {
+    return locked(
+        () -> {
+          throwIfFailed(call);
+          return entered.merge(call.group().id(), 1L, Long::sum);
+        });
+  }
+
+  /**
+   * Sends a packet to an index of the call's group. Blocks while too much is in flight.
+   *
+   * @param isChecked whether the packet carries the text of the call
+   */
+  void send(Call call, int index, boolean isChecked, Body body) {
+    int rank = call.group().rank(index);
+    Stream stream = new Stream(self.rank().value(), call.group().id(), call.tag());
+    Admission admitted = locked(() -> admit(call, rank, stream, body.size()));
+    try {
+      channel
+          .join()
+          .deliver(rank, Packet.of(stream, admitted.number(), isChecked ? call.text() : "", body))
+          .whenComplete((done, failure) -> onOutcome(rank, admitted.cost(), reason(failure)));
+    } catch (RuntimeException | Error e) {
+      fail(Fault.threw(self, e)); // the packet is counted, and the peer may wait for it
+      throw e;
+    }
+  }
+
+  private Admission admit(Call call, int rank, Stream stream, long bytes) {
+    if (!call.isCollective()) {
+      await(call, new int[] {rank}, () -> matching.hasCredit(rank));
+    }
+    awaitBacklog(call, BACKLOG_BYTES);
+    long cost = bytes + PACKET_BYTES + (matching.isNew(rank) ? UNCONFIRMED_BYTES : 0);
+    backlogBytes += cost;
+    return new Admission(matching.onSent(rank, stream, bytes), cost);
+  }
+
+  private void onOutcome(int rank, long cost, Optional<FailureCause> returned) {
+    returned.ifPresent(why -> change(() -> matching.onReturned(rank, why)));
+    update(
+        () -> {
+          backlogBytes -= cost;
+          drained.signalAll();
+        });
+  }
+
+  /** Returns why a delivery has failed, or empty for null. */
+  private static Optional<FailureCause> reason(Throwable failure) {
+    return Optional.ofNullable(failure)
+        .map(e -> e instanceof CompletionException ? e.getCause() : e)
+        .map(
+            e ->
+                e instanceof UndeliverableException undeliverable
+                    ? undeliverable.returned().get(0).cause()
+                    : new FailureCause.SenderTerminated());
+  }
+
+  /** Blocks until the next packet from an index of the call's group has arrived. */
+  Content receive(Call call, int index) {
+    Stream stream = new Stream(call.group().rank(index), call.group().id(), call.tag());
+    return locked(
+        () -> {
+          await(call, new int[] {stream.source()}, () -> matching.mailbox().has(stream));
+          return matching.take(stream);
+        });
+  }
+
+  /** Blocks until a packet from any member of the call's group has arrived. */
+  Content receiveAny(Call call) {
+    Group group = call.group();
+    int[] sources = group.size() == 1 ? new int[] {0} : group.others();
+    Supplier<Optional<Stream>> oldest = () -> matching.mailbox().oldest(group.id(), call.tag());
+    return locked(
+        () -> {
+          int[] ranks = IntStream.of(sources).map(group::rank).toArray();
+          await(call, ranks, () -> oldest.get().isPresent());
+          return matching.take(oldest.get().orElseThrow());
+        });
+  }
+
+  private void await(Call call, int[] peers, BooleanSupplier isOver) {
+    throwIfFailed(call);
+    if (isOver.getAsBoolean()) {
+      return;
+    }
+    Wait wait = matching.begin(call, peers, isOver, System.nanoTime());
+    boolean isHeldUp = isSingleThreaded || call.isCollective(); // actors work during a receive
+    if (isHeldUp) {
+      waitTime.begin(wait.sinceNanos());
+    }
+    try {
+      long intervalNanos = FIRST_PROBE_NANOS;
+      long remainingNanos = intervalNanos;
+      int probes = 0;
+      while (!matching.isOver(wait)) {
+        throwIfFailed(call);
+        if (remainingNanos <= 0) {
+          probes++;
+          matching.probe(wait, probes >= FIRST_CHASE && Integer.bitCount(probes) == 1);
+          intervalNanos = Math.min(2 * intervalNanos, LONGEST_PROBE_NANOS);
+          remainingNanos = intervalNanos;
+        }
+        remainingNanos = changed.awaitNanos(remainingNanos);
+      }
+    } catch (InterruptedException e) {
+      onInterrupted(call);
+    } finally {
+      matching.end(wait);
+      if (isHeldUp) {
+        waitTime.end(System.nanoTime());
+      }
+    }
+    throwIfFailed(call);
+  }
+
+  /** Blocks until the packets in flight take at most this many bytes. */
+  public void flush(Call call, long bytes) {
+    update(() -> awaitBacklog(call, bytes));
+  }
+
+  /** Needs no probes, because the channel reports an outcome for each packet. */
+  private void awaitBacklog(Call call, long bytes) {
+    try {
+      while (backlogBytes > bytes && matching.fault().isEmpty()) {
+        drained.await();
+      }
+    } catch (InterruptedException e) {
+      onInterrupted(call);
+    }
+    throwIfFailed(call);
+  }
+
+  private void onInterrupted(Call call) {
+    Thread.currentThread().interrupt();
+    matching.fail(Fault.of(self, "was interrupted in " + call));
+  }
+
+  private void throwIfFailed(Call call) {
+    if (matching.fault().isPresent()) {
+      wakeAll();
+      throw failure(call);
+    }
+  }
+
+  /** Returns the exception for a call on an endpoint that has failed. */
+  RankException failure(Call call) {
+    Fault fault = fault().orElseThrow();
+    return fault.toException("%s failed on %s: %s".formatted(call, self, fault.text()));
+  }
+
+  /** Fails this endpoint and those of its peers. Returns the exception for the caller. */
+  RankException fail(Call call, Fault fault) {
+    fail(fault);
+    return failure(call);
+  }
+
+  /** Fails this endpoint and those of its peers, unless it has failed already. */
+  public void fail(Fault fault) {
+    change(() -> matching.fail(fault));
+  }
+
+  public Optional<Fault> fault() {
+    return locked(matching::fault);
+  }
+
+  /** Tells the peers that this rank will send and receive nothing more. */
+  public void leave() {
+    update(matching::leave);
+  }
+
+  public void close() {
+    channel.join().close();
+  }
+
+  /** Completes when the endpoint is closed, and so has failed. */
+  CompletableFuture<Done> whenClosed() {
+    return closed;
+  }
+
+  private void onClosed() {
+    change(
+        () -> {
+          warnAboutUnreceived();
+          matching.failAlone(Fault.of(self, "was stopped"));
+        });
+    closed.complete(Done.getInstance());
+  }
+
+  private void warnAboutUnreceived() {
+    Map<Integer, List<Integer>> sourcesByTag =
+        matching.mailbox().clear().stream()
+            .filter(stream -> stream.tag() != Packet.COLLECTIVE)
+            .collect(
+                Collectors.groupingBy(
+                    Stream::tag, Collectors.mapping(Stream::source, Collectors.toList())));
+    sourcesByTag.forEach(
+        (tag, sources) ->
+            LOG.warn(
+                "{} has not received all messages with tag {} from {}[{}]; each send needs a receive",
+                self,
+                tag,
+                self.world(),
+                RankSet.of(sources)));
+  }
+
+  /** Runs on the thread of a link or of a sender. */
+  private void onPacket(Packet packet) {
+    Content content = packet.read();
+    if (content.stream().tag() == Packet.SIGNAL) {
+      executor.execute(() -> onSignal(content));
+    } else {
+      update(
+          () -> {
+            matching.onArrived(content);
+            changed.signalAll();
+          });
+    }
+  }
+
+  private void onSignal(Content content) {
+    byte[] bytes = new byte[content.body().remaining()];
+    content.body().get(bytes);
+    Signal signal = codec.deserialize(bytes, Signal.class);
+    change(() -> matching.onSignal(content.stream().source(), signal));
+  }
+
+  private void signal(int rank, Signal signal) {
+    channel.thenAcceptAsync(open -> sendSignal(open, rank, signal), executor);
+  }
+
+  private void sendSignal(Channel<Packet> open, int rank, Signal signal) {
+    Stream stream = new Stream(self.rank().value(), "", Packet.SIGNAL);
+    Body body = Body.of(ByteBuffer.wrap(codec.serialize(signal)));
+    open.deliver(rank, Packet.of(stream, 0, "", body))
+        .whenComplete(
+            (done, failure) -> change(() -> matching.onOutcome(rank, signal, reason(failure))));
+  }
+
+  private PeerProgress progress() {
+    return locked(
+        () -> {
+          Map<String, Long> counts = new HashMap<>();
+          entered.forEach((group, count) -> counts.put(name + group, count));
+          return new PeerProgress(
+              counts,
+              matching.waits().stream()
+                  .filter(wait -> wait.peers().length == 1)
+                  .map(this::describe)
+                  .toList(),
+              waited());
+        });
+  }
+
+  /**
+   * Empty for a rank that has ended, so that it does not look like a straggler. The final report
+   * has the total again; otherwise the waits of a job that ran between two samples would be lost.
+   */
+  private Optional<Duration> waited() {
+    return matching.hasEnded() && !isClosing
+        ? Optional.empty()
+        : Optional.of(waitTime.total(System.nanoTime()));
+  }
+
+  private PeerWait describe(Wait wait) {
+    Call call = wait.call();
+    String group = call.group().id();
+    Duration age = Duration.ofNanos(System.nanoTime() - wait.sinceNanos());
+    return call.isCollective()
+        ? new PeerWait.Collective(
+            name + group,
+            entered.get(group),
+            call.toString(),
+            RankSet.of(call.group().members().baseRanks()),
+            age)
+        : new PeerWait.Message(call.toString(), wait.peers()[0], age);
+  }
+
+  private void wakeAll() {
+    changed.signalAll();
+    drained.signalAll();
+  }
+
+  /** Changes the state in a way that may end any wait. */
+  private void change(Runnable change) {
+    update(
+        () -> {
+          change.run();
+          wakeAll();
+        });
+  }
+
+  private void update(Runnable update) {
+    lock.lock();
+    try {
+      update.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private <T> T locked(Supplier<T> action) {
+    lock.lock();
+    try {
+      return action.get();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

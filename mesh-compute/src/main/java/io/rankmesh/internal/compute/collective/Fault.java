@@ -1,0 +1,60 @@
+package io.rankmesh.internal.compute.collective;
+
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.CannotDeserialize;
+import io.rankmesh.actor.FailureCause.Overflow;
+import io.rankmesh.actor.FailureCause.TooLarge;
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.compute.RankException;
+import io.rankmesh.internal.compute.code.RankScope;
+import io.rankmesh.topology.ProcId;
+import java.util.Optional;
+
+/**
+ * The reason why ranks can't continue together.
+ *
+ * @param rank the rank at fault, in its world
+ * @param isLoss whether a process or connection was lost, so that another attempt may succeed
+ * @param text starts with the name of that rank
+ */
+public record Fault(int rank, boolean isLoss, String text, Optional<Thrown> thrown)
+    implements MeshSerializable {
+  public static Fault threw(ProcId proc, Throwable exception) {
+    boolean isOfState = exception instanceof RankScope.InitializerException;
+    Thrown thrown = Thrown.of(isOfState ? exception.getCause() : exception);
+    String what = isOfState ? " could not create its RankLocal: " : " threw ";
+    return new Fault(
+        proc.rank().value(), false, proc + what + thrown.summary(), Optional.of(thrown));
+  }
+
+  public static Fault lost(ProcId proc, String cause) {
+    return new Fault(proc.rank().value(), true, proc + " is lost: " + cause, Optional.empty());
+  }
+
+  public static Fault stoppedOnRequest(ProcId proc) {
+    return new Fault(proc.rank().value(), true, proc + " was stopped on request", Optional.empty());
+  }
+
+  /** Returns the fault for a returned message. One that is too large would be so again. */
+  static Fault returned(ProcId sender, ProcId receiver, FailureCause why) {
+    return why instanceof TooLarge || why instanceof Overflow || why instanceof CannotDeserialize
+        ? of(sender, "could not send to " + receiver + ": " + why)
+        : lost(receiver, why.toString());
+  }
+
+  /** Returns a fault of the program; {@code what} follows the name of the rank. */
+  public static Fault of(ProcId proc, String what) {
+    return new Fault(proc.rank().value(), false, proc + " " + what, Optional.empty());
+  }
+
+  public RankException toException(String message) {
+    return new RankException(message, rank, thrown.map(Thrown::toException).orElse(null));
+  }
+
+  /** Returns the exception for the driver, whose own stack would only hide the remote one. */
+  public RankException toException() {
+    RankException exception = toException(text);
+    exception.setStackTrace(new StackTraceElement[0]);
+    return exception;
+  }
+}

@@ -1,0 +1,311 @@
+package io.rankmesh.internal.compute.collective;
+
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.ChannelClosed;
+import io.rankmesh.internal.compute.collective.Packet.Content;
+import io.rankmesh.internal.compute.collective.Packet.Sequence;
+import io.rankmesh.internal.compute.collective.Packet.Stream;
+import io.rankmesh.internal.compute.collective.Signal.Chain;
+import io.rankmesh.topology.ProcId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * The decisions of an {@link Endpoint}: whether a wait is over, and whether it can never be. Ranks
+ * are those of the world. Not thread-safe.
+ *
+ * <p>A rank that waits probes the peer that it waits for, and so learns that the peer has left,
+ * failed or is gone. A failure also spreads to the first peers that a rank has talked to. Deadlocks
+ * are found by edge chasing (Chandy, Misra and Haas, "Distributed Deadlock Detection", 1983): a
+ * waiting rank forwards a probe if no packet is in flight to the rank that sent it.
+ */
+public final class Matching {
+  /** Size of the messages that {@code send} buffers for one peer before it blocks. */
+  public static final long CREDIT_BYTES = 64 << 20;
+
+  /** Credit is returned in portions of this size. */
+  private static final long PORTION_BYTES = CREDIT_BYTES / 8;
+
+  /** Number of peers that are notified of a return or a failure without probing. */
+  private static final int NOTIFIED = 16;
+
+  /** What a buffered message costs in addition to its body. */
+  private static final int OVERHEAD_BYTES = 200;
+
+  /** Number of waits that the description of a deadlock lists. */
+  private static final int DESCRIBED = 8;
+
+  private final ProcId self;
+  private final boolean isSingleThreaded;
+  private final BiConsumer<Integer, Signal> signals;
+  private final Mailbox mailbox = new Mailbox();
+  private final Map<Integer, Peer> peers = new LinkedHashMap<>();
+  private final List<Wait> waits = new ArrayList<>();
+  private Optional<Fault> fault = Optional.empty();
+  private boolean hasLeft;
+  private long lastWaitId;
+
+  /**
+   * A blocked call.
+   *
+   * @param peers the ranks of which any one can end the wait
+   * @param sinceNanos when it began, as a value of {@link System#nanoTime}
+   */
+  record Wait(long id, Call call, int[] peers, BooleanSupplier isOver, long sinceNanos) {}
+
+  private static final class Peer {
+    private final Map<Sequence, Integer> numbered = new HashMap<>();
+    private final Map<Sequence, Integer> expected = new HashMap<>();
+    private long sent; // packets that can end a wait: data and credit
+    private long received;
+    private long bufferedBytes; // sent by this rank, and not credited yet
+    private long creditDue;
+    private boolean hasLeft;
+    private boolean isProbed; // a probe has no outcome yet
+    private Optional<FailureCause> loss = Optional.empty();
+  }
+
+  /**
+   * Creates the state of a rank.
+   *
+   * @param isSingleThreaded whether a rank that waits can't send, so that a cycle is a deadlock
+   * @param signals sends a signal to a rank
+   */
+  Matching(ProcId self, boolean isSingleThreaded, BiConsumer<Integer, Signal> signals) {
+    this.self = self;
+    this.isSingleThreaded = isSingleThreaded;
+    this.signals = signals;
+  }
+
+  private Peer peer(int rank) {
+    return peers.computeIfAbsent(rank, first -> new Peer());
+  }
+
+  /** Tells a peer if it would wait for this rank in vain. */
+  private void notifyIfEnded(int rank) {
+    if (fault.isPresent()) {
+      signals.accept(rank, new Signal.Failed(fault.get()));
+    } else if (hasLeft) {
+      signals.accept(rank, new Signal.Left());
+    }
+  }
+
+  private void notifyNeighbours() {
+    peers.keySet().stream().limit(NOTIFIED).forEach(this::notifyIfEnded);
+  }
+
+  Mailbox mailbox() {
+    return mailbox;
+  }
+
+  Optional<Fault> fault() {
+    return fault;
+  }
+
+  boolean hasEnded() {
+    return hasLeft || fault.isPresent();
+  }
+
+  List<Wait> waits() {
+    return List.copyOf(waits);
+  }
+
+  boolean hasCredit(int destination) {
+    return peer(destination).bufferedBytes < CREDIT_BYTES + PORTION_BYTES;
+  }
+
+  /** Returns whether a packet to this rank would be the first. */
+  boolean isNew(int destination) {
+    return peer(destination).numbered.isEmpty();
+  }
+
+  /** Counts a packet, and returns its number. */
+  int onSent(int destination, Stream stream, long bytes) {
+    Peer peer = peer(destination);
+    peer.sent++;
+    peer.bufferedBytes += stream.tag() == Packet.COLLECTIVE ? 0 : bytes + OVERHEAD_BYTES;
+    return peer.numbered.merge(Sequence.of(stream), 1, Integer::sum) - 1;
+  }
+
+  /** Drops the packets that follow a returned one. Their sender reports the fault. */
+  void onArrived(Content content) {
+    Peer peer = peer(content.stream().source());
+    Sequence sequence = Sequence.of(content.stream());
+    if (fault.isEmpty() && content.number() == peer.expected.getOrDefault(sequence, 0)) {
+      peer.expected.put(sequence, content.number() + 1);
+      peer.received++;
+      mailbox.add(content);
+    }
+    if (sequence.isCollective()) {
+      notifyIfEnded(content.stream().source());
+    }
+  }
+
+  /** Receives the next packet of a stream. Collectives need no credit, because they synchronize. */
+  Content take(Stream stream) {
+    Content content = mailbox.take(stream);
+    if (stream.tag() != Packet.COLLECTIVE) {
+      Peer peer = peer(stream.source());
+      peer.creditDue += content.body().remaining() + OVERHEAD_BYTES;
+      if (peer.creditDue >= PORTION_BYTES) {
+        peer.sent++;
+        signals.accept(stream.source(), new Signal.Credit(peer.creditDue));
+        peer.creditDue = 0;
+      }
+    }
+    return content;
+  }
+
+  void onSignal(int source, Signal signal) {
+    Peer peer = peer(source);
+    if (signal instanceof Signal.Credit credit) {
+      peer.received++;
+      peer.bufferedBytes -= credit.bytes();
+    } else if (signal instanceof Signal.Left) {
+      peer.hasLeft = true;
+    } else if (signal instanceof Signal.Failed failed) {
+      fail(failed.fault());
+    } else if (signal instanceof Signal.Probe probe) {
+      notifyIfEnded(source);
+      probe.chain().filter(chain -> probe.received() == peer.sent).ifPresent(this::chase);
+    }
+  }
+
+  private void chase(Chain chain) {
+    for (Wait wait : waits) {
+      if (fault.isPresent() || wait.peers().length != 1 || wait.isOver().getAsBoolean()) {
+        return;
+      }
+      if (chain.first() != self.rank().value()) {
+        extend(chain, wait).ifPresent(longer -> sendProbe(wait.peers()[0], Optional.of(longer)));
+      } else if (chain.waitId() == wait.id()) {
+        String more = chain.length() > DESCRIBED ? ", and so on" : "";
+        fail(
+            Fault.of(
+                self,
+                "is in a deadlock: %s%s. Check that the calls of these ranks match"
+                    .formatted(String.join("; ", chain.calls()), more)));
+      }
+    }
+  }
+
+  /** Returns empty for a chain that has run into a cycle which its first rank is not part of. */
+  private Optional<Chain> extend(Chain chain, Wait wait) {
+    if (chain.length() >= wait.call().group().members().base().size()) {
+      return Optional.empty();
+    }
+    List<String> calls = new ArrayList<>(chain.calls());
+    if (calls.size() < DESCRIBED) {
+      calls.add("%s waits for %s in %s".formatted(self, proc(wait.peers()[0]), wait.call()));
+    }
+    return Optional.of(new Chain(chain.first(), chain.waitId(), chain.length() + 1, calls));
+  }
+
+  /** Probes the peers of a wait that has lasted for some time. */
+  void probe(Wait wait, boolean looksForDeadlock) {
+    Optional<Chain> chain =
+        looksForDeadlock && isSingleThreaded && wait.peers().length == 1
+            ? extend(new Chain(self.rank().value(), wait.id(), 0, List.of()), wait)
+            : Optional.empty();
+    for (int rank : wait.peers()) {
+      Peer peer = peer(rank);
+      if (!peer.hasLeft && peer.loss.isEmpty() && (!peer.isProbed || chain.isPresent())) {
+        sendProbe(rank, chain);
+      }
+    }
+  }
+
+  private void sendProbe(int rank, Optional<Chain> chain) {
+    Peer peer = peer(rank);
+    peer.isProbed = true;
+    signals.accept(rank, new Signal.Probe(peer.received, chain));
+  }
+
+  /**
+   * Records the outcome of a signal. A peer that is gone is a fault only if it is awaited. One that
+   * has missed a {@code Left} or {@code Failed} gets it again when it probes.
+   */
+  void onOutcome(int rank, Signal signal, Optional<FailureCause> returned) {
+    Peer peer = peer(rank);
+    if (signal instanceof Signal.Probe) {
+      peer.isProbed = false;
+      peer.loss = peer.loss.or(() -> returned);
+    } else if (signal instanceof Signal.Credit) {
+      returned.filter(why -> !isOrderly(why)).ifPresent(why -> onReturned(rank, why));
+    }
+  }
+
+  void onReturned(int rank, FailureCause why) {
+    fail(Fault.returned(self, proc(rank), why));
+  }
+
+  private static boolean isOrderly(FailureCause why) {
+    return why instanceof ChannelClosed closed && !closed.isFailure();
+  }
+
+  Wait begin(Call call, int[] peers, BooleanSupplier isOver, long nowNanos) {
+    Wait wait = new Wait(++lastWaitId, call, peers, isOver, nowNanos);
+    waits.add(wait);
+    return wait;
+  }
+
+  void end(Wait wait) {
+    waits.removeIf(other -> other == wait);
+  }
+
+  /** Returns whether a wait is satisfied. Records a fault if its peers can no longer satisfy it. */
+  boolean isOver(Wait wait) {
+    if (wait.isOver().getAsBoolean()) {
+      return true;
+    }
+    boolean areAllGone =
+        IntStream.of(wait.peers())
+            .mapToObj(this::peer)
+            .allMatch(peer -> peer.hasLeft || peer.loss.isPresent());
+    for (int rank : wait.peers()) {
+      peer(rank)
+          .loss
+          .filter(why -> areAllGone || !isOrderly(why))
+          .ifPresent(why -> onReturned(rank, why));
+    }
+    if (areAllGone) {
+      fail(
+          Fault.of(
+              proc(wait.peers()[0]),
+              "has returned from its function, but %s waits for it in %s"
+                  .formatted(self, wait.call())));
+    }
+    return false;
+  }
+
+  /** Records that this rank's function has returned. */
+  void leave() {
+    hasLeft = true;
+    notifyNeighbours();
+  }
+
+  /** Records the first fault, and spreads it. */
+  void fail(Fault first) {
+    if (fault.isEmpty()) {
+      failAlone(first);
+      notifyNeighbours();
+    }
+  }
+
+  /** Records a fault that does not concern the peers, unless they wait for this rank. */
+  void failAlone(Fault first) {
+    fault = fault.or(() -> Optional.of(first));
+    mailbox.clear();
+  }
+
+  private ProcId proc(int rank) {
+    return self.world().proc(rank);
+  }
+}

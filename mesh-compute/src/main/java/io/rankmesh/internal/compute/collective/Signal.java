@@ -1,0 +1,35 @@
+package io.rankmesh.internal.compute.collective;
+
+import io.rankmesh.actor.MeshSerializable;
+import java.util.List;
+import java.util.Optional;
+
+/** A control message between two {@linkplain Endpoint endpoints}. Ranks are those of the world. */
+sealed interface Signal extends MeshSerializable {
+  /**
+   * The sender is waiting for the receiver. Repeated while it waits. There is no reply, unless the
+   * receiver has left or failed; if it is gone, the probe is returned with the cause.
+   *
+   * @param received number of packets that the sender has got from the receiver
+   * @param chain present if the probe looks for a deadlock
+   */
+  record Probe(long received, Optional<Chain> chain) implements Signal {}
+
+  /**
+   * Ranks of which each waits for the next.
+   *
+   * @param waitId identifies the wait of the first rank
+   * @param length number of ranks
+   * @param calls descriptions of the first few waits
+   */
+  record Chain(int first, long waitId, int length, List<String> calls) {}
+
+  /** The sender's function has returned. Follows all its messages. */
+  record Left() implements Signal {}
+
+  /** The sender's endpoint has failed, and so must the receiver's. */
+  record Failed(Fault fault) implements Signal {}
+
+  /** The sender has received messages of this total size, so that more may be sent. */
+  record Credit(long bytes) implements Signal {}
+}

@@ -1,0 +1,71 @@
+package io.rankmesh.internal.compute.collective;
+
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.compute.RemoteException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * An exception in a form that can be sent to a node that lacks its class.
+ *
+ * @param chain the exception, then its causes
+ */
+record Thrown(List<Link> chain) implements MeshSerializable {
+  private static final int MAX_CAUSES = 16;
+  private static final int MAX_FRAMES = 256;
+
+  /** Maximum length of a message, in characters. */
+  private static final int MAX_TEXT = 16_384;
+
+  /** One exception of the chain; {@code text} is its {@code toString}. */
+  record Link(String className, String text, List<Frame> frames) {}
+
+  /** A {@link StackTraceElement}; {@code file} is empty if it is unknown. */
+  record Frame(String className, String method, String file, int line) {
+    static Frame of(StackTraceElement frame) {
+      String file = frame.getFileName() == null ? "" : frame.getFileName();
+      return new Frame(frame.getClassName(), frame.getMethodName(), file, frame.getLineNumber());
+    }
+
+    StackTraceElement toElement() {
+      return new StackTraceElement(className, method, file.isEmpty() ? null : file, line);
+    }
+  }
+
+  static Thrown of(Throwable exception) {
+    List<Link> chain = new ArrayList<>();
+    for (Throwable e = exception; e != null && chain.size() < MAX_CAUSES; e = e.getCause()) {
+      List<Frame> frames =
+          Arrays.stream(e.getStackTrace()).limit(MAX_FRAMES).map(Frame::of).toList();
+      chain.add(new Link(e.getClass().getName(), text(e), frames));
+    }
+    return new Thrown(chain);
+  }
+
+  private static String text(Throwable exception) {
+    String text;
+    try {
+      text = String.valueOf(exception.toString());
+    } catch (RuntimeException e) {
+      return exception.getClass().getName() + ", whose toString threw " + e.getClass().getName();
+    }
+    return text.length() <= MAX_TEXT ? text : text.substring(0, MAX_TEXT) + " ...";
+  }
+
+  /** Returns the class and message of the exception. */
+  String summary() {
+    return chain.get(0).text();
+  }
+
+  RemoteException toException() {
+    RemoteException cause = null;
+    for (int i = chain.size() - 1; i >= 0; i--) {
+      Link link = chain.get(i);
+      cause = new RemoteException(link.className(), link.text(), cause);
+      cause.setStackTrace(
+          link.frames().stream().map(Frame::toElement).toArray(StackTraceElement[]::new));
+    }
+    return cause;
+  }
+}

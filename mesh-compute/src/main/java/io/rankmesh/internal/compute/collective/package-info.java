@@ -1,0 +1,2 @@
+/** The algorithms of the collectives, and the matching of the messages between ranks. */
+package io.rankmesh.internal.compute.collective;

@@ -1,0 +1,87 @@
+package io.rankmesh.internal.compute.graph;
+
+import java.io.IOException;
+import java.io.NotSerializableException;
+import java.io.ObjectOutputStream;
+import java.io.OutputStream;
+import java.io.Serializable;
+import java.lang.invoke.SerializedLambda;
+import java.nio.file.FileSystems;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Also writes some classes that are not {@link Serializable}, but are plain values. */
+final class GraphOutput extends ObjectOutputStream {
+  private final Consumer<Object> observer;
+  private final Set<String> capturingClasses = new HashSet<>();
+
+  /** An optional of any kind; its value is null if it is empty. */
+  private record SerializedOptional(Class<?> type, Object value) implements Serializable {
+    private Object readResolve() {
+      if (type == OptionalInt.class) {
+        return value == null ? OptionalInt.empty() : OptionalInt.of((int) value);
+      } else if (type == OptionalLong.class) {
+        return value == null ? OptionalLong.empty() : OptionalLong.of((long) value);
+      } else if (type == OptionalDouble.class) {
+        return value == null ? OptionalDouble.empty() : OptionalDouble.of((double) value);
+      }
+      return Optional.ofNullable(value);
+    }
+  }
+
+  private record SerializedPath(String path) implements Serializable {
+    private Object readResolve() {
+      return Path.of(path);
+    }
+  }
+
+  GraphOutput(OutputStream out, Consumer<Object> observer) throws IOException {
+    super(out);
+    this.observer = observer;
+    enableReplaceObject(true);
+  }
+
+  @Override
+  protected Object replaceObject(Object value) throws IOException {
+    observer.accept(value);
+    if (value instanceof SerializedLambda lambda) {
+      capturingClasses.add(lambda.getCapturingClass().replace('/', '.'));
+    }
+    if (SerializedRecord.standsFor(value)) {
+      return SerializedRecord.of(value);
+    } else if (value instanceof Serializable) {
+      SkippedFields.requireEmpty(value);
+      return value;
+    } else if (value instanceof Optional<?> optional) {
+      return new SerializedOptional(Optional.class, optional.orElse(null));
+    } else if (value instanceof OptionalInt some) {
+      return new SerializedOptional(OptionalInt.class, some.isEmpty() ? null : some.getAsInt());
+    } else if (value instanceof OptionalLong some) {
+      return new SerializedOptional(OptionalLong.class, some.isEmpty() ? null : some.getAsLong());
+    } else if (value instanceof OptionalDouble some) {
+      return new SerializedOptional(
+          OptionalDouble.class, some.isEmpty() ? null : some.getAsDouble());
+    } else if (value instanceof Path path && path.getFileSystem() == FileSystems.getDefault()) {
+      return new SerializedPath(path.toString());
+    }
+    throw new NotSerializableException(refusal(value.getClass()));
+  }
+
+  private String refusal(Class<?> type) {
+    if (type.isHidden()) {
+      return "a lambda of type %s; let that interface extend java.io.Serializable, or create the lambda on the rank"
+          .formatted(type.getInterfaces()[0].getName());
+    }
+    String remedy =
+        capturingClasses.contains(type.getName())
+            ? "if this is the object that encloses a lambda, copy the fields that the lambda uses to local variables, and call only static methods"
+            : "make it a record or let it implement java.io.Serializable, or create it on the rank, such as with a RankLocal";
+    return type.getName() + "; " + remedy;
+  }
+}

@@ -1,0 +1,213 @@
+package io.rankmesh.internal.compute.graph;
+
+import io.rankmesh.compute.Op;
+import java.lang.reflect.Array;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** The element type of a primitive array. Packs, unpacks and combines ranges of such arrays. */
+public enum Primitive {
+  BOOLEAN(boolean.class, Boolean.class, 1),
+  BYTE(byte.class, Byte.class, Byte.BYTES),
+  CHAR(char.class, Character.class, Character.BYTES),
+  SHORT(short.class, Short.class, Short.BYTES),
+  INT(int.class, Integer.class, Integer.BYTES),
+  LONG(long.class, Long.class, Long.BYTES),
+  FLOAT(float.class, Float.class, Float.BYTES),
+  DOUBLE(double.class, Double.class, Double.BYTES);
+
+  private static final Primitive[] ALL = values();
+
+  private final Class<?> type;
+  private final Class<?> box;
+  private final int bytes;
+
+  Primitive(Class<?> type, Class<?> box, int bytes) {
+    this.type = type;
+    this.box = box;
+    this.bytes = bytes;
+  }
+
+  public static Primitive ofOrdinal(int ordinal) {
+    return ALL[ordinal];
+  }
+
+  /** Returns the element type, if the value is a primitive array. */
+  public static Optional<Primitive> ofArray(Object value) {
+    Class<?> element = value.getClass().getComponentType();
+    return find(primitive -> primitive.type == element);
+  }
+
+  /** Returns the type, if the value is a boxed primitive. */
+  public static Optional<Primitive> ofBox(Object value) {
+    return find(primitive -> primitive.box == value.getClass());
+  }
+
+  private static Optional<Primitive> find(Predicate<Primitive> matches) {
+    for (Primitive primitive : ALL) {
+      if (matches.test(primitive)) {
+        return Optional.of(primitive);
+      }
+    }
+    return Optional.empty();
+  }
+
+  public int bytes() {
+    return bytes;
+  }
+
+  public Object newArray(int length) {
+    return Array.newInstance(type, length);
+  }
+
+  public boolean supports(Op op) {
+    return switch (this) {
+      case BOOLEAN -> isLogical(op);
+      case FLOAT, DOUBLE -> !isLogical(op);
+      default -> true;
+    };
+  }
+
+  /** Writes {@code count} elements, and advances the buffer. */
+  public void pack(Object array, int from, int count, ByteBuffer out) {
+    ByteBuffer view = view(out, count);
+    switch (this) {
+      case BOOLEAN -> {
+        for (int i = 0; i < count; i++) {
+          view.put((byte) (((boolean[]) array)[from + i] ? 1 : 0));
+        }
+      }
+      case BYTE -> view.put((byte[]) array, from, count);
+      case CHAR -> view.asCharBuffer().put((char[]) array, from, count);
+      case SHORT -> view.asShortBuffer().put((short[]) array, from, count);
+      case INT -> view.asIntBuffer().put((int[]) array, from, count);
+      case LONG -> view.asLongBuffer().put((long[]) array, from, count);
+      case FLOAT -> view.asFloatBuffer().put((float[]) array, from, count);
+      case DOUBLE -> view.asDoubleBuffer().put((double[]) array, from, count);
+    }
+  }
+
+  /** Reads {@code count} elements, and advances the buffer. */
+  public void unpack(ByteBuffer in, Object array, int from, int count) {
+    ByteBuffer view = view(in, count);
+    switch (this) {
+      case BOOLEAN -> {
+        for (int i = 0; i < count; i++) {
+          ((boolean[]) array)[from + i] = view.get() != 0;
+        }
+      }
+      case BYTE -> view.get((byte[]) array, from, count);
+      case CHAR -> view.asCharBuffer().get((char[]) array, from, count);
+      case SHORT -> view.asShortBuffer().get((short[]) array, from, count);
+      case INT -> view.asIntBuffer().get((int[]) array, from, count);
+      case LONG -> view.asLongBuffer().get((long[]) array, from, count);
+      case FLOAT -> view.asFloatBuffer().get((float[]) array, from, count);
+      case DOUBLE -> view.asDoubleBuffer().get((double[]) array, from, count);
+    }
+  }
+
+  /** Little-endian, as in the memory of common processors, so that packing is a plain copy. */
+  private ByteBuffer view(ByteBuffer buffer, int count) {
+    ByteBuffer view = buffer.slice(buffer.position(), count * bytes);
+    buffer.position(buffer.position() + count * bytes);
+    return view.order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  /** Sets {@code left[from + i] = op(left[from + i], right[i])} for i below {@code count}. */
+  public void combine(Op op, Object left, int from, Object right, int count) {
+    switch (this) {
+      case BOOLEAN -> combine(op, (boolean[]) left, from, (boolean[]) right, count);
+      case BYTE -> combine(op, (byte[]) left, from, (byte[]) right, count);
+      case CHAR -> combine(op, (char[]) left, from, (char[]) right, count);
+      case SHORT -> combine(op, (short[]) left, from, (short[]) right, count);
+      case INT -> combine(op, (int[]) left, from, (int[]) right, count);
+      case LONG -> combine(op, (long[]) left, from, (long[]) right, count);
+      case FLOAT -> combine(op, (float[]) left, from, (float[]) right, count);
+      case DOUBLE -> combine(op, (double[]) left, from, (double[]) right, count);
+    }
+  }
+
+  private static void combine(Op op, boolean[] left, int from, boolean[] right, int count) {
+    for (int i = 0; i < count; i++) {
+      left[from + i] = apply(op, left[from + i] ? 1 : 0, right[i] ? 1 : 0) != 0;
+    }
+  }
+
+  private static void combine(Op op, byte[] left, int from, byte[] right, int count) {
+    for (int i = 0; i < count; i++) {
+      left[from + i] = (byte) apply(op, left[from + i], right[i]);
+    }
+  }
+
+  private static void combine(Op op, char[] left, int from, char[] right, int count) {
+    for (int i = 0; i < count; i++) {
+      left[from + i] = (char) apply(op, left[from + i], right[i]);
+    }
+  }
+
+  private static void combine(Op op, short[] left, int from, short[] right, int count) {
+    for (int i = 0; i < count; i++) {
+      left[from + i] = (short) apply(op, left[from + i], right[i]);
+    }
+  }
+
+  private static void combine(Op op, int[] left, int from, int[] right, int count) {
+    for (int i = 0; i < count; i++) {
+      left[from + i] = (int) apply(op, left[from + i], right[i]);
+    }
+  }
+
+  private static void combine(Op op, long[] left, int from, long[] right, int count) {
+    for (int i = 0; i < count; i++) {
+      left[from + i] = apply(op, left[from + i], right[i]);
+    }
+  }
+
+  /** A double holds the sum or product of two floats closely enough to round to the same float. */
+  private static void combine(Op op, float[] left, int from, float[] right, int count) {
+    for (int i = 0; i < count; i++) {
+      float own = left[from + i];
+      left[from + i] = op == Op.SUM ? own + right[i] : (float) apply(op, own, right[i]);
+    }
+  }
+
+  private static void combine(Op op, double[] left, int from, double[] right, int count) {
+    for (int i = 0; i < count; i++) {
+      double own = left[from + i];
+      left[from + i] = op == Op.SUM ? own + right[i] : apply(op, own, right[i]);
+    }
+  }
+
+  private static boolean isLogical(Op op) {
+    return op == Op.AND || op == Op.OR || op == Op.XOR;
+  }
+
+  private static long apply(Op op, long left, long right) {
+    return switch (op) {
+      case SUM -> left + right;
+      case PROD -> left * right;
+      case MIN -> Math.min(left, right);
+      case MAX -> Math.max(left, right);
+      case AND -> left & right;
+      case OR -> left | right;
+      case XOR -> left ^ right;
+    };
+  }
+
+  private static double apply(Op op, double left, double right) {
+    return switch (op) {
+      case SUM -> left + right;
+      case PROD -> left * right;
+      case MIN -> Math.min(left, right);
+      case MAX -> Math.max(left, right);
+      case AND, OR, XOR -> throw new IllegalArgumentException(op + " needs integers or booleans");
+    };
+  }
+
+  @Override
+  public String toString() {
+    return type.getName();
+  }
+}

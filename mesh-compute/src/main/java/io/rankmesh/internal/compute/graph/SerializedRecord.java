@@ -1,0 +1,98 @@
+package io.rankmesh.internal.compute.graph;
+
+import java.io.IOException;
+import java.io.InvalidClassException;
+import java.io.NotSerializableException;
+import java.io.ObjectStreamException;
+import java.io.Serializable;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.RecordComponent;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Stands for a record, which then need not be {@link Serializable}. If the record is reachable from
+ * its own components, they get this object instead, and fail to cast it. The JDK would silently
+ * give them null.
+ */
+final class SerializedRecord implements Serializable {
+  private static final long serialVersionUID = 1L;
+  private static final ClassValue<String[]> COMPONENTS =
+      new ClassValue<>() {
+        @Override
+        protected String[] computeValue(Class<?> type) {
+          return Stream.of(type.getRecordComponents())
+              .map(component -> component.getType().getTypeName() + " " + component.getName())
+              .toArray(String[]::new);
+        }
+      };
+
+  private static final ClassValue<Boolean> IS_PLAIN =
+      new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+          return type.getModule().isOpen(type.getPackageName(), getClass().getModule())
+              && Stream.of(type.getDeclaredMethods())
+                  .noneMatch(method -> method.getName().equals("readResolve"));
+        }
+      };
+
+  private final Class<?> type;
+
+  private final String[] components; // their types and names, as the writer has them
+  private final Object[] values;
+
+  private SerializedRecord(Class<?> type, String[] components, Object[] values) {
+    this.type = type;
+    this.components = components;
+    this.values = values;
+  }
+
+  /** Leaves a record to the JDK if it has its own way to be read, or its fields are hidden. */
+  static boolean standsFor(Object value) {
+    return value instanceof Record
+        && (!(value instanceof Serializable) || IS_PLAIN.get(value.getClass()));
+  }
+
+  /** Reads the fields, because an accessor may return a copy. */
+  static SerializedRecord of(Object record) throws IOException {
+    Class<?> type = record.getClass();
+    RecordComponent[] components = type.getRecordComponents();
+    Object[] values = new Object[components.length];
+    try {
+      for (int i = 0; i < values.length; i++) {
+        Field field = type.getDeclaredField(components[i].getName());
+        field.setAccessible(true);
+        values[i] = field.get(record);
+      }
+    } catch (ReflectiveOperationException | InaccessibleObjectException e) {
+      throw new NotSerializableException(
+          type.getName() + "; open its package, or let it implement java.io.Serializable");
+    }
+    return new SerializedRecord(type, COMPONENTS.get(type), values);
+  }
+
+  private Object readResolve() throws ObjectStreamException {
+    if (!type.isRecord()) {
+      throw new InvalidClassException(type.getName(), "it was written as a record");
+    }
+    List<String> written = List.of(components);
+    List<String> present = List.of(COMPONENTS.get(type));
+    GraphInput.requireSameFields(type, written, present);
+    try {
+      Constructor<?> constructor =
+          type.getDeclaredConstructor(
+              Stream.of(type.getRecordComponents())
+                  .map(RecordComponent::getType)
+                  .toArray(Class<?>[]::new));
+      constructor.setAccessible(true);
+      return constructor.newInstance(
+          present.stream().map(name -> values[written.indexOf(name)]).toArray());
+    } catch (ReflectiveOperationException e) {
+      throw new InvalidClassException(
+          type.getName(), "its constructor has failed: " + e.getCause());
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package io.rankmesh.internal.compute.task;
+
+import io.rankmesh.compute.Compute.TaskProgress;
+import java.io.Console;
+import java.io.PrintStream;
+import java.util.function.Consumer;
+
+/** Draws the progress of a map on one line of a terminal. */
+public record ProgressBar(PrintStream terminal) implements Consumer<TaskProgress> {
+  private static final int WIDTH = 30;
+
+  /** From Java 22 to 24, there is a console even without a terminal. */
+  public static boolean isOnTerminal() {
+    Console console = System.console();
+    try {
+      return console != null && (boolean) Console.class.getMethod("isTerminal").invoke(console);
+    } catch (ReflectiveOperationException before22) {
+      return true;
+    }
+  }
+
+  @Override
+  public void accept(TaskProgress progress) {
+    long total = progress.total().orElse(-1);
+    int filled = total <= 0 ? 0 : (int) (WIDTH * progress.completed() / total);
+    String count =
+        total < 0
+            ? "%,d".formatted(progress.completed())
+            : "[%s%s] %,d of %,d"
+                .formatted(
+                    "#".repeat(filled), " ".repeat(WIDTH - filled), progress.completed(), total);
+    String failures = progress.failed() == 0 ? "" : ", %,d failed".formatted(progress.failed());
+    terminal.print(
+        "\r" + count + " items" + failures + (progress.completed() == total ? "\n" : ""));
+    terminal.flush();
+  }
+}

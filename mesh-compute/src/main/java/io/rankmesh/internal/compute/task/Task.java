@@ -1,0 +1,50 @@
+package io.rankmesh.internal.compute.task;
+
+import io.rankmesh.compute.TaskResult;
+
+/** An item of a map, from its serialization to its result. Used by one thread at a time. */
+final class Task {
+  private static final byte[] NONE = new byte[0];
+
+  final long index;
+  final long digest; // of the item, if the map stores its results
+  byte[] item; // until it has a result
+  TaskResult<byte[]> result; // null until it is finished
+  boolean isStored;
+
+  /** Whether the result is the failure of the whole map, and so the last one. */
+  boolean isFatal;
+
+  int losses;
+  boolean runsAlone;
+
+  Task(long index, byte[] item, long digest) {
+    this.index = index;
+    this.item = item;
+    this.digest = digest;
+  }
+
+  static Task failed(long index, RuntimeException error) {
+    Task task = new Task(index, NONE, 0);
+    task.finish(new TaskResult.Failure<>(error));
+    return task;
+  }
+
+  /** A failure travels as an element, because Akka Streams would let it overtake the results. */
+  static Task fatal(RuntimeException error) {
+    Task task = failed(Long.MAX_VALUE, error);
+    task.isFatal = true;
+    return task;
+  }
+
+  void finish(TaskResult<byte[]> outcome) {
+    result = outcome;
+    item = NONE;
+  }
+
+  /** Returns the approximate memory that it holds. */
+  long sizeBytes() {
+    return 128L
+        + (result instanceof TaskResult.Value<byte[]> value ? value.value().length : item.length);
+  }
+}

@@ -1,0 +1,365 @@
+package io.rankmesh.internal.compute.task;
+
+import akka.Done;
+import akka.stream.Attributes;
+import akka.stream.FlowShape;
+import akka.stream.Inlet;
+import akka.stream.Outlet;
+import akka.stream.stage.AbstractInOutHandler;
+import akka.stream.stage.AsyncCallback;
+import akka.stream.stage.GraphStage;
+import akka.stream.stage.GraphStageLogic;
+import akka.stream.stage.TimerGraphStageLogic;
+import io.rankmesh.ActorMesh;
+import io.rankmesh.MeshException;
+import io.rankmesh.Ownership;
+import io.rankmesh.Reply;
+import io.rankmesh.WorldSlice;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.compute.Compute.TaskProgress;
+import io.rankmesh.internal.client.UnfinishedWork;
+import io.rankmesh.internal.compute.code.CodeServer;
+import io.rankmesh.internal.compute.task.TaskWorker.Report;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The stream stage that drives a map on its caller's node: it sends the requests of the {@link
+ * TaskScheduler} to the {@link TaskWorker}s. It restarts them itself, as {@link Outages} decides,
+ * because an actor mesh starts on all ranks or on none, whereas a map uses whichever ranks are
+ * there.
+ */
+final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
+  private static final Logger LOG = LoggerFactory.getLogger(TaskFarm.class);
+  private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(100);
+
+  /** A request is repeated after this time, so a task can take any time. */
+  private static final Duration POLL = Duration.ofMinutes(10);
+
+  private final Inlet<Task> in = Inlet.create("TaskFarm.in");
+  private final Outlet<Task> out = Outlet.create("TaskFarm.out");
+  private final FlowShape<Task, Task> shape = FlowShape.of(in, out);
+  private final TaskMap<?, ?> map;
+  private final OptionalLong total;
+
+  private record BackoffElapsed(int worker, boolean needsSpawn) {}
+
+  private record ProgressDue() {}
+
+  TaskFarm(TaskMap<?, ?> map, OptionalLong total) {
+    this.map = map;
+    this.total = total;
+  }
+
+  @Override
+  public FlowShape<Task, Task> shape() {
+    return shape;
+  }
+
+  @Override
+  public GraphStageLogic createLogic(Attributes attributes) {
+    return new Logic();
+  }
+
+  private final class Logic extends TimerGraphStageLogic {
+    private final WorldSlice ranks = map.ranks();
+    private final String name = "map-" + UUID.randomUUID().toString().substring(0, 8);
+    private final ActorMesh<TaskWorker.Command> workers =
+        ranks.actors(name, TaskWorker.Command.class);
+    private final Outages outages = new Outages(workers.size(), ranks.restartsLostRanks());
+    private final TaskScheduler scheduler =
+        new TaskScheduler(
+            ranks.slice().baseRanks().mapToObj(ranks.id()::proc).toList(), map.isOrdered());
+    private final AsyncCallback<Runnable> onStage = createAsyncCallback(this::continueWith);
+
+    /** The workers stop when it completes. */
+    private final CompletableFuture<Done> ended = new CompletableFuture<>();
+
+    private Optional<CompletableFuture<Done>> awaitedRank = Optional.empty();
+    private Optional<Task> last = Optional.empty(); // the failure that follows the window
+    private TaskProgress reported = scheduler.progress(total);
+    private boolean hasSpawned;
+    private long requests;
+
+    Logic() {
+      super(shape);
+      setHandlers(
+          in,
+          out,
+          new AbstractInOutHandler() {
+            @Override
+            public void onPush() {
+              onItem(grab(in));
+            }
+
+            @Override
+            public void onPull() {
+              advance();
+            }
+
+            @Override
+            public void onUpstreamFinish() {
+              advance();
+            }
+          });
+    }
+
+    @Override
+    public void preStart() {
+      CodeServer.get(ranks.system()).begin(map.function(), ended);
+
+      UnfinishedWork.get(ranks.system())
+          .add(
+              ended,
+              ranks
+                  + ": the mesh is closing before a map has finished; consume or close its stream");
+      scheduleWithFixedDelay(new ProgressDue(), PROGRESS_INTERVAL, PROGRESS_INTERVAL);
+      pull(in);
+    }
+
+    /** A map whose results are all stored needs no workers. */
+    private void onItem(Task task) {
+      if (task.isFatal) {
+        last = Optional.of(task);
+        cancel(in);
+      } else {
+        if (task.result == null && !hasSpawned) {
+          hasSpawned = true;
+          awaitSpawn(spawn(ranks), IntStream.range(0, workers.size()).boxed().toList());
+        }
+        scheduler.add(task);
+      }
+      advance();
+    }
+
+    private void advance() {
+      if (isAvailable(out)) {
+        scheduler.poll().ifPresent(task -> push(out, task));
+      }
+      if (scheduler.mayDispatch()) {
+        dispatch();
+      }
+      if (!isClosed(in) && !hasBeenPulled(in) && scheduler.hasRoom()) {
+        pull(in);
+      } else if (isClosed(in) && scheduler.isEmpty() && (last.isEmpty() || isAvailable(out))) {
+        last.ifPresent(fatal -> push(out, fatal));
+        reportProgress(
+            last.isEmpty() ? OptionalLong.of(scheduler.progress(total).completed()) : total);
+        ended.complete(Done.getInstance());
+        completeStage();
+      }
+    }
+
+    /** Continues on the stage's thread. */
+    private <T> void then(CompletionStage<T> future, BiConsumer<T, Optional<Throwable>> next) {
+      future.whenComplete(
+          (value, failure) -> {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            onStage.invoke(() -> next.accept(value, Optional.ofNullable(cause)));
+          });
+    }
+
+    private void continueWith(Runnable step) {
+      if (!ended.isDone()) {
+        step.run();
+        dispatch();
+        advance();
+      }
+    }
+
+    @Override
+    public void onTimer(Object timer) {
+      if (timer instanceof BackoffElapsed elapsed) {
+        continueWith(() -> onBackoffElapsed(elapsed));
+      } else {
+        reportProgress(total);
+      }
+    }
+
+    private CompletableFuture<Void> spawn(WorldSlice on) {
+      var params =
+          new TaskWorker.Params(map.function().closure(), ranks.slice().baseRanks().toArray());
+      Ownership ownership = // failed asks report the same failures
+          Ownership.continueOnFailure().withFailureListener(failure -> LOG.debug("{}", failure));
+      return on.spawn(name, TaskWorker.TYPE, params, ownership)
+          .thenAccept(spawned -> ended.thenRun(spawned::stop));
+    }
+
+    /** After a failure the workers are asked too, because that shows whether their rank is lost. */
+    private void awaitSpawn(CompletableFuture<Void> spawn, List<Integer> on) {
+      then(
+          spawn,
+          (done, failure) -> {
+            failure.ifPresent(cause -> onSpawnFailed(on, describe(cause)));
+            on.forEach(scheduler::onStarted);
+          });
+    }
+
+    private void onSpawnFailed(List<Integer> on, String cause) {
+      if (!outages.isDown(on.get(0))) {
+        LOG.warn("{}\nThe map will use the ranks on which it can start", cause);
+      }
+      on.forEach(worker -> outages.onSpawnFailed(worker, cause));
+    }
+
+    private void dispatch() {
+      if (!ended.isDone()) {
+        scheduler.dispatch().forEach(request -> ask(request, ++requests));
+      }
+    }
+
+    private void ask(TaskScheduler.Request request, long number) {
+      int worker = request.worker();
+      then(
+          workers
+              .at(worker)
+              .ask(
+                  Report.class,
+                  replyTo ->
+                      new TaskWorker.Run(number, request.items(), request.indices(), replyTo))
+              .withTimeout(POLL)
+              .gather(),
+          (gathered, unsent) -> {
+            if (unsent.isPresent()) {
+              onUnsent(worker, unsent.get());
+            } else if (gathered.replies().get(0) instanceof Reply.Failure<Report> failure) {
+              onFailure(worker, number, failure);
+            } else {
+              onReport(worker, gathered.valuesOrThrow().get(0));
+            }
+          });
+    }
+
+    private void onReport(int worker, Report report) {
+      outages.onReply(worker);
+      scheduler.onReport(worker, report);
+      report
+          .fatal()
+          .ifPresent(
+              fault -> {
+                last = Optional.of(Task.fatal(fault.toException()));
+                scheduler.discardUnfinished();
+                end();
+              });
+    }
+
+    private void onUnsent(int worker, Throwable cause) {
+      if (cause instanceof MeshException) { // the caller's ActorSystem is terminating
+        abort(cause.getMessage());
+      } else if (scheduler.hasItems(worker)) {
+        scheduler.onUnsent(worker, describe(cause));
+      } else {
+        onLost(worker, false, describe(cause));
+      }
+    }
+
+    private void onFailure(int worker, long number, Reply.Failure<Report> failure) {
+      FailureCause cause = failure.cause();
+      if (cause instanceof FailureCause.NoReply) {
+        ask(new TaskScheduler.Request(worker, List.of(), List.of()), number);
+      } else if (cause instanceof FailureCause.WorldTerminated) {
+        abort(failure.message());
+      } else if (cause instanceof FailureCause.InvalidReply && scheduler.hasItems(worker)) {
+        scheduler.onInvalidReply(worker, failure.message());
+      } else if (cause.isPlanned()) {
+        // Spawns right away, because the new proc reports the planned stop until it has a worker.
+        scheduler.onStoppedOnRequest(worker);
+        tryAgain(
+            new BackoffElapsed(worker, true),
+            outages.onStoppedOnRequest(worker, failure.message()));
+      } else {
+        onLost(worker, cause instanceof FailureCause.ProcLost, failure.message());
+      }
+    }
+
+    private void onLost(int worker, boolean isProcLost, String cause) {
+      if (!outages.isDown(worker)) {
+        LOG.warn("{}: retrying the tasks of a lost worker: {}", workers, cause);
+      }
+      scheduler.onLost(worker, cause);
+      Duration backoff =
+          isProcLost ? outages.onProcLost(worker, cause) : outages.onWorkerLost(worker, cause);
+      tryAgain(new BackoffElapsed(worker, !isProcLost), backoff);
+    }
+
+    private void tryAgain(BackoffElapsed elapsed, Duration backoff) {
+      scheduleOnce(elapsed, backoff);
+      if (outages.isNoRankLeft()) {
+        abort("no rank is left: " + outages.cause(elapsed.worker()));
+      }
+    }
+
+    /** Stops what is left of a worker before it spawns the next one. */
+    private void onBackoffElapsed(BackoffElapsed elapsed) {
+      int worker = elapsed.worker();
+      if (awaitedRank.isEmpty() && outages.dependsOn(worker)) {
+        awaitRank(worker);
+      }
+      if (elapsed.needsSpawn()) {
+        awaitSpawn(
+            workers.at(worker).stop().thenCompose(stopped -> spawn(ranks.at(worker))),
+            List.of(worker));
+      } else {
+        scheduler.onStarted(worker);
+      }
+    }
+
+    /** One rank at a time is enough, because the map goes on while any rank can return. */
+    private void awaitRank(int worker) {
+      awaitedRank = Optional.of(ranks.at(worker).whenRunning());
+      then(
+          awaitedRank.get(),
+          (done, obstacle) -> {
+            awaitedRank = Optional.empty();
+            obstacle.ifPresent(why -> outages.onAbandoned(worker, describe(why)));
+          });
+    }
+
+    private void reportProgress(OptionalLong items) {
+      TaskProgress progress = scheduler.progress(items);
+      if (!progress.equals(reported)) {
+        reported = progress;
+        try {
+          map.listener().accept(progress);
+        } catch (RuntimeException e) {
+          LOG.error("{}: the progress listener threw an exception", workers, e);
+        }
+      }
+    }
+
+    /** The items in the window fail one by one, and those that were never read with the stream. */
+    private void abort(String cause) {
+      MeshException failure = new MeshException(workers + ": the map can't continue: " + cause);
+      scheduler.abort(failure);
+      if (!isClosed(in)) {
+        last = Optional.of(Task.fatal(failure));
+      }
+      end();
+    }
+
+    private void end() {
+      cancel(in);
+      ended.complete(Done.getInstance());
+    }
+
+    @Override
+    public void postStop() {
+      awaitedRank.ifPresent(awaited -> awaited.cancel(false));
+      ended.complete(Done.getInstance());
+    }
+  }
+
+  private static String describe(Throwable failure) {
+    return failure instanceof MeshException ? failure.getMessage() : failure.toString();
+  }
+}

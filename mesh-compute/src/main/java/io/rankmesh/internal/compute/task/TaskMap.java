@@ -1,0 +1,290 @@
+package io.rankmesh.internal.compute.task;
+
+import akka.NotUsed;
+import akka.japi.pf.PFBuilder;
+import akka.stream.ActorAttributes;
+import akka.stream.Attributes;
+import akka.stream.Supervision;
+import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.SinkQueueWithCancel;
+import akka.stream.javadsl.StreamConverters;
+import io.rankmesh.MeshException;
+import io.rankmesh.WorldSlice;
+import io.rankmesh.compute.CheckpointException;
+import io.rankmesh.compute.Compute.TaskProgress;
+import io.rankmesh.compute.TaskResult;
+import io.rankmesh.internal.compute.checkpoint.StoredResults;
+import io.rankmesh.internal.compute.code.CodeServer.Prepared;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Spliterator;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/**
+ * A map as a stream of two asynchronous parts. The first reads and serializes the items, and finds
+ * their stored results. The second runs the {@link TaskFarm}, and stores the new results. Both may
+ * block, so the first passes on each item at once. The second passes on chunks of bounded size.
+ *
+ * @param directory where the results are stored, if anywhere
+ */
+public record TaskMap<T, R>(
+    WorldSlice ranks,
+    Prepared function,
+    Optional<Path> directory,
+    boolean isOrdered,
+    Consumer<TaskProgress> listener) {
+  private static final long CHUNK_BYTES = 256 << 10;
+
+  /** No chunks are buffered, and no supervision strategy may skip a task. */
+  private static final Attributes ATTRIBUTES =
+      Attributes.inputBuffer(1, 1)
+          .and(ActorAttributes.withSupervisionStrategy(Supervision.getStoppingDecider()));
+
+  private static final Attributes BLOCKING = ATTRIBUTES.and(ActorAttributes.IODispatcher());
+
+  /** Returns the map as a flow. Each materialization is a run of its own. */
+  public Flow<T, TaskResult<R>, NotUsed> flow() {
+    return Flow.<T, TaskResult<R>, NotUsed>fromMaterializer(
+            (materializer, attributes) -> {
+              Run run = new Run(this);
+              return Flow.<T>create()
+                  .map(run::read)
+                  .via(run.failureAsElement())
+                  .addAttributes(BLOCKING)
+                  .async()
+                  .via(run.compute(OptionalLong.empty()))
+                  .mapConcat(chunk -> chunk)
+                  .map(this::result)
+                  .addAttributes(ATTRIBUTES);
+            })
+        .mapMaterializedValue(unused -> NotUsed.getInstance());
+  }
+
+  /** Returns the results of the items. The run starts when the first one is requested. */
+  public <V> Stream<V> stream(Stream<? extends T> items, Function<TaskResult<R>, V> unwrap) {
+    Results<V> results = new Results<>(this, items, unwrap);
+    return StreamSupport.stream(results, false).onClose(results::close);
+  }
+
+  @SuppressWarnings("unchecked") // the function has returned an R
+  private TaskResult<R> result(Task task) {
+    if (task.result instanceof TaskResult.Failure<byte[]> failure) {
+      if (task.isFatal) {
+        throw failure.error();
+      }
+      return new TaskResult.Failure<>(failure.error());
+    }
+    try {
+      return new TaskResult.Value<>(
+          (R) function.codec().deserialize(task.result.orThrow(), Object.class));
+    } catch (IllegalArgumentException e) {
+      if (task.isStored) {
+        throw new CheckpointException(
+            "the result of item %s in %s can't be restored: %s. Use the program that wrote it, or another directory"
+                .formatted(task.index, directory.orElseThrow(), e.getMessage()),
+            e);
+      }
+      return new TaskResult.Failure<>(
+          new IllegalArgumentException(
+              "the result of item " + task.index + ": " + e.getMessage(), e));
+    }
+  }
+
+  /** The state of one run, outside its farm. */
+  private static final class Run {
+    private final TaskMap<?, ?> map;
+    private final Optional<StoredResults> stored;
+    private long items;
+
+    Run(TaskMap<?, ?> map) {
+      this.map = map;
+      this.stored = map.directory.map(StoredResults::new);
+    }
+
+    /** Serializes an item before the next is read, because the source may reuse its object. */
+    Task read(Object item) {
+      long index = items++;
+      byte[] bytes;
+      try {
+        if (item == null) {
+          throw new IllegalArgumentException("null can't be sent; use Optional.empty()");
+        }
+        bytes = map.function.codec().serialize(item);
+      } catch (IllegalArgumentException e) {
+        return Task.failed(
+            index, new IllegalArgumentException("item " + index + ": " + e.getMessage(), e));
+      }
+      Task task = new Task(index, bytes, stored.map(results -> results.digest(bytes)).orElse(0L));
+      stored
+          .flatMap(results -> results.find(index, task.digest))
+          .ifPresent(
+              result -> {
+                task.finish(new TaskResult.Value<>(result));
+                task.isStored = true;
+              });
+      return task;
+    }
+
+    Flow<Task, Task, NotUsed> failureAsElement() {
+      return Flow.<Task>create()
+          .recover(
+              new PFBuilder<Throwable, Task>()
+                  .matchAny(
+                      e ->
+                          Task.fatal(
+                              e instanceof RuntimeException own
+                                  ? own
+                                  : new MeshException(
+                                      map.ranks + ": cannot read the items of a map: " + e, e)))
+                  .build());
+    }
+
+    Flow<Task, List<Task>, NotUsed> compute(OptionalLong total) {
+      return Flow.fromGraph(new TaskFarm(map, total))
+          .addAttributes(Attributes.inputBuffer(16, 16))
+          .via(chunks())
+          .map(this::store)
+          .watchTermination(
+              (unused, ended) -> {
+                ended.whenComplete((done, failure) -> stored.ifPresent(StoredResults::close));
+                return unused;
+              })
+          .addAttributes(BLOCKING)
+          .async();
+    }
+
+    /** A result is stored before the caller sees it. */
+    private List<Task> store(List<Task> chunk) {
+      stored.ifPresent(
+          results -> {
+            for (Task task : chunk) {
+              if (!task.isStored && task.result instanceof TaskResult.Value<byte[]> result) {
+                results.add(task.index, task.digest, result.value());
+              }
+            }
+            results.flush();
+          });
+      return chunk;
+    }
+
+    private static Flow<Task, List<Task>, NotUsed> chunks() {
+      return Flow.<Task>create()
+          .<List<Task>>batchWeighted(
+              CHUNK_BYTES,
+              Task::sizeBytes,
+              first -> new ArrayList<>(List.of(first)),
+              (chunk, next) -> {
+                chunk.add(next);
+                return chunk;
+              });
+    }
+  }
+
+  /** Deserializes the results on the caller's thread. An exception there ends the run. */
+  private static final class Results<V> implements Spliterator<V> {
+    private final TaskMap<?, ?> map;
+    private final Stream<?> items;
+    private final Function<Task, V> value;
+    private SinkQueueWithCancel<List<Task>> queue; // null until the run starts
+    private Iterator<Task> chunk = Collections.emptyIterator();
+    private boolean hasEnded;
+    private volatile boolean isClosed;
+
+    <R> Results(TaskMap<?, R> map, Stream<?> items, Function<TaskResult<R>, V> unwrap) {
+      this.map = map;
+      this.items = items;
+      this.value = task -> unwrap.apply(map.result(task));
+    }
+
+    private synchronized SinkQueueWithCancel<List<Task>> queue() {
+      if (queue == null && !isClosed) {
+        Spliterator<?> input = items.spliterator();
+        OptionalLong total =
+            LongStream.of(input.getExactSizeIfKnown()).filter(size -> size >= 0).findAny();
+        Run run = new Run(map);
+        queue =
+            StreamConverters.fromJavaStream(() -> StreamSupport.stream(input, false).map(run::read))
+                .via(run.failureAsElement())
+                .addAttributes(BLOCKING)
+                .async()
+                .via(run.compute(total))
+                .runWith(Sink.<List<Task>>queue().addAttributes(ATTRIBUTES), map.ranks.system());
+      }
+      if (isClosed) {
+        throw new CancellationException(map.ranks + ": the map was closed");
+      }
+      return queue;
+    }
+
+    @Override
+    public boolean tryAdvance(Consumer<? super V> action) {
+      boolean hasAdvanced = false;
+      try {
+        if (!chunk.hasNext() && !hasEnded) {
+          chunk = nextChunk().iterator();
+          hasEnded = !chunk.hasNext();
+        }
+        if (!hasEnded) {
+          action.accept(value.apply(chunk.next()));
+          hasAdvanced = true;
+        }
+        return hasAdvanced;
+      } finally {
+        if (!hasAdvanced) {
+          close();
+        }
+      }
+    }
+
+    private List<Task> nextChunk() {
+      try {
+        return queue().pull().toCompletableFuture().get().orElse(List.of());
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new CancellationException(map.ranks + ": the caller of the map was interrupted");
+      } catch (ExecutionException e) {
+        if (e.getCause() instanceof CheckpointException unwritten) {
+          throw unwritten;
+        }
+        throw isClosed
+            ? new CancellationException(map.ranks + ": the map was closed")
+            : new MeshException(
+                map.ranks + ": the map can't continue: " + e.getCause().getMessage(), e.getCause());
+      }
+    }
+
+    synchronized void close() {
+      if (queue != null && !isClosed) {
+        queue.cancel();
+      }
+      isClosed = true;
+    }
+
+    @Override
+    public Spliterator<V> trySplit() {
+      return null;
+    }
+
+    @Override
+    public long estimateSize() {
+      return Long.MAX_VALUE;
+    }
+
+    @Override
+    public int characteristics() {
+      return ORDERED | NONNULL;
+    }
+  }
+}

@@ -1,0 +1,332 @@
+package io.rankmesh.internal.compute.task;
+
+import io.rankmesh.compute.Compute.TaskProgress;
+import io.rankmesh.compute.TaskResult;
+import io.rankmesh.internal.compute.collective.Fault;
+import io.rankmesh.internal.compute.job.JobMember;
+import io.rankmesh.internal.compute.job.JobMember.Outcome;
+import io.rankmesh.internal.compute.task.TaskWorker.Report;
+import io.rankmesh.topology.ProcId;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.function.Function;
+
+/**
+ * Decides which worker runs which items of a map, and holds a window of items until their results
+ * are taken. Workers are identified by their index. Not thread-safe.
+ *
+ * <p>Each worker has at most one request, and each request gets one report or failure. An item is
+ * therefore always in one place: queued, with a worker, or finished. Batches are sized to take half
+ * a time slice at the worker's last rate. A wrong guess costs little, because the worker hands back
+ * the rest.
+ *
+ * <p>Any item of a lost batch may have killed its rank, so each of them is retried alone. So are
+ * those of a batch whose request or reply can't be sent. Ranks may share a JVM, so the last attempt
+ * of an item runs while no other task does.
+ */
+final class TaskScheduler {
+  /** An item that kills its rank leaves one of four ranks, and stays within the restart limit. */
+  static final int MAX_ATTEMPTS = 3;
+
+  static final int MAX_BATCH = 1000;
+  static final int FIRST_BATCH = 100;
+
+  /** Limits the items and results in the window, unless workers would then stay idle. */
+  static final long WINDOW_BYTES = 16 << 20;
+
+  /** A request for a worker. One without items waits until the worker is idle. */
+  record Request(int worker, List<byte[]> items, List<Long> indices) {}
+
+  private enum State {
+    IDLE,
+    /** The worker is running a task, or may have been lost. It gets a request without items. */
+    UNCONFIRMED,
+    ASKED,
+    DOWN
+  }
+
+  private static final class Worker {
+    private final ProcId proc;
+    private final Deque<Task> items = new ArrayDeque<>();
+    private State state = State.DOWN;
+    private int batchSize = FIRST_BATCH;
+
+    Worker(ProcId proc) {
+      this.proc = proc;
+    }
+  }
+
+  private final List<Worker> workers;
+  private final boolean isOrdered;
+  private final Queue<Task> queue =
+      new PriorityQueue<>(Comparator.comparingLong(task -> task.index));
+
+  /** The whole window if the results are ordered, and otherwise its finished part. */
+  private final Queue<Task> output = new ArrayDeque<>();
+
+  private int held;
+  private long heldBytes;
+  private int results;
+  private long resultBytes;
+  private long completed;
+  private long failed;
+  private boolean hasIdleWorker;
+  private boolean hasLastAttempts;
+
+  /** Creates a scheduler whose workers are all down. */
+  TaskScheduler(List<ProcId> procs, boolean isOrdered) {
+    this.workers = procs.stream().map(Worker::new).toList();
+    this.isOrdered = isOrdered;
+  }
+
+  TaskProgress progress(OptionalLong total) {
+    return new TaskProgress(completed, failed, total);
+  }
+
+  boolean hasRoom() {
+    return held < 2 * workers.size()
+        || held < 4L * MAX_BATCH * workers.size() && heldBytes < WINDOW_BYTES;
+  }
+
+  /** Adds the next item, which may have a result already. */
+  void add(Task task) {
+    held++;
+    heldBytes += task.sizeBytes();
+    if (isOrdered) {
+      output.add(task);
+    }
+    if (task.result == null) {
+      queue.add(task);
+    } else {
+      onFinished(task);
+    }
+  }
+
+  /** Takes the next result out of the window, if it is there. */
+  Optional<Task> poll() {
+    if (output.isEmpty() || output.element().result == null) {
+      return Optional.empty();
+    }
+    Task task = output.remove();
+    held--;
+    heldBytes -= task.sizeBytes();
+    results--;
+    resultBytes -= task.sizeBytes();
+    return Optional.of(task);
+  }
+
+  boolean isEmpty() {
+    return held == 0;
+  }
+
+  /** Fails the unfinished items. Only {@link #poll} may follow. */
+  void abort(RuntimeException cause) {
+    workers.forEach(worker -> queue.addAll(worker.items));
+    workers.forEach(worker -> worker.items.clear());
+    while (!queue.isEmpty()) {
+      finish(queue.remove(), new TaskResult.Failure<>(cause));
+    }
+  }
+
+  /** Keeps only the results that can be taken now. Only {@link #poll} may follow. */
+  void discardUnfinished() {
+    List<Task> ready = output.stream().takeWhile(task -> task.result != null).toList();
+    output.clear();
+    output.addAll(ready);
+    held = ready.size();
+    queue.clear();
+  }
+
+  /** Returns true if adding or taking an item may have made a request possible. */
+  boolean mayDispatch() {
+    return hasIdleWorker && !queue.isEmpty() && mayStart(queue.element());
+  }
+
+  /** Returns the requests to send now. The idle workers share a short queue equally. */
+  List<Request> dispatch() {
+    List<Request> requests = new ArrayList<>();
+    int idle = (int) workers.stream().filter(worker -> worker.state == State.IDLE).count();
+    hasIdleWorker = false;
+    for (int index = 0; index < workers.size(); index++) {
+      Worker worker = workers.get(index);
+      if (worker.state == State.IDLE) {
+        assign(worker, Math.min(worker.batchSize, (queue.size() + idle - 1) / idle));
+        idle--;
+      }
+      if (worker.state == State.IDLE && worker.items.isEmpty()) {
+        hasIdleWorker = true;
+      } else if (worker.state == State.IDLE || worker.state == State.UNCONFIRMED) {
+        List<Task> batch = worker.state == State.IDLE ? List.copyOf(worker.items) : List.of();
+        worker.state = State.ASKED;
+        requests.add(
+            new Request(
+                index,
+                batch.stream().map(task -> task.item).toList(),
+                batch.stream().map(task -> task.index).toList()));
+      }
+    }
+    return requests;
+  }
+
+  /** Takes the first items of the queue. */
+  private void assign(Worker worker, int maxItems) {
+    long bytes = 0;
+    while (!queue.isEmpty()
+        && worker.items.size() < maxItems
+        && bytes < TaskBatch.MAX_BYTES
+        && mayStart(queue.element())
+        && mayJoin(queue.element(), worker.items)) {
+      bytes += queue.element().item.length;
+      worker.items.add(queue.remove());
+    }
+  }
+
+  /** Results that wait stop all items, except the one that they wait for. */
+  private boolean mayStart(Task task) {
+    return (resultBytes < WINDOW_BYTES || results < workers.size() || task == output.peek())
+        && (!hasLastAttempts || mayRunBesideOthers(task));
+  }
+
+  private boolean mayRunBesideOthers(Task task) {
+    return workers.stream()
+        .map(worker -> worker.items.peek())
+        .allMatch(other -> other == null || !isLastAttempt(task) && !isLastAttempt(other));
+  }
+
+  private static boolean isLastAttempt(Task task) {
+    return task.losses == MAX_ATTEMPTS - 1;
+  }
+
+  private static boolean mayJoin(Task task, Deque<Task> batch) {
+    return batch.isEmpty() || !task.runsAlone && !batch.element().runsAlone;
+  }
+
+  /** Records that a worker that was down may be running now. */
+  void onStarted(int index) {
+    workers.get(index).state = State.UNCONFIRMED;
+  }
+
+  /** Ignores what a worker reports about items that it had before it was taken for lost. */
+  void onReport(int index, Report report) {
+    Worker worker = workers.get(index);
+    int finished = Math.min(report.outcomes().size(), worker.items.size());
+    for (Outcome outcome : report.outcomes().subList(0, finished)) {
+      Task task = worker.items.remove();
+      finish(
+          task,
+          outcome instanceof JobMember.Failed failure
+              ? failure("item " + task.index, failure.fault())
+              : new TaskResult.Value<>(((JobMember.Returned) outcome).result()));
+    }
+    int largest = worker.items.isEmpty() ? MAX_BATCH : finished;
+    if (finished > 0) {
+      worker.batchSize = (int) Math.min(largest, batchSize(finished, report.elapsed()));
+    }
+    while (worker.items.size() > (report.isBusy() ? 1 : 0)) {
+      queue.add(worker.items.removeLast());
+    }
+    worker.state = report.isBusy() ? State.UNCONFIRMED : State.IDLE;
+  }
+
+  private static long batchSize(int finished, Duration elapsed) {
+    long targetNanos = TaskWorker.TIME_SLICE.toNanos() / 2;
+    return Math.max(1, finished * targetNanos / Math.max(1, elapsed.toNanos()));
+  }
+
+  /**
+   * Retries the items of a worker. Ranks are often lost together, so the idle workers must reply
+   * before an item spends an attempt on them.
+   */
+  void onLost(int index, String cause) {
+    Worker worker = workers.get(index);
+    worker.state = State.DOWN;
+    if (!worker.items.isEmpty()) {
+      workers.stream()
+          .filter(other -> other.state == State.IDLE)
+          .forEach(other -> other.state = State.UNCONFIRMED);
+    }
+    while (!worker.items.isEmpty()) {
+      Task task = worker.items.remove();
+      if (++task.losses < MAX_ATTEMPTS) {
+        hasLastAttempts |= isLastAttempt(task);
+        retryAlone(task);
+      } else {
+        String what = "item %d has lost its rank %d times, and may be the cause";
+        finish(
+            task,
+            failure(what.formatted(task.index, MAX_ATTEMPTS), Fault.lost(worker.proc, cause)));
+      }
+    }
+  }
+
+  /** Queues the items of a worker again. None of them is the cause, so none spends an attempt. */
+  void onStoppedOnRequest(int index) {
+    Worker worker = workers.get(index);
+    worker.state = State.DOWN;
+    queue.addAll(worker.items);
+    worker.items.clear();
+  }
+
+  boolean hasItems(int index) {
+    return !workers.get(index).items.isEmpty();
+  }
+
+  /** Records that the request for a worker can't be serialized. */
+  void onUnsent(int index, String cause) {
+    failOrSplit(
+        workers.get(index),
+        item -> new TaskResult.Failure<>(new IllegalArgumentException(item + ": " + cause)));
+  }
+
+  /** Records that the report of a worker can't be serialized or deserialized. */
+  void onInvalidReply(int index, String cause) {
+    Worker worker = workers.get(index);
+    Fault fault = Fault.of(worker.proc, "has no result: " + cause);
+    failOrSplit(worker, item -> failure(item, fault));
+  }
+
+  /** Only an item that was alone is known to be the cause. */
+  private void failOrSplit(Worker worker, Function<String, TaskResult<byte[]>> failure) {
+    if (worker.items.size() == 1) {
+      finish(worker.items.element(), failure.apply("item " + worker.items.element().index));
+    } else {
+      worker.items.forEach(this::retryAlone);
+    }
+    worker.items.clear();
+    worker.state = State.UNCONFIRMED;
+  }
+
+  private void retryAlone(Task task) {
+    task.runsAlone = true;
+    queue.add(task);
+  }
+
+  private static TaskResult<byte[]> failure(String prefix, Fault fault) {
+    return new TaskResult.Failure<>(fault.toException(prefix + ": " + fault.text()));
+  }
+
+  private void finish(Task task, TaskResult<byte[]> result) {
+    heldBytes -= task.sizeBytes();
+    task.finish(result);
+    heldBytes += task.sizeBytes();
+    onFinished(task);
+  }
+
+  private void onFinished(Task task) {
+    results++;
+    resultBytes += task.sizeBytes();
+    completed++;
+    failed += task.result instanceof TaskResult.Failure ? 1 : 0;
+    if (!isOrdered) {
+      output.add(task);
+    }
+  }
+}

@@ -1,0 +1,172 @@
+package io.rankmesh.internal.compute.task;
+
+import static java.util.Objects.requireNonNull;
+
+import akka.actor.DeadLetterSuppression;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import io.rankmesh.actor.ActorType;
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.compute.Compute.TaskFunction;
+import io.rankmesh.internal.compute.code.Closure;
+import io.rankmesh.internal.compute.code.RankScope;
+import io.rankmesh.internal.compute.collective.Fault;
+import io.rankmesh.internal.compute.job.JobMember;
+import io.rankmesh.internal.compute.job.JobMember.Outcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** Runs the tasks of a {@link TaskFarm} on one rank, one at a time. */
+final class TaskWorker {
+  static final ActorType<Command, Params> TYPE =
+      ActorType.of("compute-map", Command.class, Params.class, TaskWorker::create);
+
+  /** Time after which the items of a batch that have not started are handed back. */
+  static final Duration TIME_SLICE = Duration.ofMillis(100);
+
+  /** {@code ranks} are those of the map, in its order. */
+  record Params(Closure function, int[] ranks) implements MeshSerializable {}
+
+  sealed interface Command extends MeshSerializable, DeadLetterSuppression {}
+
+  /**
+   * Runs a batch of serialized items, and replies when it has ended or its time slice is over.
+   * Without items, replies when no task is running. A request with the number of the previous one
+   * has no effect, except that it gets the reply to that one.
+   *
+   * @param indices the positions of the items in the input of the map
+   */
+  record Run(long number, List<byte[]> items, List<Long> indices, ActorRef<Report> replyTo)
+      implements Command {}
+
+  private record Ended() implements Command {}
+
+  private record TimeSliceExpired() implements Command {}
+
+  /**
+   * The outcomes of the first items of a batch that have not been reported yet.
+   *
+   * @param isBusy whether the next item is running. All others are handed back.
+   * @param elapsed time since the start of the batch
+   * @param fatal why no task can succeed on this rank, which ends the map
+   */
+  record Report(List<Outcome> outcomes, boolean isBusy, Duration elapsed, Optional<Fault> fatal)
+      implements MeshSerializable {}
+
+  private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
+  private final SpawnContext spawn;
+  private final RankScope.Site site;
+  private volatile TaskFunction<Object, ?> function; // from the first task on
+  private TaskBatch batch = new TaskBatch(List.of());
+  private Optional<Run> request = Optional.empty();
+  private Optional<Report> reply = Optional.empty(); // to that request
+
+  private TaskWorker(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      SpawnContext spawn,
+      Params params) {
+    this.context = context;
+    this.timers = timers;
+    this.spawn = spawn;
+    int index = IntStream.of(params.ranks()).boxed().toList().indexOf(spawn.rank());
+    this.site =
+        new RankScope.Site(
+            context.getSystem(), spawn, params.function(), index, params.ranks().length);
+  }
+
+  private static Behavior<Command> create(SpawnContext spawn, Params params) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new TaskWorker(context, timers, spawn, params).behavior()));
+  }
+
+  private Behavior<Command> behavior() {
+    return Behaviors.receive(Command.class)
+        .onMessage(Run.class, this::onRun)
+        .onMessage(Ended.class, ended -> replyIfEnded())
+        .onMessage(TimeSliceExpired.class, expired -> reply())
+        .onSignal(PostStop.class, signal -> onPostStop())
+        .build();
+  }
+
+  private Behavior<Command> onRun(Run run) {
+    boolean isRepeated = request.filter(last -> last.number() == run.number()).isPresent();
+    request = Optional.of(run);
+    if (isRepeated) {
+      reply.ifPresent(run.replyTo()::tell);
+      return Behaviors.same();
+    }
+    reply = Optional.empty();
+    return run.items().isEmpty() ? replyIfEnded() : start(run.items(), run.indices());
+  }
+
+  private Behavior<Command> start(List<byte[]> items, List<Long> indices) {
+    TaskBatch started = new TaskBatch(items);
+    ActorRef<Command> self = context.getSelf();
+    Runnable tasks =
+        () -> {
+          run(started);
+          self.tell(new Ended());
+        };
+    batch = started;
+    spawn
+        .runtime()
+        .runBlocking("its task", () -> started.current().map(i -> "item " + indices.get(i)), tasks);
+    if (items.size() > 1) {
+      timers.startSingleTimer(new TimeSliceExpired(), TIME_SLICE);
+    }
+    return Behaviors.same();
+  }
+
+  /** Runs on the thread of the batch. */
+  @SuppressWarnings("unchecked") // the function gets only the items of its map
+  private void run(TaskBatch tasks) {
+    try (RankScope scope = new RankScope(site)) {
+      if (function == null) {
+        function = (TaskFunction<Object, ?>) site.function();
+      }
+      tasks.run(item -> call(scope, item));
+    } catch (RuntimeException | Error e) {
+      tasks.fail(Fault.threw(spawn.proc(), e));
+    }
+  }
+
+  private Outcome call(RankScope scope, byte[] item) {
+    try {
+      Object result = function.apply(scope, site.codec().deserialize(item, Object.class));
+      requireNonNull(result, "the function has returned null; return an Optional");
+      return new JobMember.Returned(site.codec().serialize(result));
+    } catch (RankScope.InitializerException e) {
+      throw e;
+    } catch (Throwable e) {
+      return new JobMember.Failed(Fault.threw(spawn.proc(), e));
+    }
+  }
+
+  private Behavior<Command> replyIfEnded() {
+    return reply.isEmpty() && batch.hasEnded() ? reply() : Behaviors.same();
+  }
+
+  private Behavior<Command> reply() {
+    timers.cancelAll();
+    reply = Optional.of(batch.cut());
+    request.orElseThrow().replyTo().tell(reply.get());
+    return Behaviors.same();
+  }
+
+  /** The interrupt alone would not end the batch, because a task may clear it. */
+  private Behavior<Command> onPostStop() {
+    batch.cut();
+    return Behaviors.same();
+  }
+}

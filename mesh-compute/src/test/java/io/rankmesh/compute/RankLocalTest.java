@@ -1,0 +1,111 @@
+package io.rankmesh.compute;
+
+import static io.rankmesh.testing.Waiting.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rankmesh.World;
+import io.rankmesh.WorldSpec;
+import io.rankmesh.testing.Waiting;
+import io.rankmesh.testkit.MeshTest;
+import io.rankmesh.testkit.TestMesh;
+import java.io.IOException;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** The ranks run in this JVM, so they share the static fields with the test. */
+@MeshTest
+class RankLocalTest {
+  private static final Queue<String> EVENTS = new ConcurrentLinkedQueue<>();
+
+  private static final class Resource implements AutoCloseable {
+    private final int index;
+    private int uses;
+
+    Resource(TaskContext rank) {
+      index = rank.index();
+      EVENTS.add("open " + index);
+    }
+
+    @Override
+    public void close() {
+      EVENTS.add("close " + index);
+    }
+  }
+
+  /** Counts how often it is deserialized. */
+  private record Table(int rows) {
+    Table {
+      EVENTS.add("table");
+    }
+  }
+
+  @BeforeEach
+  void forget() {
+    EVENTS.clear();
+  }
+
+  @Test
+  @DisplayName("CO-30: each rank keeps its own value, until it is restarted or stopped")
+  void keepsAValueForEachRank(TestMesh mesh) {
+    World world = mesh.world(WorldSpec.named("state").withShape("slot=2").withRespawn());
+    Compute compute = Compute.on(world);
+    RankLocal<Resource> resource = RankLocal.of(Resource::new);
+    RankFunction<Integer> use = rank -> ++resource.get(rank).uses;
+
+    assertThat(get(compute.run(rank -> resource.get(rank).index)).values()).containsExactly(0, 1);
+    assertThat(get(compute.run(use)).values()).containsExactly(1, 1);
+    assertThat(compute.map(Stream.of(0), (rank, item) -> resource.get(rank).uses))
+        .containsExactly(1);
+
+    mesh.kill(world, 1);
+    Waiting.until("the close", () -> EVENTS.contains("close 1"));
+    assertThat(get(compute.run(use)).values()).containsExactly(2, 1);
+    get(Compute.on(world.at(0)).execute(resource::remove));
+    assertThat(EVENTS).contains("close 0");
+
+    get(world.stop());
+    Waiting.untilAsserted(
+        () ->
+            assertThat(EVENTS)
+                .containsExactlyInAnyOrder(
+                    "open 0", "open 1", "close 1", "open 1", "close 0", "close 1"));
+  }
+
+  @Test
+  void sendsWhatTheInitializerCapturesOnce(TestMesh mesh) {
+    Compute compute = Compute.on(mesh.world("slot=2"));
+    Table table = new Table(7);
+    RankLocal<Table> shared = RankLocal.of(rank -> table);
+    RankLocal<Integer> rows = RankLocal.of(rank -> shared.get(rank).rows());
+
+    for (int call = 0; call < 3; call++) {
+      assertThat(get(compute.run(rows::get)).values()).containsExactly(7, 7);
+    }
+    assertThat(EVENTS).hasSize(3);
+  }
+
+  @Test
+  @DisplayName("CO-30: an initializer that throws fails a job or a whole map, once")
+  void failsOnce(TestMesh mesh) {
+    Compute compute = Compute.on(mesh.world("slot=1"));
+    RankLocal<String> broken =
+        RankLocal.of(
+            rank -> {
+              EVENTS.add("try");
+              throw new IOException("no model");
+            });
+    String cause = "could not create its RankLocal: java.io.IOException: no model";
+
+    assertThat(Failures.failureOf(compute.run(broken::get))).hasMessageEndingWith(cause);
+    assertThatThrownBy(
+            () -> compute.tryMap(Stream.of(1, 2, 3), (rank, item) -> broken.get(rank)).toList())
+        .isInstanceOf(RankException.class)
+        .hasMessageEndingWith(cause);
+    assertThat(EVENTS).hasSize(2);
+  }
+}

@@ -1,0 +1,96 @@
+package io.rankmesh.compute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.testkit.MeshTest;
+import io.rankmesh.testkit.TestMesh;
+import java.io.File;
+import java.util.stream.Stream;
+import jdk.jshell.JShell;
+import jdk.jshell.Snippet;
+import jdk.jshell.SnippetEvent;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** The mesh starts outside the shell, so its ranks fetch the shell's classes, as JVM procs do. */
+@MeshTest
+public class ShellTest {
+  public static volatile Compute compute;
+
+  private JShell shell;
+
+  @BeforeEach
+  void startShell(TestMesh mesh) {
+    compute = Compute.on(mesh.world("slot=2"));
+    shell = JShell.builder().executionEngine("local").build();
+    Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        .forEach(shell::addToClasspath);
+    run("import io.rankmesh.compute.*;", "var compute = ShellTest.compute;");
+  }
+
+  @AfterEach
+  void closeShell() {
+    shell.close();
+  }
+
+  @Test
+  @DisplayName("CO-34: JShell's variables arrive with their current values")
+  void sendsClassesAndVariables() {
+    run(
+        "int k = 2;",
+        "record Point(int x) { int scaled() { return x * k; } }",
+        "var points = RankLocal.of(rank -> new Point(rank.index() + k));",
+        "int f(RankContext rank) { return points.get(rank).scaled(); }");
+    String call = "compute.run(rank -> f(rank)).join().values()";
+
+    assertThat(run(call)).isEqualTo("[4, 6]");
+    assertThat(run("k = 10;", call)).isEqualTo("[20, 30]");
+    assertThat(run("compute.run(points::get).join().get(0).x()")).isEqualTo("2");
+  }
+
+  @Test
+  @DisplayName("CO-34: a function that needs a variable that can't be sent is refused")
+  void refusesOtherVariables() {
+    run("Thread thread = new Thread();", "int n = 0;");
+
+    assertThat(run("compute.run(rank -> thread.getName())")).contains("JShell variable thread");
+    assertThat(run("compute.run(rank -> ++n)")).contains("JShell variable n");
+  }
+
+  @Test
+  @DisplayName("CO-34: ranks in one JVM have their own copies of the variables")
+  void givesEachRankItsOwnVariables() {
+    run("int[] own = {10};");
+
+    assertThat(
+            run(
+                "compute.run(rank -> { rank.barrier(); own[0] += rank.index(); rank.barrier(); return own[0]; }).join().values()"))
+        .isEqualTo("[10, 11]");
+  }
+
+  @Test
+  @DisplayName("CO-34: calls that overlap can't use different values of a variable")
+  void refusesOverlappingCallsWithOtherValues() {
+    run(
+        "int k = 1;",
+        "var endless = compute.run(rank -> { Thread.sleep(Long.MAX_VALUE); return k; });");
+    String call = "compute.run(rank -> k).join().get(0)";
+
+    assertThat(run(call)).isEqualTo("1");
+    assertThat(run("k = 2;", call)).contains("JShell variable k");
+    assertThat(run("endless.cancel(true);", call)).isEqualTo("2");
+  }
+
+  /** Returns the value or the error of the last snippet. */
+  private String run(String... snippets) {
+    String result = "";
+    for (String snippet : snippets) {
+      SnippetEvent event = shell.eval(snippet).get(0);
+      assertThat(event.status()).as(snippet).isEqualTo(Snippet.Status.VALID);
+      result = event.exception() == null ? event.value() : event.exception().getMessage();
+    }
+    return result;
+  }
+}

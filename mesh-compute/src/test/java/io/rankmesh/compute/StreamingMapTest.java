@@ -1,0 +1,204 @@
+package io.rankmesh.compute;
+
+import static io.rankmesh.testing.Waiting.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import io.rankmesh.World;
+import io.rankmesh.compute.Compute.TaskFunction;
+import io.rankmesh.testing.Documentation;
+import io.rankmesh.testing.Waiting;
+import io.rankmesh.testkit.MeshTest;
+import io.rankmesh.testkit.TestMesh;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@MeshTest
+class StreamingMapTest {
+  private static final Queue<Integer> CALLS = new ConcurrentLinkedQueue<>();
+  private static final CountDownLatch LAST_IS_TAKEN = new CountDownLatch(1);
+  private static volatile int failing = -1;
+  private static final TaskFunction<Integer, Integer> SQUARE =
+      (rank, item) -> {
+        CALLS.add(item);
+        if (item == failing) {
+          throw new IllegalStateException("told to");
+        }
+        return item * item;
+      };
+
+  private static World world;
+
+  @TempDir Path directory;
+
+  record Embedder(int dimensions) {
+    String embed(String line) {
+      return line + ":" + dimensions;
+    }
+  }
+
+  @BeforeAll
+  static void createWorld(TestMesh mesh) {
+    world = mesh.world("slot=2");
+  }
+
+  @BeforeEach
+  void forget() {
+    CALLS.clear();
+    failing = -1;
+  }
+
+  @Test
+  void runsTheExampleOfTheGuide() throws IOException {
+    Path input = Files.write(directory.resolve("input"), List.of("a", "b"));
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text);
+
+    RankLocal<Embedder> model = RankLocal.of(rank -> new Embedder(384));
+    try (Stream<String> lines = Files.lines(input)) {
+      Compute.on(world)
+          .withCheckpoints(directory)
+          .withProgressBar()
+          .map(lines, (rank, line) -> model.get(rank).embed(line))
+          .forEach(out::println);
+    }
+
+    assertThat(text.toString().lines()).containsExactly("a:384", "b:384");
+    Documentation.assertJavaIsPartOf(
+        "docs/how-to/map-tasks.md",
+        Path.of("src/test/java/io/rankmesh/compute/StreamingMapTest.java"));
+  }
+
+  @Test
+  @DisplayName("CO-21: an endless input is read only a little ahead of the results")
+  void readsLazily() {
+    AtomicInteger read = new AtomicInteger();
+    try (Stream<Integer> results =
+        Compute.on(world).map(Stream.generate(read::getAndIncrement), (rank, item) -> item)) {
+      assertThat(read).hasValue(0);
+      assertThat(
+              results.limit(60_000).peek(item -> assertThat(read.get() - item).isLessThan(30_000)))
+          .hasSize(60_000);
+    }
+  }
+
+  @Test
+  void yieldsResultsWhileTheInputWaits() {
+    CompletableFuture<Integer> first = new CompletableFuture<>();
+    Stream<Integer> items = Stream.of(3, 0).map(item -> item == 0 ? get(first) : item);
+
+    assertThat(Compute.on(world).map(items, SQUARE).peek(first::complete).toList())
+        .containsExactly(9, 81);
+  }
+
+  @Test
+  void yieldsUnorderedResultsPastASlowItem() {
+    Stream<Integer> results =
+        Compute.on(world)
+            .withUnorderedResults()
+            .map(
+                numbers(20_000),
+                (rank, item) -> {
+                  if (item == 0) {
+                    Waiting.await(LAST_IS_TAKEN);
+                  }
+                  return item;
+                });
+
+    List<Integer> all = new ArrayList<>();
+    results.forEach(
+        item -> {
+          all.add(item);
+          if (all.size() == 19_999) {
+            LAST_IS_TAKEN.countDown();
+          }
+        });
+    assertThat(all).endsWith(0).hasSize(20_000);
+  }
+
+  @Test
+  void failsAfterTheEarlierResults() {
+    List<Integer> results = new ArrayList<>();
+    Stream<Integer> broken = numbers(500).map(item -> 1 / (400 - item) * 0 + item);
+    assertThatThrownBy(() -> Compute.on(world).map(broken, SQUARE).forEach(results::add))
+        .isInstanceOf(ArithmeticException.class);
+    assertThat(results).hasSize(400);
+
+    results.clear();
+    failing = 300;
+    assertThatThrownBy(() -> Compute.on(world).map(numbers(500), SQUARE).forEach(results::add))
+        .isInstanceOf(RankException.class)
+        .hasMessageStartingWith("item 300: ");
+    assertThat(results).hasSize(300);
+  }
+
+  @Test
+  void isAFlowThatCanRunTwice() {
+    var squares = Source.range(1, 3).via(Compute.on(world).flow(SQUARE)).map(TaskResult::orThrow);
+
+    for (int run = 0; run < 2; run++) {
+      assertThat(get(squares.runWith(Sink.seq(), world.system()))).containsExactly(1, 4, 9);
+    }
+  }
+
+  @Test
+  @DisplayName("CO-22: a rerun computes only the items that have no stored result")
+  void resumes() throws IOException {
+    Compute compute = Compute.on(world).withCheckpoints(directory);
+    failing = 2;
+    assertThat(compute.tryMap(numbers(6), SQUARE).toList())
+        .filteredOn(TaskResult.Failure.class::isInstance)
+        .hasSize(1);
+    try (Stream<Path> files = Files.list(directory);
+        FileChannel file =
+            FileChannel.open(files.findAny().orElseThrow(), StandardOpenOption.WRITE)) {
+      file.truncate(file.size() - 1); // as if the driver had been killed while it wrote
+    }
+    forget();
+
+    assertThat(compute.map(numbers(7), SQUARE).toList()).containsExactly(0, 1, 4, 9, 16, 25, 36);
+    assertThat(compute.map(numbers(7), SQUARE).toList()).containsExactly(0, 1, 4, 9, 16, 25, 36);
+    assertThat(CALLS).containsExactlyInAnyOrder(2, 5, 6);
+  }
+
+  @Test
+  @DisplayName("CO-22: a rerun fails at the first item that has changed")
+  void refusesOtherItemsAndFunctions() {
+    Compute compute = Compute.on(world).withCheckpoints(directory);
+    compute.map(numbers(5), SQUARE).toList();
+    List<Integer> results = new ArrayList<>();
+
+    assertThatThrownBy(() -> compute.map(Stream.of(0, 1, 7, 3), SQUARE).forEach(results::add))
+        .isInstanceOf(CheckpointException.class)
+        .hasMessageStartingWith("item 2 ");
+    assertThat(results).containsExactly(0, 1);
+    assertThatIllegalStateException()
+        .isThrownBy(() -> compute.map(numbers(5), (rank, item) -> item));
+  }
+
+  private static Stream<Integer> numbers(int count) {
+    return IntStream.range(0, count).boxed();
+  }
+}

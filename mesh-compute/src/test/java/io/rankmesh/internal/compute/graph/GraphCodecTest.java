@@ -1,0 +1,167 @@
+package io.rankmesh.internal.compute.graph;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.testing.TestKits;
+import java.io.IOException;
+import java.io.Serializable;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class GraphCodecTest {
+  @AutoClose("shutdownTestKit")
+  private static final ActorTestKit KIT = TestKits.create(ConfigFactory.empty());
+
+  private final GraphCodec codec = GraphCodec.of(KIT.system());
+
+  @TempDir Path directory;
+
+  private record Pair(Object first, Object second) {}
+
+  @Test
+  void copiesOrdinaryValues() {
+    List<Object> values =
+        List.of(
+            "\ud800",
+            'c',
+            -0.0f,
+            7L,
+            true,
+            new double[] {Double.NaN},
+            new int[][] {{1}, {}},
+            Path.of("a", "b"),
+            Optional.of(new Pair(1, null)),
+            OptionalInt.empty(),
+            OptionalLong.of(1),
+            OptionalDouble.of(2),
+            new TreeMap<>(Map.of("a", new Pair(List.of(1), Set.of(2)))),
+            KIT.createTestProbe().ref());
+
+    assertThat(values).allSatisfy(value -> assertThat(copy(value)).isEqualTo(value));
+    assertThat(copy(new Random(1)).nextLong()).isEqualTo(new Random(1).nextLong());
+  }
+
+  @Test
+  @DisplayName("CO-31: references that were shared stay shared")
+  void keepsSharedReferences() {
+    Pair inner = new Pair(new float[1], null);
+
+    Pair copy = copy(new Pair(inner, List.of(inner, inner.first())));
+
+    assertThat((List<?>) copy.second())
+        .satisfiesExactly(
+            first -> assertThat(first).isSameAs(copy.first()),
+            second -> assertThat(second).isSameAs(((Pair) copy.first()).first()));
+  }
+
+  static class Base {
+    int steps;
+  }
+
+  private static final class Model extends Base implements Serializable {
+    private static final long serialVersionUID = 1L;
+  }
+
+  @Test
+  void refusesAnObjectThatWouldLoseTheStateOfItsSuperclass() {
+    Model model = new Model();
+    assertThat(copy(model).steps).isZero();
+    model.steps = 42;
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> copy(model))
+        .withMessageContaining("steps");
+  }
+
+  private record Edge(Vertex from) implements Serializable {}
+
+  private static final class Vertex implements Serializable {
+    private static final long serialVersionUID = 1L;
+    private Edge edge;
+  }
+
+  @Test
+  void refusesARecordThatIsReachableFromItself() {
+    Vertex vertex = new Vertex();
+    vertex.edge = new Edge(vertex);
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> copy(vertex.edge))
+        .withMessageContaining("Vertex.edge");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      record S(float[] w) { public S() { this(null); } } | record S(double[] w) {}  | double[] w
+      record S(int a) { public S() { this(1); } }        | record S(int b) {}       | int a
+      class S implements Serializable { float[] w; }     | class S implements Serializable { double[] w; } | float[] w
+      class S implements Serializable { int a; static final long serialVersionUID = 1; } | class S implements Serializable { int a, b; static final long serialVersionUID = 1; } | int b
+      class S implements Serializable { static final long serialVersionUID = 1; } | class S extends P { static final long serialVersionUID = 1; } class P implements Serializable { int p; } | int p
+      """)
+  @DisplayName("CO-32: a class whose fields have changed is refused, and the field is named")
+  void refusesChangedClasses(String before, String after, String field) throws Exception {
+    try (URLClassLoader writer = compile("before", before);
+        URLClassLoader reader = compile("after", after)) {
+      byte[] bytes = codec.serialize(writer.loadClass("S").getConstructor().newInstance());
+
+      assertThat(codec.withLoader(writer).deserialize(bytes, Object.class)).isNotNull();
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> codec.withLoader(reader).deserialize(bytes, Object.class))
+          .withMessageContaining(field);
+    }
+  }
+
+  @Test
+  @DisplayName("CO-33: a node that does not accept code can't read a graph")
+  void needsPermission() {
+    ActorTestKit refusing =
+        TestKits.create(ConfigFactory.parseString("mesh.host.accept-code = off"));
+    try {
+      assertThatIllegalStateException()
+          .isThrownBy(() -> GraphCodec.of(refusing.system()))
+          .withMessageContaining("mesh.host.accept-code");
+    } finally {
+      refusing.shutdownTestKit();
+    }
+  }
+
+  private URLClassLoader compile(String version, String source) throws IOException {
+    Path file = Files.createDirectory(directory.resolve(version)).resolve("S.java");
+    Files.writeString(file, "import java.io.Serializable; public " + source);
+    assertThat(
+            ToolProvider.getSystemJavaCompiler()
+                .run(null, null, null, "-proc:none", file.toString()))
+        .isZero();
+    return new URLClassLoader(new URL[] {file.getParent().toUri().toURL()});
+  }
+
+  @SuppressWarnings("unchecked")
+  private <T> T copy(T value) {
+    return (T) codec.deserialize(codec.serialize(value), Object.class);
+  }
+}

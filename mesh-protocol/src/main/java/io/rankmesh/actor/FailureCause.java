@@ -1,0 +1,230 @@
+package io.rankmesh.actor;
+
+import io.rankmesh.actor.Ports.Channel;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.MeshName;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.Incarnation;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Why a message was returned to its sender, a member did not reply to an ask, or a member has
+ * failed. {@code toString} returns readable text.
+ */
+public sealed interface FailureCause {
+  /**
+   * Returns true for a proc that was stopped for a restart, move or drain, which is not a crash.
+   */
+  default boolean isPlanned() {
+    return false;
+  }
+
+  /**
+   * The actor has terminated.
+   *
+   * @param how continues a sentence about the actor, such as {@code failed: ...}
+   */
+  record ActorTerminated(String how) implements FailureCause {
+    @Override
+    public String toString() {
+      return how;
+    }
+  }
+
+  /**
+   * The world was stopped or evicted.
+   *
+   * @param how continues a sentence about the world, such as {@code was stopped}
+   */
+  record WorldTerminated(String how) implements FailureCause {
+    @Override
+    public String toString() {
+      return "the world " + how;
+    }
+  }
+
+  /**
+   * The member did not reply before a timeout of the ask. It may still handle the request.
+   *
+   * @param how continues a sentence about the actor, and names the timeout
+   */
+  record NoReply(String how) implements FailureCause {
+    @Override
+    public String toString() {
+      return how;
+    }
+  }
+
+  /** The reply cannot be serialized or deserialized, is too large, or has the wrong type. */
+  record InvalidReply(String error) implements FailureCause {
+    @Override
+    public String toString() {
+      return "invalid reply: " + error;
+    }
+  }
+
+  /** The member has replied, but its reply could not be delivered to the caller. */
+  record ReplyLost(String why) implements FailureCause {
+    @Override
+    public String toString() {
+      return "its reply could not be delivered: " + why;
+    }
+  }
+
+  /**
+   * The destination does not exist. {@code name} is the outermost part that is missing: the world,
+   * the proc, the actor or the port.
+   */
+  record NoSuchName(MeshName name) implements FailureCause {
+    @Override
+    public String toString() {
+      return name + " does not exist";
+    }
+  }
+
+  /** The actor was stopped, because its owner had not renewed its lease of this length. */
+  record LeaseExpired(ActorId actor, Duration lease) implements FailureCause {
+    /** Returns text that continues a sentence about the actor. */
+    public String how() {
+      String length = lease.toSeconds() > 0 ? lease.toSeconds() + " s" : lease.toMillis() + " ms";
+      return "was stopped because its lease of "
+          + length
+          + " expired without a renewal by its owner";
+    }
+
+    @Override
+    public String toString() {
+      return actor + " " + how() + "; spawn it again";
+    }
+  }
+
+  /** The message was addressed to an earlier incarnation of the proc. */
+  record StaleIncarnation(Incarnation current) implements FailureCause {
+    @Override
+    public String toString() {
+      return "the proc was restarted";
+    }
+  }
+
+  /** The node of the destination is currently unreachable. */
+  record NodeUnreachable(String node) implements FailureCause {
+    @Override
+    public String toString() {
+      return "node " + node + " is unreachable";
+    }
+  }
+
+  /** The node of the destination was removed from the cluster and will not return. */
+  record NodeRemoved(String node) implements FailureCause {
+    @Override
+    public String toString() {
+      return "node " + node + " was removed from the cluster";
+    }
+  }
+
+  /**
+   * The proc has terminated, or was lost with its host.
+   *
+   * @param how one line that continues a sentence about the proc: {@code was killed by signal 9}
+   * @param isPlanned whether the proc was stopped for a restart, move or drain. The rank then
+   *     returns, and the message can be sent again when its actor has been restarted.
+   */
+  record ProcLost(ProcId proc, String how, boolean isPlanned) implements FailureCause {
+
+    /** Creates the reason for a proc that was not stopped as planned. */
+    public ProcLost(ProcId proc, String how) {
+      this(proc, how, false);
+    }
+
+    @Override
+    public String toString() {
+      return "proc " + proc + " " + how;
+    }
+  }
+
+  /** The sender's ActorSystem terminated before it had sent the message. */
+  record SenderTerminated() implements FailureCause {
+    @Override
+    public String toString() {
+      return "its sender terminated first; wait for the outcome with deliver";
+    }
+  }
+
+  /**
+   * The {@link Channel} of a member is closed, or will never be opened.
+   *
+   * @param how continues a sentence about the actor, such as {@code has failed: ...}
+   * @param isFailure false if the member has closed the channel or was stopped
+   */
+  record ChannelClosed(ActorId actor, String how, boolean isFailure) implements FailureCause {
+    @Override
+    public String toString() {
+      return actor + " " + how;
+    }
+  }
+
+  /** The transfer of the message made no progress for the delivery timeout. */
+  record TimedOut(Duration after) implements FailureCause {
+    @Override
+    public String toString() {
+      return "not accepted within " + after.toMillis() + " ms";
+    }
+  }
+
+  /**
+   * A bounded queue on the route to the destination, or in front of the destination, is full.
+   *
+   * @param what the limit that was reached, with its setting
+   */
+  record Overflow(String what) implements FailureCause {
+    @Override
+    public String toString() {
+      return what;
+    }
+  }
+
+  /** The receiving process has no room for the message. It needs twice the message's size. */
+  record TooLarge(long sizeBytes, long heapBytes) implements FailureCause {
+    @Override
+    public String toString() {
+      return "its %s bytes do not fit into the receiver's heap of %s bytes; raise the receiver's -Xmx"
+          .formatted(sizeBytes, heapBytes);
+    }
+  }
+
+  /** The receiver could not deserialize the message. */
+  record CannotDeserialize(String error) implements FailureCause {
+    @Override
+    public String toString() {
+      return "the receiver could not read it: " + error;
+    }
+  }
+
+  /**
+   * The link failed while the message was in flight. The message may have been delivered before
+   * that, but is never delivered afterwards.
+   *
+   * @param loss why the link failed, if the proc of the destination is known to be lost
+   */
+  record Unknown(Optional<ProcLost> loss) implements FailureCause {
+    /** Creates the reason for a link that has failed without a known loss. */
+    public Unknown() {
+      this(Optional.empty());
+    }
+
+    /** Returns the reason for a message that may have been delivered before this happened. */
+    public static Unknown after(FailureCause why) {
+      if (why instanceof Unknown unknown) {
+        return unknown;
+      }
+      return new Unknown(why instanceof ProcLost loss ? Optional.of(loss) : Optional.empty());
+    }
+
+    @Override
+    public String toString() {
+      return loss.map(lost -> lost + " while the message").orElse("the link failed while it")
+          + " was in flight; it may have been delivered";
+    }
+  }
+}

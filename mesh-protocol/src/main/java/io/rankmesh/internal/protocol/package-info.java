@@ -1,0 +1,5 @@
+/**
+ * Messages and records that no public message refers to: the stored state of worlds, its
+ * replication, the shipping of code, and the transport of large replies.
+ */
+package io.rankmesh.internal.protocol;

@@ -1,0 +1,7 @@
+/**
+ * Reads the mesh's sections of the configuration into typed settings. Errors contain the path of
+ * the setting.
+ *
+ * <p>Each module has its own settings records and shares this reader.
+ */
+package io.rankmesh.internal.settings;

@@ -1,0 +1,136 @@
+package io.rankmesh.internal.wire;
+
+import akka.serialization.Serializer;
+import akka.serialization.jackson.JacksonMigration;
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.protocol.ProtocolMessage;
+import io.rankmesh.protocol.routing.Payload;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides which serializer writes a class, and which classes a peer may name: those that are bound
+ * to a serializer, and the standard types. These are strings, boxed primitives, primitive arrays
+ * and the enums of the mesh.
+ *
+ * <p>A named class is loaded without being initialized, so a refused one runs no code.
+ */
+final class AllowedTypes {
+  private static final Map<String, Class<?>> STANDARD =
+      Stream.<Class<?>>concat(
+              Stream.of(
+                  String.class,
+                  Boolean.class,
+                  Byte.class,
+                  Character.class,
+                  Short.class,
+                  Integer.class,
+                  Long.class,
+                  Float.class,
+                  Double.class),
+              Arrays.stream(PackedArray.values()).map(PackedArray::type))
+          .collect(Collectors.toUnmodifiableMap(Class::getTypeName, type -> type));
+
+  private static final ClassValue<Boolean> IS_PROTOCOL =
+      new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+          return ProtocolMessage.class.isAssignableFrom(type)
+              || MeshSerializable.class.isAssignableFrom(type)
+                  && SealedTypeIntrospector.isOfTheMesh(type);
+        }
+      };
+
+  private final AkkaSerializers registry;
+  private final ClassLoader loader;
+  private final Map<Class<?>, Optional<Serializer>> serializers = new ConcurrentHashMap<>();
+
+  AllowedTypes(AkkaSerializers registry, ClassLoader loader) {
+    this.registry = registry;
+    this.loader = loader;
+  }
+
+  /** Returns whether the class is one of the mesh's own messages. */
+  static boolean isProtocol(Class<?> type) {
+    return IS_PROTOCOL.get(type);
+  }
+
+  /** Returns the serializer for a class, unless that is the mesh's or there is none. */
+  Optional<Serializer> foreignSerializer(Class<?> type) {
+    return serializer(type).filter(serializer -> !(serializer instanceof MeshSerializer));
+  }
+
+  /** Returns whether the class is bound to the mesh's serializer. */
+  boolean isBound(Class<?> type) {
+    return serializer(type).filter(MeshSerializer.class::isInstance).isPresent();
+  }
+
+  /** Returns whether the mesh's serializer writes and reads this class. */
+  boolean isAllowed(Class<?> type) {
+    return isBound(type) || isStandard(type);
+  }
+
+  /** Ignores bindings of standard types: Akka's own don't copy a byte[], and lack a Double. */
+  private Optional<Serializer> serializer(Class<?> type) {
+    return serializers.computeIfAbsent(
+        type, key -> isStandard(key) ? Optional.empty() : registry.boundTo(key));
+  }
+
+  private static boolean isStandard(Class<?> type) {
+    return STANDARD.containsKey(type.getTypeName())
+        || type.isEnum()
+            && SealedTypeIntrospector.isOfTheMesh(type)
+            && !MeshSerializable.class.isAssignableFrom(type);
+  }
+
+  /** Returns the error for a class without a serializer, with a remedy that suits the class. */
+  static IllegalArgumentException refusal(Class<?> type) {
+    String name = type.getTypeName();
+    String marker = MeshSerializable.class.getName();
+    String remedy;
+    if (Throwable.class.isAssignableFrom(type)) {
+      remedy = "send its text";
+    } else if (type.isArray()
+        || name.matches("(javax?|scala|kotlin|io\\.rankmesh\\.topology)\\..*")) {
+      remedy = "send it in a field of a record that implements " + marker;
+    } else {
+      remedy = "implement " + marker + ", or add it to akka.actor.serialization-bindings";
+    }
+    return new IllegalArgumentException(name + " has no serializer; " + remedy);
+  }
+
+  /**
+   * Loads a class without initializing it.
+   *
+   * @throws IllegalArgumentException if there is no such class
+   */
+  Class<?> load(String name) {
+    try {
+      return STANDARD.containsKey(name) ? STANDARD.get(name) : Class.forName(name, false, loader);
+    } catch (ClassNotFoundException e) {
+      throw new IllegalArgumentException(name + " is not on the class path of this node");
+    }
+  }
+
+  /**
+   * Throws IllegalArgumentException if the manifest names a Scala object that has no serializer.
+   * Akka's Jackson serializers would initialize the object before they refuse it.
+   */
+  void checkForeign(Payload payload) {
+    if (registry.find(payload.serializerId()).filter(AllowedTypes::isAkkasJackson).isPresent()) {
+      int version = payload.manifest().lastIndexOf('#');
+      String name = version < 0 ? payload.manifest() : payload.manifest().substring(0, version);
+      if (name.endsWith("$") && serializer(load(name)).isEmpty()) {
+        throw refusal(load(name));
+      }
+    }
+  }
+
+  private static boolean isAkkasJackson(Serializer serializer) {
+    return serializer.getClass().getPackageName().equals(JacksonMigration.class.getPackageName());
+  }
+}

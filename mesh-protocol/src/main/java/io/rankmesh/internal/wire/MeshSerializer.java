@@ -1,0 +1,162 @@
+package io.rankmesh.internal.wire;
+
+import akka.actor.ExtendedActorSystem;
+import akka.actor.typed.ActorSystem;
+import akka.serialization.SerializationExtension;
+import akka.serialization.SerializerWithStringManifest;
+import akka.serialization.jackson.JacksonObjectMapperProvider;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import io.rankmesh.internal.settings.Settings;
+import io.rankmesh.protocol.routing.Payload;
+import java.io.IOException;
+import java.io.NotSerializableException;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The serializer {@code mesh-cbor}. It writes the mesh's own messages with a fixed set of Jackson
+ * modules, and user values with the application's modules and the {@link ValueModule}. The manifest
+ * is the name of the type.
+ *
+ * <p>Akka calls it for the classes that are bound to it, and gets one array. The {@link
+ * PayloadCodec} also calls it for standard types, and gets attachments.
+ */
+public final class MeshSerializer extends SerializerWithStringManifest {
+
+  /** Part of the wire format. */
+  static final int ID = 7370617;
+
+  /** The longest array that all JVMs can allocate is a little below 2 GiB. */
+  private static final long LARGEST_LIMIT = 2047L << 20;
+
+  /** mesh.max-message-size limits values. Jackson's limits would only fail at the receiver. */
+  private static final StreamReadConstraints ANY_LENGTH =
+      StreamReadConstraints.builder()
+          .maxStringLength(Integer.MAX_VALUE)
+          .maxNameLength(Integer.MAX_VALUE)
+          .maxNumberLength(Integer.MAX_VALUE)
+          .build();
+
+  private final long maxMessageSize;
+  private final AkkaSerializers registry;
+  private final AllowedTypes types;
+
+  private final ObjectMapper protocol;
+  private final ObjectMapper values;
+  private final Map<String, ObjectReader> readers = new ConcurrentHashMap<>();
+
+  public MeshSerializer(ExtendedActorSystem system) {
+    // Not in a static initializer: after an Error, Akka leaves the half-started system running.
+    MeshJacksonModule.checkJacksonVersion();
+    this.maxMessageSize =
+        Settings.at(system.settings().config(), "mesh")
+            .bytes("max-message-size", 1024, LARGEST_LIMIT);
+    this.registry = new AkkaSerializers(system);
+    this.types = new AllowedTypes(registry, system.dynamicAccess().classLoader());
+    JacksonObjectMapperProvider provider = JacksonObjectMapperProvider.get(system);
+    this.protocol = mapper(provider, "mesh-cbor");
+    this.values =
+        mapper(provider, "mesh-values")
+            .registerModules(new MeshJacksonModule(), new ValueModule(types));
+  }
+
+  private static ObjectMapper mapper(JacksonObjectMapperProvider provider, String binding) {
+    ObjectMapper mapper = provider.getOrCreate(binding, Optional.of(new CBORFactory()));
+    // The provider may replace the limits of the factory that it is given.
+    mapper.getFactory().setStreamReadConstraints(ANY_LENGTH);
+    return mapper;
+  }
+
+  static MeshSerializer of(ActorSystem<?> system) {
+    return (MeshSerializer) SerializationExtension.get(system).serializerByIdentity().apply(ID);
+  }
+
+  long maxMessageSize() {
+    return maxMessageSize;
+  }
+
+  AllowedTypes types() {
+    return types;
+  }
+
+  AkkaSerializers registry() {
+    return registry;
+  }
+
+  @Override
+  public int identifier() {
+    return ID;
+  }
+
+  @Override
+  public String manifest(Object value) {
+    return typeOf(value).getTypeName();
+  }
+
+  private static Class<?> typeOf(Object value) {
+    return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+  }
+
+  @Override
+  public byte[] toBinary(Object value) {
+    PayloadOutput out = PayloadOutput.inline();
+    try {
+      write(value, out);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return out.bytes();
+  }
+
+  @Override
+  public Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
+    try {
+      Class<?> type = reader(manifest).getValueType().getRawClass();
+      if (!types.isBound(type)) {
+        throw AllowedTypes.refusal(type);
+      }
+      return read(new Payload(ID, manifest, bytes));
+    } catch (IOException | IllegalArgumentException | LinkageError e) {
+      NotSerializableException refusal =
+          new NotSerializableException("cannot read a " + manifest + ": " + e.getMessage());
+      refusal.initCause(e);
+      throw refusal;
+    }
+  }
+
+  /** Writes a value, and returns its manifest. */
+  String write(Object value, PayloadOutput out) throws IOException {
+    ObjectMapper mapper = mapperFor(typeOf(value));
+    return registry.withTransportInformation(
+        () -> {
+          mapper.writeValue(out, value);
+          return manifest(value);
+        });
+  }
+
+  Object read(Payload payload) throws IOException {
+    ObjectReader reader = reader(payload.manifest());
+    return registry.withTransportInformation(() -> Attachments.read(payload, reader));
+  }
+
+  private ObjectReader reader(String manifest) {
+    return readers.computeIfAbsent(
+        manifest,
+        name -> {
+          Class<?> type = types.load(name);
+          return mapperFor(type).readerFor(type);
+        });
+  }
+
+  private ObjectMapper mapperFor(Class<?> type) {
+    if (!types.isAllowed(type)) {
+      throw AllowedTypes.refusal(type);
+    }
+    return AllowedTypes.isProtocol(type) ? protocol : values;
+  }
+}

@@ -1,0 +1,131 @@
+package io.rankmesh.internal.wire;
+
+import static java.util.Objects.requireNonNull;
+
+import akka.actor.typed.ActorSystem;
+import akka.serialization.Serializer;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import io.rankmesh.protocol.routing.Payload;
+import java.io.IOException;
+import java.lang.invoke.MethodType;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Converts values to {@link Payload} and back, on the caller's thread. Thread-safe, and cheap to
+ * create.
+ *
+ * <p>A value is written by the serializer that the application has bound for its class, and a
+ * standard type by the {@link MeshSerializer}. A payload shares no memory with the value, except
+ * for nested payloads, which are immutable. It can be decoded any number of times.
+ */
+public final class PayloadCodec {
+  private final MeshSerializer mesh;
+
+  public PayloadCodec(ActorSystem<?> system) {
+    this.mesh = MeshSerializer.of(system);
+  }
+
+  /**
+   * Serializes a value. The mesh's own messages have no size limit, because each user value in them
+   * was checked when it was encoded.
+   *
+   * @throws IllegalArgumentException if the value can't be serialized, exceeds {@code
+   *     mesh.max-message-size}, or can't be copied for lack of heap; names the type and the cause
+   */
+  public Payload encode(Object value) {
+    Class<?> type = requireNonNull(value, "value").getClass();
+    long limit = AllowedTypes.isProtocol(type) ? Long.MAX_VALUE : mesh.maxMessageSize();
+    PayloadOutput out = PayloadOutput.withAttachments(limit);
+    Optional<Payload> payload;
+    try {
+      payload = write(value, out);
+    } catch (Exception | LinkageError | OutOfMemoryError | StackOverflowError e) {
+      throw new IllegalArgumentException(
+          "cannot serialize " + type.getTypeName() + ": " + rootCause(e), e);
+    }
+    requireSize(type.getTypeName(), payload.map(Payload::size).orElse(out.size()), limit);
+    return payload.orElseThrow();
+  }
+
+  /** Returns empty if the output has exceeded its limit. */
+  private Optional<Payload> write(Object value, PayloadOutput out) throws IOException {
+    Optional<Serializer> foreign = mesh.types().foreignSerializer(value.getClass());
+    return foreign.isPresent()
+        ? Optional.of(mesh.registry().write(foreign.get(), value))
+        : out.payload(mesh.write(value, out));
+  }
+
+  private static void requireSize(String type, long size, long limit) {
+    if (size > limit) {
+      throw new IllegalArgumentException(
+          "cannot send a %s of %s bytes: mesh.max-message-size is %s bytes; send it in parts"
+              .formatted(type, size, limit));
+    }
+  }
+
+  /**
+   * Deserializes a value of the given type. A primitive type stands for its wrapper.
+   *
+   * @throws IllegalArgumentException if the bytes cannot be read, contain another type, or do not
+   *     fit into the heap
+   */
+  @SuppressWarnings("unchecked") // long.class is a Class<Long>
+  public <T> T decode(Payload payload, Class<T> type) {
+    Class<?> expected = type.isPrimitive() ? MethodType.methodType(type).wrap().returnType() : type;
+    Object value;
+    try {
+      value = read(payload);
+    } catch (Exception | LinkageError | OutOfMemoryError | StackOverflowError e) {
+      String name = expected == Object.class ? payload.toString() : expected.getTypeName();
+      throw new IllegalArgumentException(
+          "cannot read a " + name + ": " + field(e) + rootCause(e), e);
+    }
+    if (!expected.isInstance(value)) {
+      throw new IllegalArgumentException(
+          "expected a "
+              + expected.getTypeName()
+              + ", got "
+              + (value == null ? "nothing" : "a " + value.getClass().getTypeName()));
+    }
+    return (T) value;
+  }
+
+  private Object read(Payload payload) throws IOException {
+    if (payload.serializerId() != MeshSerializer.ID) {
+      mesh.types().checkForeign(payload);
+      return mesh.registry().read(payload);
+    }
+    return mesh.read(payload);
+  }
+
+  /** Names the field that does not fit the receiver's class, if that is the cause. */
+  private static String field(Throwable e) {
+    return e instanceof MismatchedInputException mismatch && !mismatch.getPath().isEmpty()
+        ? mismatch.getPath().stream()
+            .map(step -> step.getFieldName() == null ? "" + step.getIndex() : step.getFieldName())
+            .collect(Collectors.joining(".", "field ", ": "))
+        : "";
+  }
+
+  private static String rootCause(Throwable e) {
+    Throwable cause = e;
+    while (cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    if (cause instanceof OutOfMemoryError) {
+      return "out of memory (%s) with a heap of %s MiB; raise -Xmx"
+          .formatted(cause.getMessage(), Runtime.getRuntime().maxMemory() >> 20);
+    }
+    if (cause instanceof StackOverflowError) {
+      return "it is nested too deeply, or contains itself";
+    }
+    // Jackson's full message adds a position in the bytes, which does not help users.
+    String message =
+        cause instanceof JsonProcessingException json
+            ? json.getOriginalMessage()
+            : cause.getMessage();
+    return message == null || cause instanceof LinkageError ? cause.toString() : message;
+  }
+}

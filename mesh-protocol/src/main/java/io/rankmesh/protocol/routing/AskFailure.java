@@ -1,0 +1,41 @@
+package io.rankmesh.protocol.routing;
+
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.protocol.ProtocolMessage;
+
+/**
+ * Tells the caller of an ask that a receiver will not reply. The receiver's node sends it, possibly
+ * twice. The first result for a rank counts.
+ *
+ * @param rank the rank in the world
+ * @param isReturned whether the request was returned to the caller
+ */
+public record AskFailure(int rank, FailureCause cause, boolean isReturned)
+    implements ProtocolMessage {
+  /** The message of an exception can have any length. */
+  private static final int LONGEST_ERROR = 1000;
+
+  /** Returns the failure for a request whose handling has begun. */
+  public static AskFailure of(int rank, FailureCause cause) {
+    return new AskFailure(rank, cause, false);
+  }
+
+  /** Returns the failure for a reply that cannot be serialized or deserialized. */
+  public static AskFailure invalid(int rank, Throwable why) {
+    boolean isExplained = why instanceof IllegalArgumentException && why.getMessage() != null;
+    String error = isExplained ? why.getMessage() : why.toString();
+    return of(
+        rank,
+        new FailureCause.InvalidReply(error.substring(0, Math.min(error.length(), LONGEST_ERROR))));
+  }
+
+  /** Returns the failure for a request that was returned. */
+  public static AskFailure undeliverable(int rank, FailureCause why) {
+    return new AskFailure(rank, why, true);
+  }
+
+  /** Returns the text that follows the name of the receiver. */
+  public String message() {
+    return (isReturned ? "the request could not be delivered: " : "") + cause;
+  }
+}

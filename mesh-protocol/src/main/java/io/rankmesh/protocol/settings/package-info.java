@@ -1,7 +1,0 @@
-/**
- * Reads the mesh's sections of the configuration into typed settings. Errors contain the path of
- * the setting.
- *
- * <p>Each module has its own settings records and shares this reader.
- */
-package io.rankmesh.protocol.settings;

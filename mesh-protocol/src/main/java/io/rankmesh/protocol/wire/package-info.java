@@ -1,8 +1,0 @@
-/**
- * Serialization: the mesh's own Jackson CBOR serializer, the format of user values, and the payload
- * codec.
- *
- * <p>The serializer is named {@code mesh-cbor} and configured in this module's reference.conf. It
- * does not affect other serializers of the application.
- */
-package io.rankmesh.protocol.wire;

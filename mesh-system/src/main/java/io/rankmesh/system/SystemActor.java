@@ -1,0 +1,376 @@
+package io.rankmesh.system;
+
+import static io.rankmesh.internal.controlplane.Command.NO_REPLY;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.ReceiveBuilder;
+import akka.actor.typed.javadsl.StashBuffer;
+import io.rankmesh.internal.controlplane.Command;
+import io.rankmesh.internal.controlplane.Command.CreatorProbed;
+import io.rankmesh.internal.controlplane.Command.DeadlineExpired;
+import io.rankmesh.internal.controlplane.Command.EventReturned;
+import io.rankmesh.internal.controlplane.Command.Greet;
+import io.rankmesh.internal.controlplane.Command.HostAnnounced;
+import io.rankmesh.internal.controlplane.Command.HostReplied;
+import io.rankmesh.internal.controlplane.Command.HostTimedOut;
+import io.rankmesh.internal.controlplane.Command.Load;
+import io.rankmesh.internal.controlplane.Command.LoadFailed;
+import io.rankmesh.internal.controlplane.Command.Loaded;
+import io.rankmesh.internal.controlplane.Command.MembershipChanged;
+import io.rankmesh.internal.controlplane.Command.ProcStopped;
+import io.rankmesh.internal.controlplane.Command.Received;
+import io.rankmesh.internal.controlplane.Command.RestoreTimeout;
+import io.rankmesh.internal.controlplane.Command.Stored;
+import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
+import io.rankmesh.internal.controlplane.Command.Unusable;
+import io.rankmesh.internal.controlplane.Command.WriteOverdue;
+import io.rankmesh.internal.controlplane.ControlPlaneSetup;
+import io.rankmesh.internal.controlplane.EffectRunner;
+import io.rankmesh.internal.controlplane.Failover;
+import io.rankmesh.internal.controlplane.MembershipEvent;
+import io.rankmesh.internal.controlplane.Reports;
+import io.rankmesh.internal.controlplane.Requests;
+import io.rankmesh.internal.controlplane.Subscriptions;
+import io.rankmesh.internal.controlplane.WorldStore;
+import io.rankmesh.internal.controlplane.core.DurableCommits;
+import io.rankmesh.internal.controlplane.core.Worlds;
+import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.internal.time.Timers;
+import io.rankmesh.protocol.system.SystemMessage;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The actor of the control plane, {@code system[0].root}, and the port of hyperactor's {@code
+ * system_actor.rs}. It runs {@link Worlds} for one epoch.
+ *
+ * <ol>
+ *   <li><b>Loading.</b> It begins the epoch and loads the stored state. All messages wait.
+ *   <li><b>Restoring.</b> {@link Requests} wait until hosts and procs have sent their {@link
+ *       Reports}.
+ *   <li><b>Running.</b> After each input, {@link DurableCommits} stores the changes, then runs the
+ *       effects with {@link EffectRunner} and sends the reply.
+ * </ol>
+ *
+ * <p>The epoch ends when the mesh has stopped, when a write fails because a newer one has begun, or
+ * with an exception, after which {@link Failover} begins the next one.
+ *
+ * <table>
+ *   <caption>The messages of the original</caption>
+ *   <tr><th>original<th>message<th>handler
+ *   <tr><td>{@code SystemMessage::Join} of a proc
+ *       <td>{@link SystemMessage.Join}<td>{@link Reports#onJoin}
+ *   <tr><td>{@code SystemMessage::Join} of a host
+ *       <td>{@link HostAnnounced}, after it has joined the cluster<td>{@link Reports#onHost}
+ *   <tr><td>{@code SystemMessage::UpsertWorld}
+ *       <td>{@link SystemMessage.UpsertWorld}<td>{@link Requests#onUpsertWorld}
+ *   <tr><td>{@code SystemMessage::Snapshot}
+ *       <td>{@link SystemMessage.Snapshot}<td>{@link Requests#onSnapshot}
+ *   <tr><td>{@code SystemMessage::Stop}
+ *       <td>{@link SystemMessage.Stop}<td>{@link Requests#onStop}
+ *   <tr><td>{@code ProcSupervisionMessage::Update}
+ *       <td>{@link SystemMessage.ReportSupervision}<td>{@link Reports#onReportSupervision}
+ *   <tr><td>{@code WorldSupervisionMessage::State}
+ *       <td>{@link SystemMessage.QuerySupervision}<td>{@link Requests#onQuerySupervision}
+ *   <tr><td>{@code MaintainWorldHealth}, expired heartbeats
+ *       <td>{@link MembershipChanged}<td>{@link Reports#onMember}
+ *   <tr><td>{@code MaintainWorldHealth}, eviction
+ *       <td>{@link DeadlineExpired}<td>{@link #onDeadlineExpired}
+ *   <tr><td>{@code ProcStopResult}
+ *       <td>{@link ProcStopped}, or a report of the host<td>{@link #onProcStopped}
+ *   <tr><td>{@code SystemStopMessage}
+ *       <td>{@link DeadlineExpired}<td>{@link #onDeadlineExpired}
+ *   <tr><td>{@code handle_undeliverable_message}
+ *       <td>{@link SystemMessage.ReportUnreachable}<td>{@link Reports#onReportUnreachable}
+ * </table>
+ *
+ * <p>{@link Requests#onAdded} and {@link Reports#onAdded} list the messages that the port adds.
+ */
+public final class SystemActor {
+  private static final Logger LOG = LoggerFactory.getLogger(SystemActor.class);
+
+  private final ActorContext<Command> context;
+  private final Timers<Command> timers;
+  private final StashBuffer<Command> waiting;
+  private final ControlPlaneSetup setup;
+  private final ActorRef<Failover.Poisoned> failover;
+  private final WorldStore.StoredState previous;
+  private final Worlds worlds;
+  private final Subscriptions subscriptions;
+  private final EffectRunner effects;
+  private final DurableCommits commits;
+  private final Reports reports;
+  private final Requests requests;
+  private boolean isRestoring;
+
+  private SystemActor(
+      ActorContext<Command> context,
+      Timers<Command> timers,
+      StashBuffer<Command> waiting,
+      ControlPlaneSetup setup,
+      ActorRef<Failover.Poisoned> failover,
+      WorldStore.StoredState previous) {
+    this.context = context;
+    this.timers = timers;
+    this.waiting = waiting;
+    this.setup = setup;
+    this.failover = failover;
+    this.previous = previous;
+    this.worlds = new Worlds(previous.epoch(), setup.settings().limits());
+    this.subscriptions = new Subscriptions(context.getSelf(), timers, setup);
+    this.effects = new EffectRunner(context, timers, setup, previous.epoch(), subscriptions);
+    this.commits = new DurableCommits(worlds, this::store, effects::run);
+    this.reports = new Reports(context, timers, setup, previous, worlds, effects);
+    this.requests = new Requests(setup, previous, worlds, commits, effects, subscriptions);
+  }
+
+  /** Creates the behaviour of the control plane. */
+  public static Behavior<SystemMessage> create(ControlPlaneSetup setup) {
+    return Failover.create(setup, failover -> epoch(setup, failover));
+  }
+
+  private static Behavior<Command> epoch(
+      ControlPlaneSetup setup, ActorRef<Failover.Poisoned> failover) {
+    return Behaviors.setup(
+        context ->
+            Timers.withTimers(
+                timers ->
+                    Behaviors.withStash(
+                        setup.settings().waitingRequests(),
+                        waiting -> loading(context, timers, waiting, setup, failover))));
+  }
+
+  private static Behavior<Command> loading(
+      ActorContext<Command> context,
+      Timers<Command> timers,
+      StashBuffer<Command> waiting,
+      ControlPlaneSetup setup,
+      ActorRef<Failover.Poisoned> failover) {
+    timers.startSingleTimer(new WriteOverdue(), setup.settings().slowWriteThreshold());
+    load(context, setup);
+    return ReceiveBuilder.<Command>create()
+        .onMessage(
+            Unusable.class,
+            unusable -> {
+              setup.onFailure().accept(unusable.reason());
+              return Behaviors.ignore();
+            })
+        .onMessage(
+            Loaded.class,
+            loaded ->
+                waiting.unstashAll(
+                    new SystemActor(context, timers, waiting, setup, failover, loaded.state())
+                        .start()))
+        .onMessage(
+            Received.class,
+            received -> {
+              if (received.message() instanceof SystemMessage.Call call
+                  && !timers.isTimerActive(new WriteOverdue())) {
+                Requests.defer(call);
+              }
+              return stash(waiting, received);
+            })
+        .onMessage(
+            LoadFailed.class,
+            failed -> {
+              timers.startSingleTimer(new Load(), setup.settings().limits().retry());
+              return Behaviors.same();
+            })
+        .onMessage(Load.class, again -> load(context, setup))
+        .onMessage(WriteOverdue.class, overdue -> Behaviors.same())
+        .build();
+  }
+
+  private static Behavior<Command> load(ActorContext<Command> context, ControlPlaneSetup setup) {
+    context.pipeToSelf(
+        setup.store().takeOver(),
+        (state, error) -> {
+          if (error == null) {
+            return new Loaded(state);
+          }
+          return cause(error) instanceof WorldStore.OtherSystem other
+              ? new Unusable(other)
+              : new LoadFailed();
+        });
+    return Behaviors.same();
+  }
+
+  /** A message that finds no room is lost, as in any failover. */
+  private static Behavior<Command> stash(StashBuffer<Command> waiting, Received received) {
+    if (!waiting.isFull() && waiting.stash(received).isFull()) {
+      LOG.warn(
+          "system: {} messages wait for the takeover, and further ones are dropped; raise"
+              + " mesh.system.advanced.max-waiting-requests",
+          waiting.size());
+    }
+    return Behaviors.same();
+  }
+
+  private static Throwable cause(Throwable error) {
+    return error instanceof CompletionException && error.getCause() != null
+        ? error.getCause()
+        : error;
+  }
+
+  private Behavior<Command> start() {
+    context.getLog().info("system: the control plane has started, epoch {}", previous.epoch());
+    timers.cancel(new WriteOverdue());
+    worlds.restore(previous.worlds(), setup.now());
+    isRestoring = !worlds.isRestored();
+    timers.startSingleTimer(new RestoreTimeout(), setup.settings().restoreTime());
+    setup
+        .membership()
+        .subscribe(
+            context.messageAdapter(MembershipEvent.class, MembershipChanged::new),
+            worlds.hosts().nodes());
+    commit(NO_REPLY);
+    return running();
+  }
+
+  private Behavior<Command> running() {
+    return ReceiveBuilder.<Command>create()
+        .onMessage(Received.class, this::onReceived)
+        .onMessage(ProcStopped.class, this::onProcStopped)
+        .onMessage(HostReplied.class, m -> handle(() -> reports.onHostReplied(m)))
+        .onMessage(HostTimedOut.class, m -> handle(() -> reports.onHostTimedOut(m)))
+        .onMessage(DeadlineExpired.class, this::onDeadlineExpired)
+        .onMessage(MembershipChanged.class, m -> handle(() -> reports.onMember(m.event())))
+        .onMessage(Greet.class, m -> handle(() -> reports.onGreet(m)))
+        .onMessage(HostAnnounced.class, m -> handle(() -> reports.onHost(m.announcement())))
+        .onMessage(SubscriptionExpired.class, m -> handle(() -> requests.onSubscriptionExpired(m)))
+        .onMessage(CreatorProbed.class, m -> handle(() -> requests.onCreatorProbed(m)))
+        .onMessage(EventReturned.class, m -> handle(() -> subscriptions.onReturned(m)))
+        .onMessage(RestoreTimeout.class, m -> handle(this::onRestoreTimeout))
+        .onMessage(Stored.class, this::onStored)
+        .onMessage(WriteOverdue.class, m -> handle(commits::overdue))
+        .build();
+  }
+
+  private Behavior<Command> onReceived(Received received) {
+    try {
+      if (!(received.message() instanceof SystemMessage.Request request)) {
+        return commit(dispatch(received.message()));
+      }
+      if (isRestoring) {
+        return stash(waiting, received);
+      }
+      if (commits.isOverdue() && requests.showsOnlyStored(request)) {
+        commits.bypass(dispatch(request), setup.now());
+        return Behaviors.same();
+      }
+      return commits.isOverdue() && requests.putOff(request)
+          ? Behaviors.same()
+          : commitRequest(dispatch(request));
+    } catch (RuntimeException e) {
+      failover.tell(new Failover.Poisoned(received.message(), e));
+      throw e;
+    }
+  }
+
+  /**
+   * Calls the handler of a message. Returns the reply, which is sent once all that it shows is
+   * stored.
+   */
+  private Runnable dispatch(SystemMessage message) {
+    if (message instanceof SystemMessage.Join join) {
+      return reports.onJoin(join);
+    } else if (message instanceof SystemMessage.UpsertWorld upsert) {
+      return requests.onUpsertWorld(upsert);
+    } else if (message instanceof SystemMessage.Snapshot snapshot) {
+      return requests.onSnapshot(snapshot);
+    } else if (message instanceof SystemMessage.Stop stop) {
+      return requests.onStop(stop);
+    } else if (message instanceof SystemMessage.ReportSupervision report) {
+      return reports.onReportSupervision(report);
+    } else if (message instanceof SystemMessage.QuerySupervision query) {
+      return requests.onQuerySupervision(query);
+    } else if (message instanceof SystemMessage.ReportUnreachable report) {
+      return reports.onReportUnreachable(report);
+    } else if (message instanceof SystemMessage.Request request) {
+      return requests.onAdded(request);
+    }
+    return reports.onAdded(message);
+  }
+
+  private Behavior<Command> onProcStopped(ProcStopped stopped) {
+    worlds.procStopped(stopped.result());
+    return commit(NO_REPLY);
+  }
+
+  /**
+   * Evicts a world that has stayed unhealthy, takes the next step of a stop, or retries a command.
+   */
+  private Behavior<Command> onDeadlineExpired(DeadlineExpired expired) {
+    commits.expired(expired.start(), setup.now());
+    return commit(NO_REPLY);
+  }
+
+  private void onRestoreTimeout() {
+    if (isRestoring) {
+      context.getLog().warn("system: not all hosts and procs have reported after the takeover");
+      worlds.restoreTimedOut();
+    }
+  }
+
+  /** Handles an input that has no reply. */
+  private Behavior<Command> handle(Runnable input) {
+    input.run();
+    return commit(NO_REPLY);
+  }
+
+  private Behavior<Command> commit(Runnable reply) {
+    commits.submit(reply, setup.now());
+    return next();
+  }
+
+  private Behavior<Command> commitRequest(Runnable reply) {
+    commits.submitRequest(reply, setup.now());
+    return next();
+  }
+
+  private void store(List<WorldRecord> records) {
+    timers.startSingleTimer(new WriteOverdue(), setup.settings().slowWriteThreshold());
+    context.pipeToSelf(
+        setup.store().save(previous.epoch(), records),
+        (done, error) -> new Stored(Optional.ofNullable(error)));
+  }
+
+  /**
+   * Stops handling messages on failure, because another control plane has probably taken over. The
+   * usual reason is that the cluster has removed this node, and the node has not noticed yet.
+   */
+  private Behavior<Command> onStored(Stored stored) {
+    if (stored.error().isPresent()) {
+      String error = stored.error().get().toString();
+      context
+          .getLog()
+          .error("system: {}; this control plane and its node are shutting down", error);
+      setup.onFailure().accept(stored.error().get());
+      return Behaviors.ignore();
+    }
+    timers.cancel(new WriteOverdue());
+    commits.saved();
+    return next();
+  }
+
+  /**
+   * Returns the behaviour after an input, and handles delayed requests if they can now be served.
+   */
+  private Behavior<Command> next() {
+    if (isRestoring && worlds.isRestored()) {
+      isRestoring = false;
+      context.getLog().info("system: takeover complete");
+      waiting.forEach(context.getSelf()::tell);
+      waiting.clear();
+    }
+    return effects.hasTerminated()
+        ? Behaviors.stopped(setup.onTerminated()::run)
+        : Behaviors.same();
+  }
+}
