@@ -1,5 +1,6 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.protocol.Epoch.RecordVersion;
 import io.rankmesh.protocol.system.Change;
@@ -134,8 +135,16 @@ final class ChangeHistory {
     if (!isStored || isReached() || !world.equals(Optional.of(proc.world))) {
       return false;
     }
-    boolean isMeant = proc.world.isJoint() || ranksAsked().anyMatch(rank -> rank == proc.rank());
-    return isMeant && stops.merge(proc.rank(), 1, Integer::sum) <= 1;
+    return mayInclude(proc) && stops.merge(proc.rank(), 1, Integer::sum) <= 1;
+  }
+
+  /** Returns whether the rank was asked for, or may have to restart with one that was. */
+  private boolean mayInclude(SimulatedProc proc) {
+    Environment environment = proc.world.spec.environment();
+    return proc.world.isJoint()
+        || ranksAsked()
+            .map(environment::jvmOf)
+            .anyMatch(jvm -> jvm == environment.jvmOf(proc.rank()));
   }
 
   /** Returns how the processes contradict the claim that the change is reached, if they do. */
@@ -168,7 +177,7 @@ final class ChangeHistory {
         .orElseThrow()
         .procs(rank)
         .filter(proc -> proc.wasUp() && !runningBefore.contains(proc) && proc.begunAt >= acceptedAt)
-        .anyMatch(proc -> isAsked ? isPlaced(proc) : proc.world.isJoint());
+        .anyMatch(proc -> isAsked ? isPlaced(proc) : mayInclude(proc));
   }
 
   private boolean isPlaced(SimulatedProc proc) {

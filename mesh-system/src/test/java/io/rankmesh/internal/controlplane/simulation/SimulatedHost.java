@@ -105,7 +105,7 @@ final class SimulatedHost {
         leaseUntil = mesh.clock.now() + Times.HOST_LEASE;
       }
       if (!waiting.isEmpty()) {
-        List.copyOf(waiting.keySet()).forEach(this::beginIfPossible);
+        beginIfPossible(List.copyOf(waiting.keySet()));
       }
       if (mesh.isDisturbed()) {
         children.values().forEach(SimulatedProc::expectHeartbeat);
@@ -150,6 +150,7 @@ final class SimulatedHost {
         () -> replyTo.accept(refusal.map(why -> new Refusal("host on " + node, why, "none"))));
     if (refusal.isEmpty()) {
       spawn.procs().stream().forEach(start -> spawn(new Launch(start, spawn)));
+      beginIfPossible(spawn.procs().stream().map(ProcStart::proc).toList());
     }
   }
 
@@ -163,7 +164,6 @@ final class SimulatedHost {
     cancel(start.proc(), "a newer start has replaced it");
     waiting.put(start.proc(), launch);
     Optional.ofNullable(children.get(start.proc())).ifPresent(old -> old.terminate("replacement"));
-    beginIfPossible(start.proc());
     if (launch.spawn.isLeased() && !hasLease()) {
       String text = "is waiting for its host to acquire a lease";
       tell((worlds, now) -> worlds.procs().loading(start.proc(), start.start(), text));
@@ -194,11 +194,22 @@ final class SimulatedHost {
     return launch != null && launch.start.equals(start);
   }
 
-  private void beginIfPossible(ProcId proc) {
+  /** Only procs that begin at the same time can share a JVM. */
+  private void beginIfPossible(List<ProcId> procs) {
+    Map<List<?>, List<SimulatedProc>> processes = new HashMap<>();
+    procs.forEach(proc -> beginIfPossible(proc, processes));
+  }
+
+  private void beginIfPossible(ProcId proc, Map<List<?>, List<SimulatedProc>> processes) {
     Launch launch = waiting.get(proc);
     if (launch != null && !children.containsKey(proc) && (hasLease() || !launch.spawn.isLeased())) {
       waiting.remove(proc);
-      SimulatedProc child = new SimulatedProc(mesh, this, launch.start, launch.spawn, newestEpoch);
+      int jvm = launch.spawn.environment().jvmOf(proc.rank().value());
+      List<SimulatedProc> sharing =
+          processes.computeIfAbsent(
+              List.of(proc.world(), launch.start.start(), jvm), first -> new ArrayList<>());
+      SimulatedProc child =
+          new SimulatedProc(mesh, this, launch.start, launch.spawn, newestEpoch, sharing);
       mesh.clock.say("%s begins", child);
       children.put(proc, child);
       mesh.checker.processes.begun(child);
@@ -212,27 +223,30 @@ final class SimulatedHost {
 
   // Exits
 
-  void childEnded(SimulatedProc child, ProcExit exit) {
-    children.remove(child.id(), child);
-    report(child.start, exit);
-    stops.forEach(stop -> stop.ended(child, exit));
+  void processEnded(List<SimulatedProc> procs, ProcExit exit) {
+    for (SimulatedProc child : procs) {
+      children.remove(child.id(), child);
+      exits.put(child.start, exit);
+      stops.forEach(stop -> stop.ended(child, exit));
+    }
+    new ExitReport(procs.stream().map(child -> child.start).toList(), exit).send();
     finishStops();
-    beginIfPossible(child.id());
+    beginIfPossible(procs.stream().map(SimulatedProc::id).toList());
   }
 
   /** Reports an exit until a control plane has acknowledged it. */
   private void report(ProcStart start, ProcExit exit) {
     exits.put(start, exit);
-    new ExitReport(start, exit).send();
+    new ExitReport(List.of(start), exit).send();
   }
 
   private final class ExitReport {
-    private final ProcStart start;
+    private final List<ProcStart> starts;
     private final ProcExit exit;
     private boolean isAcknowledged;
 
-    ExitReport(ProcStart start, ProcExit exit) {
-      this.start = start;
+    ExitReport(List<ProcStart> starts, ProcExit exit) {
+      this.starts = starts;
       this.exit = exit;
     }
 
@@ -245,7 +259,9 @@ final class SimulatedHost {
 
     private void arrive(Plane plane) {
       plane.on(
-          (worlds, now) -> worlds.procs().exited(start.proc(), start.start(), exit, now),
+          (worlds, now) ->
+              starts.forEach(
+                  start -> worlds.procs().exited(start.proc(), start.start(), exit, now)),
           () -> mesh.network.send(plane.node, node, () -> isAcknowledged = true));
     }
   }
@@ -265,7 +281,7 @@ final class SimulatedHost {
       } else if (isWaiting(start)) {
         cancel(start.proc(), "it was stopped");
       } else {
-        new ExitReport(start, new ProcExit(new Outcome.Forgotten(), List.of())).send();
+        new ExitReport(List.of(start), new ProcExit(new Outcome.Forgotten(), List.of())).send();
       }
     }
   }

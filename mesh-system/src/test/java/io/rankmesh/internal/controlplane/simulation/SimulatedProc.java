@@ -18,7 +18,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** One start of a proc: a JVM, a program, or a LOCAL proc in the JVM of its host. */
+/**
+ * One start of a proc: in a JVM that it may share, a program, or a LOCAL proc in the JVM of its
+ * host.
+ */
 final class SimulatedProc {
   final ProcStart start;
   final SimulatedHost host;
@@ -30,6 +33,10 @@ final class SimulatedProc {
   final Node node;
 
   private final Mesh mesh;
+
+  /** The procs that stop and exit with this one, including it. */
+  private final List<SimulatedProc> sharing;
+
   private long exitedAt = -1;
   private long joinedAt = -1;
   private boolean hasCompleted;
@@ -39,8 +46,15 @@ final class SimulatedProc {
   private long silentMillis;
   private int asking;
 
+  /** Adds the proc to those that share a process. */
   SimulatedProc(
-      Mesh mesh, SimulatedHost host, ProcStart start, Effect.SpawnProcs spawn, long epoch) {
+      Mesh mesh,
+      SimulatedHost host,
+      ProcStart start,
+      Effect.SpawnProcs spawn,
+      long epoch,
+      List<SimulatedProc> sharing) {
+    this.sharing = sharing;
     this.mesh = mesh;
     this.host = host;
     this.start = start;
@@ -48,10 +62,16 @@ final class SimulatedProc {
     this.world = mesh.checker.worlds.of(spawn);
     this.begunAt = mesh.clock.now();
     this.knownEpoch = epoch;
-    this.node =
-        isJvm()
-            ? mesh.newNode(host.node.place + "-jvm", Node.Role.PROC, host.node.place)
-            : host.node;
+    if (sharing.isEmpty()) {
+      this.node =
+          isJvm()
+              ? mesh.newNode(host.node.place + "-jvm", Node.Role.PROC, host.node.place)
+              : host.node;
+    } else {
+      this.node = sharing.get(0).node;
+      mesh.seen.add("shared JVM");
+    }
+    sharing.add(this);
     mesh.procs.put(address(), this);
     behave(world.behavior(rank()));
   }
@@ -256,7 +276,7 @@ final class SimulatedProc {
   /** Most procs stop quickly. Others use their grace period or must be killed. */
   void stopWithin(long graceMillis, String by) {
     if (!isStopping()) {
-      beginsToStop(by);
+      sharing.forEach(proc -> proc.beginsToStop(by));
       Outcome outcome =
           !isUp
               ? new Outcome.Signaled(15)
@@ -307,14 +327,16 @@ final class SimulatedProc {
 
   private void end(Outcome outcome, boolean isOnItsOwn) {
     if (isAlive()) {
-      exitedAt = mesh.clock.now();
-      mesh.clock.say("%s has ended: it %s", this, outcome);
+      for (SimulatedProc proc : sharing) {
+        proc.exitedAt = mesh.clock.now();
+        mesh.clock.say("%s has ended: it %s", proc, outcome);
+        mesh.checker.processes.ended(proc);
+      }
       if (isJvm()) {
         node.end();
       }
-      mesh.checker.processes.ended(this);
       Optional<Instant> at = Optional.of(mesh.start.plusMillis(exitedAt)).filter(t -> isOnItsOwn);
-      host.node.later(5, () -> host.childEnded(this, new ProcExit(outcome, List.of(), at)));
+      host.node.later(5, () -> host.processEnded(sharing, new ProcExit(outcome, List.of(), at)));
     }
   }
 

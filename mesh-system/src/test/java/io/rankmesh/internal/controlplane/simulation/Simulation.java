@@ -204,7 +204,8 @@ final class Simulation {
             List.of(
                 new Environment.Local(),
                 new Environment.Jvm(List.of()),
-                new Environment.Jvm(List.of()),
+                new Environment.Jvm(List.of())
+                    .withProcsPerJvm(size % 2 == 0 ? 2 : Integer.MAX_VALUE),
                 new Environment.Exec("train", List.of())));
     Recovery recovery =
         clock.chance(0.75)

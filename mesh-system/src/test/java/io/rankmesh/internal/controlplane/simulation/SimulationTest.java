@@ -52,7 +52,7 @@ class SimulationTest {
         .contains("StopHost", "Reply", "StartDeadline", "CancelDeadline", "TerminateSystem")
         .contains("Created", "Live", "Unhealthy", "ProcJoined", "ProcLost", "ProcCompleted")
         .contains("Stopped", "Evicted", "overlap", "repeated", "forgotten")
-        .contains("restored", "restore time over", "Updating")
+        .contains("restored", "restore time over", "Updating", "shared JVM")
         .contains("stale client", "long outage", "large record", "query during an overdue write");
     for (String change : List.of("Restart", "Move", "Drain")) {
       assertThat(seen)
