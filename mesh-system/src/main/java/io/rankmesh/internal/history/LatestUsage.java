@@ -43,9 +43,10 @@ final class LatestUsage {
         .removeIf(old -> old.at < now && old.usage.ranks().stream().anyMatch(inSharedJvms::get));
   }
 
-  /** Forgets a rank that was stopped, or has started again. */
+  /** Forgets a rank that was stopped, or has started again, and the JVM whose first rank it is. */
   void reset(int rank) {
     own.remove(rank);
+    shared.remove(rank);
     failed.clear(rank);
     completed.clear(rank);
   }

@@ -50,7 +50,8 @@ class OutliersTest {
     job.record(new WorldEvent.Completed(WORLD));
 
     String text =
-        "held up the others in collectives for 115 s: they waited 82 % of the time, while it waited 3 %";
+        "held up the others in collectives for 115 s: they waited 82 % of the time, while it waited"
+            + " 3 %";
     RankSet slow = RankSet.range(2, 3);
     assertThat(job.outliers())
         .containsExactly(new UsageOutlier(slow, UsageOutlier.Kind.STRAGGLER, WAIT, text));
@@ -192,6 +193,21 @@ class OutliersTest {
 
     assertThat(job.alarms).containsExactly("4-7 MEMORY_GROWTH");
     assertThat(job.outliers().get(0).text()).contains("shared JVM");
+  }
+
+  @Test
+  @DisplayName("a shared JVM that leaks again after its restart is found again")
+  void forgetsARestartedSharedJvm() {
+    Job job = new Job(2, 1);
+    RankSet ranks = RankSet.range(0, 2);
+    job.sample(600, () -> List.of(new Usage(ranks, true, Map.of(HEAP, 3 * job.seconds * MB))));
+    ranks.stream().forEach(rank -> job.lose(rank, exit(137)));
+    ranks.stream().forEach(rank -> job.join(rank, "a"));
+
+    job.sample(
+        120, () -> List.of(new Usage(ranks, true, Map.of(HEAP, 3 * (job.seconds - 600) * MB))));
+
+    assertThat(job.outliers()).extracting(UsageOutlier::ranks).containsExactly(ranks);
   }
 
   @Test
