@@ -46,10 +46,8 @@ public record JvmCommand(
           "(?<!\\S)(?=[\"']?-(javaagent:|agentlib:|agentpath:|Xrun|Dcom\\.sun\\.management\\.))"
               + "(\"[^\"]*\"|'[^']*'|[^\\s\"']+)+");
 
-  private static final List<String> OF_ENVIRONMENT =
-      UserEnvironment.JVM_OPTIONS.stream()
-          .map(name -> System.getenv().getOrDefault(name, ""))
-          .toList();
+  private static final List<String> HEAP_SIZES =
+      List.of("-XX:MaxRAMPercentage=", "-XX:InitialRAMPercentage=");
 
   /** A JVM that can't start prints the reason to stdout by default, but exits report stderr. */
   private static final String ERRORS_TO_STDERR = "-XX:+DisplayVMOutputToStderr";
@@ -81,16 +79,14 @@ public record JvmCommand(
   }
 
   /**
-   * Adds a heap and a collector for one of several JVMs on a machine, unless the options or the
-   * environment have chosen them. Together, the heaps may take half of the memory of the machine or
-   * container. A JVM with several cores gets the collector with the highest throughput.
+   * Adds a heap and a collector for one of several JVMs on a machine, unless the options have
+   * chosen them. Together, the heaps may take half of the memory of the machine or container. A JVM
+   * with several cores gets the collector with the highest throughput.
    */
   public JvmCommand sizedFor(int jvms, int cores) {
     List<String> all = new ArrayList<>();
-    if (OF_ENVIRONMENT.stream().noneMatch(variable -> variable.contains("RAMPercentage"))) {
-      all.add(String.format(Locale.ROOT, "-XX:MaxRAMPercentage=%.3f", 50.0 / jvms));
-      all.add(String.format(Locale.ROOT, "-XX:InitialRAMPercentage=%.3f", 3.0 / jvms));
-    }
+    all.add(String.format(Locale.ROOT, "-XX:MaxRAMPercentage=%.3f", 50.0 / jvms));
+    all.add(String.format(Locale.ROOT, "-XX:InitialRAMPercentage=%.3f", 3.0 / jvms));
     if (options.stream().noneMatch(COLLECTOR.asPredicate())) {
       all.addAll(
           cores / jvms < 2
@@ -104,16 +100,18 @@ public record JvmCommand(
   /**
    * Returns the command line with the options of a world, which override those of the mesh. If the
    * world or the environment selects a garbage collector, that of the mesh and its tuning are
-   * omitted, because a JVM refuses two.
+   * omitted, because a JVM refuses two. So is a heap size that would override that of the
+   * environment.
    *
    * @param variables those that the JVM gets in addition to the environment of this one
    */
   public List<String> command(List<String> worldOptions, Map<String, String> variables) {
-    Stream<String> ofVariables =
+    String ofVariables =
         UserEnvironment.JVM_OPTIONS.stream()
-            .map(name -> variables.getOrDefault(name, System.getenv().getOrDefault(name, "")));
+            .map(name -> variables.getOrDefault(name, System.getenv().getOrDefault(name, "")))
+            .collect(Collectors.joining(" "));
     boolean otherCollector =
-        Stream.concat(worldOptions.stream(), ofVariables)
+        Stream.concat(worldOptions.stream(), Stream.of(ofVariables))
             .anyMatch(option -> COLLECTOR.matcher(option).find());
     List<String> command = new ArrayList<>();
     command.add(java(javaHome));
@@ -121,6 +119,9 @@ public record JvmCommand(
     command.add(ERRORS_TO_STDERR);
     options.stream()
         .filter(option -> !otherCollector || !OF_COLLECTOR.matcher(option).find())
+        .filter(
+            option ->
+                HEAP_SIZES.stream().filter(ofVariables::contains).noneMatch(option::startsWith))
         .forEach(command::add);
     command.addAll(worldOptions);
     command.add("-cp");

@@ -68,6 +68,16 @@ class JvmCommandTest {
   }
 
   @Test
+  void aHeapSizeInTheVariablesOfAWorldIsNotOverridden() {
+    JvmCommand jvm = new JvmCommand(Path.of("/jdk"), "a.jar", "Main", List.of(), Optional.empty());
+    Map<String, String> variables = Map.of("JAVA_TOOL_OPTIONS", "-XX:MaxRAMPercentage=70");
+
+    assertThat(jvm.sizedFor(2, 16).command(List.of(), variables))
+        .contains("-XX:InitialRAMPercentage=1.500")
+        .noneMatch(option -> option.contains("MaxRAMPercentage"));
+  }
+
+  @Test
   @DisplayName("HA-32: a proc inherits the options in its host's environment, except agents")
   void removesAgentsFromTheEnvironment() {
     Map<String, String> host =
