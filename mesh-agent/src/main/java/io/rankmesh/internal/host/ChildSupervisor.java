@@ -223,8 +223,10 @@ public final class ChildSupervisor {
           (ready, failure) -> new ProgramReady(proc));
     } else if (!launch.isDebugged()) { // a debugger may suspend a proc for any time
       launched.process().ifPresent(process -> monitor.started(proc, process));
-      if (isRunning(proc) && !timeout.isZero()) {
-        timers.startSingleTimer(new JoinTimeout(proc), timeout);
+      for (ProcStart each : table.sharing(proc)) {
+        if (isRunning(each) && !timeout.isZero()) {
+          timers.startSingleTimer(new JoinTimeout(each), timeout);
+        }
       }
     }
   }

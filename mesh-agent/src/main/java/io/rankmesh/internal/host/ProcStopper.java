@@ -144,10 +144,16 @@ public final class ProcStopper {
     }
   }
 
-  /** Stops a proc that has not joined in time. It has nothing to save, and so no grace period. */
+  /**
+   * Stops a proc that has not joined in time. It has nothing to save, and so no grace period,
+   * unless another proc of its JVM has joined.
+   */
   void giveUp(ProcStart proc) {
     stop(proc, "it has not joined in time");
-    killAfter(proc, exitTimeout);
+    if (table.sharing(proc).stream()
+        .allMatch(each -> each.equals(proc) || rejoins.agent(each).isEmpty())) {
+      killAfter(proc, exitTimeout);
+    }
   }
 
   private void begin(ProcStart proc, Stop stop) {

@@ -10,6 +10,7 @@ import io.rankmesh.protocol.system.HostReport.ProcLoading;
 import io.rankmesh.protocol.system.HostReport.ProcResponsiveness;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.protocol.system.HostReport.ProcWarning;
+import io.rankmesh.protocol.system.HostReport.ProcsExited;
 import io.rankmesh.protocol.system.HostReport.ProcsStopped;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Join;
@@ -46,6 +47,12 @@ final class Listener {
   private static Behavior<SystemMessage> acknowledge(
       AckRequested important, TestProbe<ProcExited> exits) {
     important.replyTo().tell(new Ack());
+    if (important.report() instanceof ProcsExited many) {
+      many.procs().stream()
+          .map(proc -> new ProcExited(proc.proc(), proc.start(), many.exit()))
+          .forEach(exit -> passOn(withOutput(exit), exits));
+      return Behaviors.same();
+    }
     return passOn(withOutput((ProcExited) important.report()), exits);
   }
 

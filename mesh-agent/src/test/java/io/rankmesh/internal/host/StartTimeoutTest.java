@@ -32,6 +32,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Running procs that do not join, with a manual clock. */
 class StartTimeoutTest {
@@ -40,6 +42,8 @@ class StartTimeoutTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(3);
   private static final Outcome NEVER_JOINED = new Outcome.NeverJoined(TIMEOUT);
+  private static final Environment.Jvm STAYS =
+      new Environment.Jvm(List.of("-D" + HelloProc.STAYS + "=true"));
 
   private static ActorTestKit kit;
   private static ManualTime time;
@@ -126,6 +130,28 @@ class StartTimeoutTest {
     host.exits.expectNoMessage(Duration.ZERO);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  @DisplayName("HA-34: if one rank does not join, its JVM is stopped with the grace period")
+  void aSharedJvmIsGivenUpForAnyOfItsRanks(int joined) {
+    host.spawn(STAYS.withProcsPerJvm(2), TRAIN, 0, 1);
+    host.starts.receiveSeveralMessages(2, Waiting.LIMIT);
+    awaitError();
+    host.ready(TestHost.proc(TRAIN, joined));
+
+    timePasses(TIMEOUT);
+    timePasses(EXIT_TIMEOUT);
+
+    assertThat(host.list())
+        .extracting(HostProc::state, HostProc::exit)
+        .containsOnly(tuple(ChildState.STOPPING, NEVER_JOINED.toString()));
+
+    timePasses(TestHost.LONG);
+
+    host.exits.expectMessage(TestHost.exited(PROC, NEVER_JOINED, "no license"));
+    host.exits.expectMessage(TestHost.exited(TRAIN.proc(1), NEVER_JOINED, "no license"));
+  }
+
   @Test
   @DisplayName("a JVM proc may wait for its debugger indefinitely")
   void aDebuggedProcHasNoTimeLimit() {
@@ -187,15 +213,18 @@ class StartTimeoutTest {
 
   /** Starts rank 0, a JVM that writes an error, does not join and ignores SIGTERM. */
   private ProcessHandle stubborn() {
-    Environment stays = new Environment.Jvm(List.of("-D" + HelloProc.STAYS + "=true"));
-    ProcessHandle process = host.running(stays, TRAIN);
+    ProcessHandle process = host.running(STAYS, TRAIN);
+    awaitError();
+    return process;
+  }
+
+  private void awaitError() {
     host.lines.fishForMessage(
         Waiting.LIMIT,
         line ->
             line.text().equals("no license")
                 ? FishingOutcomes.complete()
                 : FishingOutcomes.continueAndIgnore());
-    return process;
   }
 
   /** Advances the clock after the host has handled all earlier messages. */

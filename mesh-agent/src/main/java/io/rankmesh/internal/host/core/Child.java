@@ -99,10 +99,15 @@ public final class Child {
   boolean giveUp(ProcExit how) {
     boolean isLate = state == RUNNING;
     if (isLate) {
-      state = STOPPING;
-      givenUp = Optional.of(how);
+      failWith(how);
     }
     return isLate;
+  }
+
+  /** Records the exit to report, however the child stops. */
+  void failWith(ProcExit how) {
+    state = STOPPING;
+    givenUp = Optional.of(how);
   }
 
   /** Records how the host is about to stop the child. A weaker step than before is ignored. */

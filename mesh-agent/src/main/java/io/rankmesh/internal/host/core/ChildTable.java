@@ -165,11 +165,15 @@ public final class ChildTable {
   }
 
   /**
-   * Gives up on a proc that did not join in time. {@code how} is reported in place of its actual
-   * exit. Returns false if the proc has joined, is stopping or has exited.
+   * Gives up on a proc that did not join in time, and on those of its JVM. {@code how} is reported
+   * in place of their actual exit. Returns false if the proc has joined, is stopping or has exited.
    */
   public boolean giveUp(ProcStart proc, ProcExit how) {
-    return running(proc).filter(child -> child.giveUp(how)).isPresent();
+    boolean isLate = running(proc).filter(child -> child.giveUp(how)).isPresent();
+    if (isLate) {
+      sharing(proc).forEach(each -> children.get(each.proc()).failWith(how));
+    }
+    return isLate;
   }
 
   /**
