@@ -361,7 +361,6 @@ final class ChildLauncher {
             proc, program, directory, group, identity(launch, localRank), output, term);
       }
       if (launch.environment() instanceof Environment.Jvm world) {
-
         command = jvm(world, jars.subList(0, firstFile), jvms, variables);
         variables.put(
             ProcEnvironment.JVM_RANKS,

@@ -227,6 +227,7 @@ class ManyLocalProcsTest {
             ALL,
             WorldUid.random(),
             Shape.of(PROCS),
+            PROCS,
             Optional.empty(),
             false,
             TestHost.LONG,

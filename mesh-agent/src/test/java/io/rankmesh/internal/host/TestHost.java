@@ -241,6 +241,7 @@ final class TestHost implements AutoCloseable {
             starts,
             uid,
             SHAPE,
+            SHAPE.size(),
             group,
             isLeased,
             gracePeriod,

@@ -110,6 +110,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @param procs the procs to start; refused if their world is the host's own
    * @param uid that of their world
    * @param shape shape of the world; its size is passed to the procs as the size of the world
+   * @param procsPerHost how many ranks of the world a host may get, even if they arrive one by one
    * @param group what the programs of the world are told about it; empty for procs that are not
    *     {@link Environment.Exec}
    * @param isLeased whether the ranks can be restarted elsewhere, and so may run only while the
@@ -124,6 +125,7 @@ public sealed interface HostMessage extends ProtocolMessage {
       ProcStarts procs,
       WorldUid uid,
       Shape shape,
+      int procsPerHost,
       Optional<ProcessGroup> group,
       boolean isLeased,
       Duration gracePeriod,

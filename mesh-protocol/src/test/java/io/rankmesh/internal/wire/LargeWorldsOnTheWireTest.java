@@ -63,6 +63,7 @@ class LargeWorldsOnTheWireTest {
             procs,
             WorldUid.random(),
             Shape.of(RANKS),
+            RANKS,
             Optional.empty(),
             true,
             Duration.ofSeconds(30),

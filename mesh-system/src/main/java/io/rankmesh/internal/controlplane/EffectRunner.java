@@ -150,6 +150,7 @@ public final class EffectRunner {
                 spawn.procs(),
                 spawn.uid(),
                 spawn.shape(),
+                spawn.procsPerHost(),
                 spawn.group(),
                 spawn.isLeased(),
                 spawn.gracePeriod(),

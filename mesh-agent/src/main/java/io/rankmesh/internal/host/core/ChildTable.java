@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -102,7 +103,8 @@ public final class ChildTable {
   }
 
   /**
-   * Returns the number of JVMs on this machine that run procs of any world, or are about to.
+   * Returns the number of JVMs on this machine that run procs of any world, including those of the
+   * launch's world that may still arrive.
    *
    * @param hasAllHosts whether the other hosts of the launch's world are on this machine too
    */
@@ -111,14 +113,16 @@ public final class ChildTable {
       return 0;
     }
     int size = launch.shape().size();
-    int here = select(launch.proc().proc().world(), RankSet.range(0, size)).size();
-    long ofHost =
+    int ranks = hasAllHosts ? size : Math.min(size, launch.procsPerHost());
+    int expected = (ranks - 1) / Math.min(launch.procsPerHost(), jvm.procsPerJvm()) + 1;
+    List<WorldId> jvms =
         children.values().stream()
             .filter(child -> child.launch().environment() instanceof Environment.Jvm)
             .filter(Child::isFirst)
-            .count();
-    return (int)
-        Math.max(ofHost, hasAllHosts ? (size - 1) / Math.min(here, jvm.procsPerJvm()) + 1 : 0);
+            .map(child -> child.proc().proc().world())
+            .toList();
+    int begun = Collections.frequency(jvms, launch.proc().proc().world());
+    return jvms.size() + Math.max(0, expected - begun);
   }
 
   /**

@@ -132,7 +132,6 @@ public final class ProcessOutput {
       Thread.currentThread().interrupt();
     }
     others.values().forEach(other -> other.end(stream));
-
     Optional.ofNullable(decoders.remove(stream)).ifPresent(LineDecoder::end);
   }
 

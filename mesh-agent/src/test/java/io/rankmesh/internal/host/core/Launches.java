@@ -16,11 +16,16 @@ final class Launches {
   static Launch of(ProcStart proc, boolean insideHost) {
     Environment environment =
         insideHost ? new Environment.Local() : new Environment.Exec("sleep", List.of("600"));
+    return of(proc, environment, 1000, 1000);
+  }
+
+  static Launch of(ProcStart proc, Environment environment, int size, int procsPerHost) {
     return new Launch(
         proc,
         WorldUid.NONE,
         environment,
-        Shape.of(1000),
+        Shape.of(size),
+        procsPerHost,
         Optional.empty(),
         false,
         Duration.ZERO,

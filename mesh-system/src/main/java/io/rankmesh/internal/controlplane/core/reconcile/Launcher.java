@@ -92,6 +92,7 @@ public record Launcher(MeshState state) {
                 request.uid(),
                 request.environment(),
                 request.shape(),
+                request.procsPerHost(),
                 rendezvous.map(
                     at ->
                         new ProcessGroup(

@@ -57,6 +57,7 @@ public sealed interface Effect {
       WorldUid uid,
       Environment environment,
       Shape shape,
+      int procsPerHost,
       Optional<ProcessGroup> group,
       boolean isLeased,
       Duration gracePeriod,
