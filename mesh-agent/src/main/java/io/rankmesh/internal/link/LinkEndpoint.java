@@ -110,13 +110,19 @@ final class LinkEndpoint {
 
     void send(LinkAck ack) {
       if (sender != null && !hasExited) {
-        // Counted first, so that the statistics include everything that is acknowledged.
+        count(); // first, so that the statistics include everything that is acknowledged
+        AckMessage.of(ack).forEach(sender::tell);
+      }
+    }
+
+    /** Only new messages use the link to the node, so repeated acks do not keep it alive. */
+    private void count() {
+      if (receiver.received() != received || receiver.duplicates() != duplicates) {
         links
             .to(address)
             .countReceived(receiver.received() - received, receiver.duplicates() - duplicates);
         received = receiver.received();
         duplicates = receiver.duplicates();
-        AckMessage.of(ack).forEach(sender::tell);
       }
     }
   }
@@ -250,7 +256,7 @@ final class LinkEndpoint {
     }
     if (peer.hasExited && !peer.receiver.holdsMessages()) {
       remove(peer);
-    } else if (!peer.receiver.isBusy()) {
+    } else if (!peer.receiver.needsPolling(System.nanoTime())) {
       busy.remove(peer);
     } else {
       busy.add(peer);

@@ -159,6 +159,26 @@ class LostNodesTest {
   }
 
   @Test
+  @DisplayName("the link to a lost proc is discarded although its last acks are never confirmed")
+  void unconfirmedAcksKeepNoLink() {
+    start(TestNode.SHORT_LEASE);
+    far.hears(near);
+    CountDownLatch entered = new CountDownLatch(1);
+    near.spawn("stuck", Integer.class, stuck(entered));
+    ProcClient sender = far.client();
+    sender.send(near.actor("stuck"), 0);
+    sender.send(near.actor("stuck"), 1);
+    Waiting.await(entered);
+    there.awaitInMailboxes(here, 1);
+    there.close();
+
+    ProcLost why = new ProcLost(far.id, "was lost with its host");
+    here.links.procLost(new NodeLost(there.address(), there.uid(), why, false));
+
+    Waiting.untilAsserted(() -> assertThat(here.report().links()).isEmpty());
+  }
+
+  @Test
   @Tag("faults")
   @DisplayName("RT-3: messages reach the node that has replaced an ended one")
   void messagesReachAReplacedNode() {

@@ -131,7 +131,7 @@ public final class Receiver {
 
   /**
    * Delivers the held messages that have become ready. Returns the ack to send now, or null if none
-   * is due. Must be called after each frame, and every few milliseconds while {@link #isBusy}.
+   * is due. Must be called after each frame, and while the receiver {@link #needsPolling}.
    */
   public LinkAck poll(long now) {
     if (!buffer.isEmpty() && now - frameAt >= limits.delivery()) {
@@ -194,7 +194,15 @@ public final class Receiver {
     isAckDue |= unacked > 0 || inboxes.hasNewProgress(false);
   }
 
-  /** Returns true while {@link #poll} must be called every few milliseconds. */
+  /**
+   * Returns true while {@link #poll} must be called every few milliseconds. A sender that has been
+   * silent for the delivery timeout is probably gone. If it returns, it probes for the acks.
+   */
+  public boolean needsPolling(long now) {
+    return !buffer.isEmpty() || isBusy() && now - frameAt < limits.delivery();
+  }
+
+  /** Returns true while a message waits, or the sender may have missed an outcome. */
   public boolean isBusy() {
     return isAckDue
         || awaitsGoodbye

@@ -219,6 +219,23 @@ class ReceiverTest {
   }
 
   @Test
+  @DisplayName(
+      "a receiver rests when its sender has gone silent, and still reports if that returns")
+  void restsWhileItsSenderIsSilent() {
+    link.box(1);
+    link.post(1, 1);
+    link.exchange();
+    link.box(1).inboxes.get(0).begin(link.now);
+
+    link.now += link.limits.delivery();
+    ack(); // is lost
+    assertThat(link.receiver.needsPolling(link.now)).isFalse();
+
+    link.frames().forEach(link::arrive);
+    assertThat(link.sender.stats(0, 0).begun()).isEqualTo(1);
+  }
+
+  @Test
   @DisplayName("RT-5: accepted messages are handled although their sender has ended")
   void handlesMessagesOfAnEndedSender() {
     link.box(1);

@@ -130,7 +130,7 @@ final class ReceivingNode implements Directory {
   }
 
   private void tickLater(long sender, Link link) {
-    if (!link.ticks && link.receiver.isBusy()) {
+    if (!link.ticks && link.receiver.needsPolling(machine.now())) {
       link.ticks = true;
       machine.in((10 + random.nextInt(10)) * MILLI, Kind.TIMER, () -> tick(sender, link));
     }
