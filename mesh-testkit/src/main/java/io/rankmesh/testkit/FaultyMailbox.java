@@ -10,6 +10,7 @@ import akka.dispatch.SingleConsumerOnlyUnboundedMailbox;
 import akka.dispatch.UnboundedMailbox;
 import com.typesafe.config.Config;
 import io.rankmesh.internal.link.Delivery;
+import io.rankmesh.internal.proc.lifecycle.MailboxMarker;
 import java.util.regex.Pattern;
 import scala.Option;
 
@@ -52,7 +53,7 @@ final class FaultyMailbox implements MailboxType, ProducesMessageQueue<MessageQu
         return null;
       }
       faults.awaitResumed();
-      return !Delivery.isMarker(peek().message()) && faults.takeFailure()
+      return !(peek().message() instanceof MailboxMarker) && faults.takeFailure()
           ? new Envelope(new Failure(), ActorRef.noSender())
           : super.dequeue();
     }

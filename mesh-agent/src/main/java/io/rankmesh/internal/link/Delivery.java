@@ -1,6 +1,5 @@
 package io.rankmesh.internal.link;
 
-import akka.actor.DeadLetterSuppression;
 import io.rankmesh.actor.Ports.CastPoint;
 import io.rankmesh.topology.Labels;
 import java.util.Optional;
@@ -25,34 +24,5 @@ public abstract class Delivery { // a class: instanceof is faster than for an in
   /** Returns how the message was cast, or empty if it was sent to this actor alone. */
   public Optional<CastPoint> cast() {
     return Optional.empty();
-  }
-
-  /** Returns a delivery without a message, which runs a task when the actor dequeues it. */
-  public static Delivery marker(Runnable onReached) {
-    return new Marker(onReached);
-  }
-
-  /** Returns true for the result of {@link #marker}. */
-  public static boolean isMarker(Object message) {
-    return message instanceof Marker;
-  }
-
-  private static final class Marker extends Delivery implements DeadLetterSuppression {
-    private final Runnable onReached;
-
-    Marker(Runnable onReached) {
-      this.onReached = onReached;
-    }
-
-    @Override
-    public boolean begin() {
-      onReached.run();
-      return false;
-    }
-
-    @Override
-    public Object message() {
-      throw new IllegalStateException("a marker never begins");
-    }
   }
 }

@@ -4,18 +4,19 @@ import akka.Done;
 import akka.actor.typed.javadsl.ActorContext;
 import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
+import io.rankmesh.internal.proc.lifecycle.MailboxMarker;
 import io.rankmesh.internal.proc.messaging.ProcMessaging;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.proc.ProcMessage.HandOver;
 import io.rankmesh.topology.ProcId.ProcAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -58,7 +59,7 @@ public final class Handover {
     messaging.closeInboxes(why);
     for (GuardedActor actor : actors.running()) {
       Command finished = new Command.HandedOver(actor.id(), actor.ref());
-      actor.ref().tell(Delivery.marker(() -> context.getSelf().tell(finished)));
+      actor.ref().tell(new MailboxMarker(context.getSelf(), finished, OptionalLong.empty()));
     }
     timers.startSingleTimer(new Command.HandoverTimeout(), request.gracePeriod().dividedBy(2));
   }

@@ -40,14 +40,6 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
     this.mayRun = mayRun;
   }
 
-  /**
-   * Returns whether a message was left to its link since this time, which will send it again or
-   * return it. Call it on the actor's thread.
-   */
-  boolean hasSkippedSince(long awakeNanos) {
-    return skippedAt.isPresent() && skippedAt.getAsLong() - awakeNanos >= 0;
-  }
-
   /** Returns the record of the thread that runs the actor's handlers. */
   public ActorThread thread() {
     return thread;
@@ -67,13 +59,14 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
       context.asJava().getSystem().deadLetters().tell(message);
       return Behaviors.same();
     }
+    if (message instanceof MailboxMarker marker) {
+      return onMarker(marker);
+    }
     if (!(message instanceof Delivery delivery)) {
       return receive(context, message, target);
     }
     if (!delivery.begin()) {
-      if (!Delivery.isMarker(delivery)) {
-        skippedAt = OptionalLong.of(AwakeClock.nanos());
-      }
+      skippedAt = OptionalLong.of(AwakeClock.nanos());
       return Behaviors.same();
     }
     handed = delivery;
@@ -82,6 +75,14 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
     } finally {
       handed = null;
     }
+  }
+
+  private Behavior<M> onMarker(MailboxMarker marker) {
+    OptionalLong since = marker.unlessSkippedSince();
+    if (since.isEmpty() || skippedAt.isEmpty() || skippedAt.getAsLong() - since.getAsLong() < 0) {
+      marker.agent().tell(marker.reached());
+    }
+    return Behaviors.same();
   }
 
   private Behavior<M> receive(

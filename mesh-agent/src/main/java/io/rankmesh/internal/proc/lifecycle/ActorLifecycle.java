@@ -11,7 +11,6 @@ import io.rankmesh.actor.ActorRuntime;
 import io.rankmesh.actor.FailureCause.LeaseExpired;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.admin.Inspection.ActorChildren;
-import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.Command.StopRequest;
 import io.rankmesh.internal.proc.ProcMode;
@@ -35,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -254,15 +254,8 @@ public final class ActorLifecycle {
       Child child = beginStop(stop);
       long arrivedAt = AwakeClock.nanos() - IN_AGENTS_MAILBOX.toNanos();
       // Skipped messages come again, behind the marker. The timeout then stops the actor.
-      child
-          .ref()
-          .tell(
-              Delivery.marker(
-                  () -> {
-                    if (!child.guard().hasSkippedSince(arrivedAt)) {
-                      context.getSelf().tell(new Command.MailboxDrained(child.ref()));
-                    }
-                  }));
+      Command drained = new Command.MailboxDrained(child.ref());
+      child.ref().tell(new MailboxMarker(context.getSelf(), drained, OptionalLong.of(arrivedAt)));
     } else {
       stop.replyTo().tell(new StopActorResult.NotFound(actor));
     }

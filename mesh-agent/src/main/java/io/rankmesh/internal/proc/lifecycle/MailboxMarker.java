@@ -1,0 +1,17 @@
+package io.rankmesh.internal.proc.lifecycle;
+
+import akka.actor.DeadLetterSuppression;
+import akka.actor.typed.ActorRef;
+import io.rankmesh.internal.proc.Command;
+import java.util.OptionalLong;
+
+/**
+ * Marks a place in the mailbox of an actor. When the actor has handled the messages ahead of it,
+ * its {@link ActorGuard} sends {@code reached} to the agent.
+ *
+ * @param unlessSkippedSince a time of the awake clock, in nanoseconds. The marker has no effect if
+ *     the actor has since left a message to its link, which will send it again or return it.
+ */
+public record MailboxMarker(
+    ActorRef<Command> agent, Command reached, OptionalLong unlessSkippedSince)
+    implements DeadLetterSuppression {}
