@@ -94,7 +94,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
    *
    * <p>The request follows the messages that were sent to the actor before. An actor that hangs can
    * hold those up, so a rank that does not reply in time gets a second request, which overtakes
-   * them.
+   * them. Its member counts as aborted even if it stops at once, because it misses those messages.
    */
   public CompletableFuture<Gathered<StopReport.Outcome>> stop(IntStream ranks, Duration timeout) {
     Timeouts.check(timeout);
@@ -118,9 +118,15 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
                     i -> {
                       int again = Arrays.binarySearch(silent, i);
                       boolean hasReplied = again >= 0 && !isSilent(second.replies().get(again));
-                      return hasReplied ? second.replies().get(again) : replies.get(i);
+                      return hasReplied ? aborted(second.replies().get(again)) : replies.get(i);
                     }))
         .thenApply(Gathered::new);
+  }
+
+  private static Reply<StopReport.Outcome> aborted(Reply<StopReport.Outcome> reply) {
+    return reply.equals(new Reply.Value<>(StopReport.Outcome.STOPPED))
+        ? new Reply.Value<>(StopReport.Outcome.ABORTED)
+        : reply;
   }
 
   private static boolean isSilent(Reply<?> reply) {
@@ -260,9 +266,24 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
         results.replies().values().stream().anyMatch(ActorCalls::isProcStopping)
             ? new MeshException(text, new ProcStoppingException())
             : new MeshException(text);
+    stopUnconfirmed(results);
     IntStream ranks = started.stream().mapToInt(actor -> actor.actorId().owner().rank().value());
     return stop(ranks, world.settings().stopTimeout())
         .handle((stopped, error) -> null)
         .thenCompose(x -> CompletableFuture.failedFuture(failure));
+  }
+
+  /**
+   * An agent that has not replied may still start the actor, so a stop follows the request. Nothing
+   * waits for that agent again. Only a spawn id tells the actor from another one of its name.
+   */
+  private void stopUnconfirmed(Gathered<GspawnResult> results) {
+    if (spawnId.isPresent()) {
+      IntStream ranks =
+          results.replies().values().stream()
+              .filter(Reply.Failure.class::isInstance)
+              .mapToInt(reply -> ((Reply.Failure<?>) reply).rank());
+      stop(agents(world, ranks).inLaneOf(name), world.settings().stopTimeout());
+    }
   }
 }

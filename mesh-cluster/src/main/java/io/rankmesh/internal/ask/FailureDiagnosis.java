@@ -62,14 +62,19 @@ record FailureDiagnosis(WorldClient world, Recipients recipients) {
   /**
    * Queries the agents twice. An agent is notified of its child's termination no later than this
    * client, but the first query may be ahead of the notification in its mailbox. After the first
-   * reply the agent has processed the notification.
+   * reply the agent has processed the notification. One that has not replied is not asked again.
    */
   private CompletionStage<Map<ActorId, Reply<ResourceState>>> queryAgents(int[] failed) {
     ActorCalls agents = new ActorCalls(world, recipients.group().actor());
-    int[] ranks = IntStream.of(failed).map(i -> recipients.ranks()[i]).toArray();
     return agents
-        .states(IntStream.of(ranks))
-        .thenCompose(first -> agents.states(IntStream.of(ranks)));
+        .states(IntStream.of(failed).map(i -> recipients.ranks()[i]))
+        .thenCompose(first -> agents.states(replied(first)));
+  }
+
+  private static IntStream replied(Map<ActorId, Reply<ResourceState>> states) {
+    return states.keySet().stream()
+        .filter(actor -> states.get(actor) instanceof Reply.Value)
+        .mapToInt(actor -> actor.owner().rank().value());
   }
 
   private <R> Map<Integer, Reply.Failure<R>> explained(

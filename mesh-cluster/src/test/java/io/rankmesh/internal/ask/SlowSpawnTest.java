@@ -9,7 +9,6 @@ import io.rankmesh.Ownership;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.Events;
@@ -23,9 +22,6 @@ import io.rankmesh.protocol.proc.ResourceMessage.KeepaliveGetState;
 import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Slice;
 import java.time.Duration;
@@ -80,7 +76,7 @@ class SlowSpawnTest {
 
   private MemberSpawner spawner() {
     ControlPlaneClient client = new ControlPlaneClient(kit.system(), controlPlane.ref());
-    WorldSnapshot snapshot = Events.world(List.of(proc(0), proc(1)));
+    WorldSnapshot snapshot = Events.world(List.of(fast.info(), slow.info()));
     WorldClient world = new WorldClient(client, snapshot);
     world.watch();
     controlPlane
@@ -102,19 +98,5 @@ class SlowSpawnTest {
 
   private ProbeProc<ProcMessage> agent(int rank) {
     return new ProbeProc<>(kit, Events.rank(rank).actor(ActorLedger.AGENT, 0), ProcMessage.class);
-  }
-
-  private ProcInfo proc(int rank) {
-    String node = kit.system().address().toString();
-    return new ProcInfo(
-        Events.rank(rank),
-        new Incarnation(ProbeProc.LIFE, 1),
-        node,
-        100,
-        new ProcAddress(node + "/user/agent-" + rank),
-        Labels.none(),
-        Events.ALIVE,
-        Optional.empty(),
-        List.of());
   }
 }

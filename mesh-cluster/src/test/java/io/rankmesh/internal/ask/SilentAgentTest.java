@@ -1,0 +1,113 @@
+package io.rankmesh.internal.ask;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.ManualTime;
+import io.rankmesh.Reply;
+import io.rankmesh.StopReport;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.internal.SynchronousKits;
+import io.rankmesh.internal.client.ControlPlaneClient;
+import io.rankmesh.internal.client.Events;
+import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
+import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
+import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.proc.ResourceMessage.GetState;
+import io.rankmesh.testing.Waiting;
+import io.rankmesh.topology.Slice;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Requests to an agent that does not reply in time. Nothing times out until a test passes time. */
+class SilentAgentTest {
+  private static final Optional<String> SPAWN = Optional.of("spawn");
+
+  @AutoClose("shutdownTestKit")
+  private final ActorTestKit kit =
+      SynchronousKits.create(
+          "mesh.client { inspect-timeout = 20ms, advanced.spawn-timeout = 20ms }",
+          "mesh.client.advanced.stop-margin = 20ms");
+
+  private final ProbeProc<ProcMessage> agent =
+      new ProbeProc<>(kit, Events.rank(0).actor(ActorLedger.AGENT, 0), ProcMessage.class);
+  private final WorldClient world =
+      new WorldClient(
+          new ControlPlaneClient(kit.system(), kit.system().ignoreRef()),
+          Events.world(List.of(agent.info())));
+  private final ActorCalls calls = new ActorCalls(world, "a", SPAWN);
+
+  @Test
+  @DisplayName("a spawn that times out is followed by a stop, in case the actor still starts")
+  void aSpawnThatTimesOutIsStopped() {
+    var spawned =
+        calls.spawn(
+            ActorCalls.agents(world, IntStream.of(0)),
+            Slice.all(world.shape()),
+            "type",
+            world.controlPlaneClient().codec().encode("weights"),
+            Optional.empty());
+    agent.probe.expectMessageClass(Gspawn.class);
+
+    passTimeUntilDone(spawned);
+
+    assertThat(spawned).isCompletedExceptionally();
+    StopActor stop = agent.probe.expectMessageClass(StopActor.class, Duration.ZERO);
+    assertThat(stop.spawnId()).isEqualTo(SPAWN);
+  }
+
+  @Test
+  @DisplayName("a member whose stop had to overtake earlier casts is reported as aborted")
+  void anOvertakingStopAborts() {
+    var stopped = calls.stopReport(IntStream.of(0), Duration.ZERO);
+    agent.probe.expectMessageClass(StopActor.class);
+
+    Waiting.untilAsserted(
+        () -> {
+          passTime();
+          StopActor second = agent.probe.expectMessageClass(StopActor.class, Duration.ZERO);
+          second.replyTo().tell(new StopActorResult.Success(second.actor()));
+        });
+
+    assertThat(Waiting.get(stopped).ranks().values()).containsExactly(StopReport.Outcome.ABORTED);
+  }
+
+  @Test
+  @DisplayName("the diagnosis of a failed ask waits only once for a silent agent")
+  void aDiagnosisWaitsOnce() {
+    Recipients members =
+        Recipients.of(world.placement().group("a", IntStream.of(0)), IntStream.of(0));
+    Reply.Failure<String> late = new Reply.Failure<>(0, new FailureCause.NoReply("late"), "late");
+
+    passTimeUntilDone(
+        new FailureDiagnosis(world, members)
+            .of(new TreeMap<>(Map.of(0, late)))
+            .toCompletableFuture());
+
+    agent.probe.expectMessageClass(GetState.class);
+    agent.probe.expectNoMessage();
+  }
+
+  private void passTimeUntilDone(CompletableFuture<?> result) {
+    Waiting.untilAsserted(
+        () -> {
+          passTime();
+          assertThat(result).isDone();
+        });
+  }
+
+  private void passTime() {
+    ManualTime.get(kit.system()).timePasses(Duration.ofMillis(5));
+  }
+}
