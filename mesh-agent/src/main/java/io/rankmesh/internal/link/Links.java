@@ -290,7 +290,6 @@ public final class Links implements Extension {
     return closed;
   }
 
-  /** Only a planned change promises certain outcomes, so other exits wait less for dead nodes. */
   /** Records that a JVM proc has been handed over, and closes the links after the last of them. */
   public CompletionStage<Done> closeAfterLast(ProcId proc, FailureCause why) {
     finished.add(proc);
@@ -299,6 +298,7 @@ public final class Links implements Extension {
         : CompletableFuture.completedFuture(Done.getInstance());
   }
 
+  /** Only a planned change promises certain outcomes, so other exits wait less for dead nodes. */
   private void sayGoodbye(FailureCause why) {
     links
         .values()

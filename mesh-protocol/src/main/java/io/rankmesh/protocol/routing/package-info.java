@@ -1,6 +1,6 @@
 /**
- * Envelopes that carry messages to ports by name, addresses of procs, and statistics of links.
+ * The envelope of every application message, its content, and what its sender gets back.
  *
- * <p>This package contains only data formats. The routers are part of the agents.
+ * <p>This package contains only data formats. The router is part of {@code mesh-agent}.
  */
 package io.rankmesh.protocol.routing;
