@@ -139,12 +139,16 @@ public final class ProcConfig implements AutoCloseable {
     return rest;
   }
 
-  /** Returns the settings of Artery's transport. A proc always uses those of its host. */
+  /**
+   * Returns the settings of Artery's transport, and whether its peers may send code. A proc always
+   * uses those of its host.
+   */
   public static Config transport(Config node) {
     Config known = node.resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
     return known
         .withOnlyPath("akka.remote.artery.transport")
-        .withFallback(known.withOnlyPath("akka.remote.artery.ssl"));
+        .withFallback(known.withOnlyPath("akka.remote.artery.ssl"))
+        .withFallback(known.withOnlyPath("mesh.host.accept-code"));
   }
 
   /** Deletes the file. */
