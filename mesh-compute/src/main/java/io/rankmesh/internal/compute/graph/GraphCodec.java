@@ -160,9 +160,7 @@ public final class GraphCodec {
           List<ClassLoader> loaders = List.of(loader, system.dynamicAccess().classLoader());
           try (GraphInput in =
               new GraphInput(new ByteArrayInputStream(bytes, 1, bytes.length - 1), loaders)) {
-            T value = reader.apply(in);
-            in.checkSuperclasses();
-            return value;
+            return reader.apply(in);
           }
         });
   }
@@ -174,7 +172,8 @@ public final class GraphCodec {
     } catch (StackOverflowError e) {
       throw new IllegalArgumentException(
           failure
-              + " a value that is nested so deeply; use an array or a list instead of a chain of objects");
+              + " a value that is nested so deeply; use an array or a list instead of a chain of"
+              + " objects");
     } catch (Exception | LinkageError e) {
       if (e instanceof NotSerializableException || e instanceof InvalidClassException) {
         throw new IllegalArgumentException(failure + " " + e.getMessage(), e);

@@ -3,12 +3,16 @@ package io.rankmesh.internal.compute.graph;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.io.ObjectOutputStream;
+import java.io.ObjectStreamClass;
+import java.io.ObjectStreamField;
 import java.io.OutputStream;
 import java.io.Serializable;
 import java.lang.invoke.SerializedLambda;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -18,6 +22,25 @@ import java.util.function.Consumer;
 
 /** Also writes some classes that are not {@link Serializable}, but are plain values. */
 final class GraphOutput extends ObjectOutputStream {
+  /** The fields of a class and its superclasses, except those of the JDK, which may evolve. */
+  static final ClassValue<List<String>> FIELDS =
+      new ClassValue<>() {
+        @Override
+        protected List<String> computeValue(Class<?> type) {
+          List<String> fields = new ArrayList<>();
+          for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
+            ClassLoader loader = owner.getClassLoader();
+            if (loader != null && loader != ClassLoader.getPlatformClassLoader()) {
+              String suffix = owner == type ? "" : " of " + owner.getName();
+              for (ObjectStreamField field : ObjectStreamClass.lookupAny(owner).getFields()) {
+                fields.add(field.getType().getTypeName() + " " + field.getName() + suffix);
+              }
+            }
+          }
+          return List.copyOf(fields);
+        }
+      };
+
   private final Consumer<Object> observer;
   private final Set<String> capturingClasses = new HashSet<>();
 
@@ -45,6 +68,16 @@ final class GraphOutput extends ObjectOutputStream {
     super(out);
     this.observer = observer;
     enableReplaceObject(true);
+  }
+
+  /** The JDK's own descriptor does not show a reader the fields that a class has inherited. */
+  @Override
+  protected void annotateClass(Class<?> type) throws IOException {
+    List<String> fields = FIELDS.get(type);
+    writeInt(fields.size());
+    for (String field : fields) {
+      writeUTF(field);
+    }
   }
 
   @Override
@@ -80,8 +113,10 @@ final class GraphOutput extends ObjectOutputStream {
     }
     String remedy =
         capturingClasses.contains(type.getName())
-            ? "if this is the object that encloses a lambda, copy the fields that the lambda uses to local variables, and call only static methods"
-            : "make it a record or let it implement java.io.Serializable, or create it on the rank, such as with a RankLocal";
+            ? "if this is the object that encloses a lambda, copy the fields that the lambda uses"
+                  + " to local variables, and call only static methods"
+            : "make it a record or let it implement java.io.Serializable, or create it on the rank,"
+                  + " such as with a RankLocal";
     return type.getName() + "; " + remedy;
   }
 }

@@ -117,12 +117,12 @@ class GraphCodecTest {
       delimiter = '|',
       textBlock =
           """
-      record S(float[] w) { public S() { this(null); } } | record S(double[] w) {}  | double[] w
-      record S(int a) { public S() { this(1); } }        | record S(int b) {}       | int a
-      class S implements Serializable { float[] w; }     | class S implements Serializable { double[] w; } | float[] w
-      class S implements Serializable { int a; static final long serialVersionUID = 1; } | class S implements Serializable { int a, b; static final long serialVersionUID = 1; } | int b
-      class S implements Serializable { static final long serialVersionUID = 1; } | class S extends P { static final long serialVersionUID = 1; } class P implements Serializable { int p; } | int p
-      """)
+          record S(float[] w) { public S() { this(null); } } | record S(double[] w) {}  | double[] w
+          record S(int a) { public S() { this(1); } }        | record S(int b) {}       | int a
+          class S implements Serializable { float[] w; }     | class S implements Serializable { double[] w; } | float[] w
+          class S implements Serializable { int a; static final long serialVersionUID = 1; } | class S implements Serializable { int a, b; static final long serialVersionUID = 1; } | int b
+          class S implements Serializable { static final long serialVersionUID = 1; } | class S extends P { static final long serialVersionUID = 1; } class P implements Serializable { int p; } | int p
+          """)
   @DisplayName("CO-32: a class whose fields have changed is refused, and the field is named")
   void refusesChangedClasses(String before, String after, String field) throws Exception {
     try (URLClassLoader writer = compile("before", before);
@@ -133,6 +133,43 @@ class GraphCodecTest {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> codec.withLoader(reader).deserialize(bytes, Object.class))
           .withMessageContaining(field);
+    }
+  }
+
+  @Test
+  @DisplayName("CO-32: a new superclass is noticed even if another object has had it before")
+  void refusesAClassThatHasMovedInItsHierarchy() throws Exception {
+    String classes =
+        "class S implements Serializable { Object p = new P(), q = new Q(); }"
+            + " class P implements Serializable { int steps; } class Q %s {}";
+    try (URLClassLoader flat = compile("flat", classes.formatted("implements Serializable"));
+        URLClassLoader deep =
+            compile("deep", classes.formatted("extends P implements Serializable"))) {
+      for (List<URLClassLoader> pair : List.of(List.of(flat, deep), List.of(deep, flat))) {
+        byte[] bytes = codec.serialize(pair.get(0).loadClass("S").getConstructor().newInstance());
+
+        assertThatIllegalArgumentException()
+            .isThrownBy(() -> codec.withLoader(pair.get(1)).deserialize(bytes, Object.class))
+            .withMessageContaining("int steps");
+      }
+    }
+  }
+
+  @Test
+  void saysWhyAClassIsMissing() throws Exception {
+    ClassLoader silent =
+        new ClassLoader() {
+          @Override
+          protected Class<?> findClass(String name) throws ClassNotFoundException {
+            throw new ClassNotFoundException("the driver is silent");
+          }
+        };
+    try (URLClassLoader writer = compile("only", "record S() {}")) {
+      byte[] bytes = codec.serialize(writer.loadClass("S").getConstructor().newInstance());
+
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> codec.withLoader(silent).deserialize(bytes, Object.class))
+          .withMessageContaining("the driver is silent");
     }
   }
 
