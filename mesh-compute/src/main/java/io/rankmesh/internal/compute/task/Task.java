@@ -44,7 +44,9 @@ final class Task {
 
   /** Returns the approximate memory that it holds. */
   long sizeBytes() {
-    return 128L
-        + (result instanceof TaskResult.Value<byte[]> value ? value.value().length : item.length);
+    if (result instanceof TaskResult.Failure) {
+      return TaskBatch.FAULT_BYTES;
+    }
+    return 128L + (result == null ? item : result.orThrow()).length;
   }
 }

@@ -16,7 +16,7 @@ final class TaskBatch {
   static final int MAX_BYTES = 1 << 20;
 
   /** The assumed size of an exception with its stack trace. */
-  private static final int FAULT_BYTES = 4096;
+  static final int FAULT_BYTES = 4096;
 
   private final List<byte[]> items;
   private final long startNanos = System.nanoTime();

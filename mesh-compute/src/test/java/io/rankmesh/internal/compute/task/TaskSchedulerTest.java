@@ -187,6 +187,18 @@ class TaskSchedulerTest {
     assertThat(scheduler.dispatch()).flatMap(Request::indices).containsExactly(0L);
   }
 
+  @Test
+  @DisplayName("CO-21: errors that wait count with their stack traces")
+  void boundsTheErrorsThatWait() {
+    TaskScheduler scheduler = started(1, 64, TaskSchedulerTest::bytes);
+    RuntimeException error = new IllegalStateException();
+    for (int item = 1; item <= 5000; item++) {
+      scheduler.add(Task.failed(item, error));
+    }
+
+    assertThat(scheduler.hasRoom()).isFalse();
+  }
+
   private static List<TaskResult<Integer>> results(TaskScheduler scheduler) {
     return Stream.generate(scheduler::poll)
         .takeWhile(Optional::isPresent)
