@@ -7,6 +7,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.protocol.ControlTransport;
 import io.rankmesh.internal.wire.PayloadCodec;
@@ -68,7 +69,11 @@ public final class LinkTransport implements ControlTransport, Extension {
 
     @Override
     public void onReturned(ReturnedMessage returned) {
-      outcome.completeExceptionally(new IOException(returned.cause().toString()));
+      FailureCause cause = returned.cause();
+      outcome.completeExceptionally(
+          cause instanceof FailureCause.TooLarge || cause instanceof FailureCause.CannotDeserialize
+              ? new IllegalArgumentException(cause.toString())
+              : new IOException(cause.toString()));
     }
   }
 

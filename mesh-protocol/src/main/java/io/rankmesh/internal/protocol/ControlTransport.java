@@ -23,7 +23,8 @@ public interface ControlTransport {
   /**
    * Sends a message whose loss must be noticed.
    *
-   * @return completes when the message was delivered, and otherwise fails with the reason
+   * @return completes when the message was delivered, and otherwise fails with the reason. That is
+   *     an IllegalArgumentException if the message itself is the cause.
    */
   <T> CompletionStage<Done> deliver(ActorRef<T> recipient, T message);
 

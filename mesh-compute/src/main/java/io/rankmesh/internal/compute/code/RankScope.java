@@ -139,7 +139,7 @@ public final class RankScope implements TaskContext, AutoCloseable {
     byte[] bytes = site.loader.initializer(key.id);
     if (bytes.length == 0) {
       throw new IllegalStateException(
-          "the driver has not sent the initializer; capture the RankLocal in the function, and keep its values below mesh.max-message-size");
+          "the driver has not sent the initializer; capture the RankLocal in the function, and keep its values below mesh.max-message-size and a third of the rank's heap");
     }
     Map<Field, Object> ofFunction = new HashMap<>();
     RankLocal.Initializer<?> initializer =

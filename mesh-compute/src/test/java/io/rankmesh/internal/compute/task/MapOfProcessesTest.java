@@ -5,11 +5,13 @@ import static io.rankmesh.internal.compute.task.MapTest.items;
 import static io.rankmesh.internal.compute.task.MapTest.start;
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.compute.Compute;
 import io.rankmesh.compute.RankException;
+import io.rankmesh.compute.RankLocal;
 import io.rankmesh.compute.TaskResult;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
@@ -41,6 +43,17 @@ class MapOfProcessesTest {
     assertThat(results)
         .map(TaskResult::orThrow)
         .isEqualTo(items(2000).stream().filter(item -> item != POISON).toList());
+    get(world.stop());
+  }
+
+  @Test
+  void failsIfAnInitializerDoesNotFitIntoTheHeapOfItsRank(TestMesh mesh) {
+    World world = mesh.world(WorldSpec.named("small").withJvmProcs("-Xmx64m"));
+    byte[] table = new byte[80 << 20];
+    RankLocal<byte[]> shared = RankLocal.of(rank -> table);
+
+    assertThatThrownBy(() -> get(Compute.on(world).run(rank -> shared.get(rank).length)))
+        .hasMessageContaining("heap");
     get(world.stop());
   }
 
