@@ -198,6 +198,16 @@ class StreamingMapTest {
         .isThrownBy(() -> compute.map(numbers(5), (rank, item) -> item));
   }
 
+  @Test
+  void letsAnotherFunctionUseADirectoryThatWasDeleted() throws IOException {
+    Path results = directory.resolve("results");
+    Compute compute = Compute.on(world).withCheckpoints(results);
+    compute.map(numbers(3), SQUARE).toList();
+    Files.move(results, directory.resolve("trash"));
+
+    assertThat(compute.map(numbers(3), (rank, item) -> -item).toList()).containsExactly(0, -1, -2);
+  }
+
   private static Stream<Integer> numbers(int count) {
     return IntStream.range(0, count).boxed();
   }

@@ -44,7 +44,8 @@ public final class CodeServer implements Extension {
       Collections.synchronizedMap(new WeakHashMap<>());
 
   private final Map<CompletableFuture<?>, Prepared> running = new ConcurrentHashMap<>();
-  private final Map<Path, Long> mapsByDirectory = new ConcurrentHashMap<>();
+  private final Map<Path, Long> mapsByDirectory = new HashMap<>();
+  private int version;
 
   /**
    * A rank's request, which it repeats until it has the reply.
@@ -181,13 +182,16 @@ public final class CodeServer implements Extension {
   }
 
   /**
-   * Reserves a directory for the results of a function. Other runs of the program may change the
-   * function, such as to fix it.
+   * Reserves a directory for the results of a function, until it is deleted. Other runs of the
+   * program may change the function, such as to fix it.
    *
    * @throws IllegalStateException if another function has reserved it, whose results this one would
    *     get
    */
-  public void reserve(Path directory, Prepared function) {
+  public synchronized void reserve(Path directory, Prepared function) {
+    if (directory.toFile().mkdirs()) {
+      mapsByDirectory.remove(directory);
+    }
     CRC32C checksum = new CRC32C();
     checksum.update(function.closure().bytes());
     if (mapsByDirectory.computeIfAbsent(directory, first -> checksum.getValue())
