@@ -2,8 +2,10 @@ package io.rankmesh.compute;
 
 import io.rankmesh.internal.compute.code.RankScope;
 import io.rankmesh.internal.compute.code.StateKey;
+import io.rankmesh.internal.compute.code.StaticField;
 import java.io.Serializable;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * A value that each rank keeps between calls, such as a model or its part of the data. Like a
@@ -27,6 +29,7 @@ public final class RankLocal<T> implements Serializable {
   private static final long serialVersionUID = 1L;
 
   private final StateKey key;
+  private final transient Optional<Class<?>> owner = StaticField.classBeingInitialized();
 
   /**
    * Creates the value of one rank. It is sent like a {@link RankFunction}. It can't communicate,
@@ -61,5 +64,12 @@ public final class RankLocal<T> implements Serializable {
   /** Discards and closes the value of a rank, if it has one. No other call may be using it. */
   public void remove(TaskContext rank) {
     RankScope.of(rank).remove(key);
+  }
+
+  /** A rank creates its own object for a constant, so a copy would be the key of a second value. */
+  private Object writeReplace() {
+    return owner == null // in a copy
+        ? this
+        : owner.<Object>flatMap(type -> StaticField.holding(this, type)).orElse(this);
   }
 }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 @MeshTest
 class RankLocalTest {
   private static final Queue<String> EVENTS = new ConcurrentLinkedQueue<>();
+  private static final RankLocal<int[]> COUNTER = RankLocal.of(rank -> new int[1]);
 
   private static final class Resource implements AutoCloseable {
     private final int index;
@@ -74,6 +75,18 @@ class RankLocalTest {
             assertThat(EVENTS)
                 .containsExactlyInAnyOrder(
                     "open 0", "open 1", "close 1", "open 1", "close 0", "close 1"));
+  }
+
+  @Test
+  @DisplayName("CO-30: a constant has one value, whether a function captures it or names it")
+  void keepsOneValueForAConstant(TestMesh mesh) {
+    Compute compute = Compute.on(mesh.world(WorldSpec.named("constant").withJvmProcs()));
+    RankFunction<Integer> count = rank -> ++COUNTER.get(rank)[0];
+
+    assertThat(get(compute.run(count)).get(0)).isEqualTo(1);
+    assertThat(get(compute.run(COUNTER::get)).get(0)).containsExactly(1);
+    get(compute.execute(COUNTER::remove));
+    assertThat(get(compute.run(count)).get(0)).isEqualTo(1);
   }
 
   @Test

@@ -66,7 +66,8 @@ public class ShellTest {
 
     assertThat(
             run(
-                "compute.run(rank -> { rank.barrier(); own[0] += rank.index(); rank.barrier(); return own[0]; }).join().values()"))
+                "compute.run(rank -> { rank.barrier(); own[0] += rank.index(); rank.barrier();"
+                    + " return own[0]; }).join().values()"))
         .isEqualTo("[10, 11]");
   }
 
@@ -81,6 +82,66 @@ public class ShellTest {
     assertThat(run(call)).isEqualTo("1");
     assertThat(run("k = 2;", call)).contains("JShell variable k");
     assertThat(run("endless.cancel(true);", call)).isEqualTo("2");
+  }
+
+  @Test
+  @DisplayName("CO-34: code that the function does not name can't read a variable that wasn't sent")
+  void refusesVariablesOfStateAndItems() {
+    run(
+        "import java.util.function.*;",
+        "int k = 2;",
+        "var scale = RankLocal.<IntUnaryOperator>of(rank -> x -> x * k);",
+        "record Item() implements IntSupplier { public int getAsInt() { return k; } }");
+    String map =
+        "compute.map(java.util.stream.Stream.<IntSupplier>of(new Item()), (rank, item) ->"
+            + " item.getAsInt()).toList()";
+
+    assertThat(run("compute.run(rank -> scale.get(rank).applyAsInt(3)).join().get(0)"))
+        .contains("JShell variable k");
+    assertThat(
+            run(
+                "compute.run(rank -> { var sent = k; return scale.get(rank).applyAsInt(3);"
+                    + " }).join().get(0)"))
+        .isEqualTo("6");
+    assertThat(run("k = 5;", map)).contains("JShell variable k");
+  }
+
+  @Test
+  @DisplayName("CO-34: an initializer can't change a variable under a call that is running")
+  void refusesAnInitializerWithOtherValuesDuringACall() {
+    run(
+        "int k = 1;",
+        "var first = RankLocal.of(rank -> k);",
+        "compute.execute(first::remove).join();",
+        "k = 2;",
+        "var endless = compute.run(rank -> { Thread.sleep(Long.MAX_VALUE); return k; });");
+
+    assertThat(run("compute.run(first::get).join().get(0)")).contains("JShell variable k");
+    assertThat(run("endless.cancel(true);", "compute.run(first::get).join().get(0)"))
+        .isEqualTo("1");
+  }
+
+  @Test
+  @DisplayName("CO-30: the functions of a shell and of a library share the state of a rank")
+  void sharesStateWithLibraries() {
+    run(
+        "var counter = RankLocal.of(rank -> new int[1]);",
+        "compute.run(rank -> counter.get(rank)[0] = 7).join();");
+
+    assertThat(run("compute.run(ShellTest.first(counter)).join().values()")).isEqualTo("[7, 7]");
+  }
+
+  @Test
+  void refusesAFunctionOfALibraryWithCodeOfTheShell() {
+    assertThat(run("compute.run(ShellTest.wrap(rank -> 1))")).contains("typed into JShell");
+  }
+
+  public static RankFunction<Integer> first(RankLocal<int[]> state) {
+    return rank -> state.get(rank)[0];
+  }
+
+  public static RankFunction<Integer> wrap(RankFunction<Integer> function) {
+    return rank -> function.apply(rank);
   }
 
   /** Returns the value or the error of the last snippet. */

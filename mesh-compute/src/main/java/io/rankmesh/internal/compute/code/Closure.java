@@ -8,7 +8,7 @@ import io.rankmesh.actor.MeshSerializable;
  *
  * @param driver serves the classes that a rank lacks, and the initializers of its state
  * @param source identifies the class loader of the function on the driver
- * @param version grows when that loader has redefined a class, as JShell does
+ * @param version grows when the driver has redefined a class, as JShell does
  * @param isOfShell whether the function was typed into JShell
  */
 public record Closure(

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
@@ -64,18 +65,21 @@ public final class CodeServer implements Extension {
    *
    * @param codec reads its results
    * @param states must stay reachable for as long as ranks may fetch their initializers
-   * @param variables a checksum of each JShell variable that it uses
+   * @param variables the JShell variables that it and its initializers use
    */
   public record Prepared(
-      Closure closure, GraphCodec codec, List<StateKey> states, Map<String, Long> variables) {}
+      Closure closure,
+      GraphCodec codec,
+      List<StateKey> states,
+      Set<ShellVariables.Value> variables) {}
 
-  private record Initializer(byte[] bytes, List<StateKey> nested) {}
+  private record Initializer(
+      byte[] bytes, List<StateKey> nested, Set<ShellVariables.Value> variables) {}
 
   private static final class Source {
     private final String id = UUID.randomUUID().toString();
     private final Map<String, byte[]> redefinable = new HashMap<>(); // those that ranks may have
     private final ClassLoader loader;
-    private int version;
 
     Source(ClassLoader loader) {
       this.loader = loader;
@@ -89,16 +93,18 @@ public final class CodeServer implements Extension {
       return bytes;
     }
 
-    synchronized int version() {
-      if (redefinable.entrySet().stream()
-          .anyMatch(
-              served ->
-                  !Arrays.equals(
-                      served.getValue(), ShellVariables.classFile(loader, served.getKey())))) {
+    /** Returns true once for each redefinition of classes that it has served. */
+    synchronized boolean takeRedefinition() {
+      boolean isRedefined =
+          redefinable.entrySet().stream()
+              .anyMatch(
+                  served ->
+                      !Arrays.equals(
+                          served.getValue(), ShellVariables.classFile(loader, served.getKey())));
+      if (isRedefined) {
         redefinable.clear();
-        version++;
       }
-      return version;
+      return isRedefined;
     }
   }
 
@@ -132,28 +138,35 @@ public final class CodeServer implements Extension {
     List<StateKey> states = new ArrayList<>();
     ShellVariables variables = new ShellVariables(source.loader);
     byte[] bytes = serialize(function, variables, states);
+    Set<ShellVariables.Value> values = variables.values(codec);
     for (int i = 0; i < states.size(); i++) {
       StateKey key = states.get(i);
       if (key.initializer != null && !initializers.containsKey(key)) {
         List<StateKey> nested = new ArrayList<>();
         ShellVariables its = new ShellVariables(key.initializer.getClass().getClassLoader());
-        initializers.put(key, new Initializer(serialize(key.initializer, its, nested), nested));
+        byte[] serialized = serialize(key.initializer, its, nested);
+        initializers.put(key, new Initializer(serialized, nested, its.values(codec)));
       }
-      Optional.ofNullable(initializers.get(key)).stream()
-          .flatMap(its -> its.nested().stream())
-          .filter(other -> !states.contains(other))
-          .forEach(states::add);
+      Initializer known = initializers.get(key);
+      if (known != null) {
+        known.nested().stream().filter(other -> !states.contains(other)).forEach(states::add);
+        values.addAll(known.variables());
+      }
     }
     return new Prepared(
         new Closure(
-            bytes,
-            actor,
-            source.id,
-            source.version(),
-            ShellVariables.isLoaderOfShell(source.loader)),
+            bytes, actor, source.id, version(), ShellVariables.isLoaderOfShell(source.loader)),
         codec.withLoader(source.loader),
         states,
-        variables.checksums(codec));
+        values);
+  }
+
+  /** All sources have the same version, so that their functions share the state of a rank. */
+  private synchronized int version() {
+    for (Source source : sources.values()) {
+      version += source.takeRedefinition() ? 1 : 0;
+    }
+    return version;
   }
 
   /**
@@ -165,16 +178,14 @@ public final class CodeServer implements Extension {
   public synchronized void begin(Prepared function, CompletableFuture<?> ended) {
     running.keySet().removeIf(CompletableFuture::isDone);
     for (Prepared other : running.values()) {
-      function
-          .variables()
-          .forEach(
-              (name, checksum) -> {
-                if (!other.variables().getOrDefault(name, checksum).equals(checksum)) {
-                  throw new IllegalStateException(
-                      "a call that uses another value of the JShell variable %s is still running; wait for it, or pass the value as a parameter of a method that makes the call"
-                          .formatted(name));
-                }
-              });
+      for (ShellVariables.Value own : function.variables()) {
+        if (other.variables().stream()
+            .anyMatch(its -> its.name().equals(own.name()) && !its.equals(own))) {
+          throw new IllegalStateException(
+              "a call that uses another value of the JShell variable %s is still running; wait for it, or pass the value as a parameter of a method that makes the call"
+                  .formatted(own.name()));
+        }
+      }
     }
     if (!function.variables().isEmpty()) {
       running.put(ended, function);
@@ -198,7 +209,8 @@ public final class CodeServer implements Extension {
         != checksum.getValue()) {
       throw new IllegalStateException(
           directory
-              + " has the results of a map with another function, or other captured values; give each map its own directory");
+              + " has the results of a map with another function, or other captured values; delete"
+              + " it, or give each map its own directory");
     }
   }
 

@@ -68,7 +68,8 @@ final class DriverClassLoader extends ClassLoader {
       throw new ClassNotFoundException(
           name + " is on the class path of neither this rank nor its driver");
     }
-    return defineClass(name, bytes, 0, bytes.length);
+    byte[] code = ShellVariables.isOfShell(name) ? ReceivedVariables.guard(bytes) : bytes;
+    return defineClass(name, code, 0, code.length);
   }
 
   /** Waits until the driver replies, or the thread is interrupted because the driver is lost. */

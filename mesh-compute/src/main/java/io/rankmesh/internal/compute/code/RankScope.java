@@ -10,7 +10,6 @@ import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.topology.ProcId;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +17,7 @@ import java.util.Optional;
 /** A call of a function on a rank, or a batch of tasks. Thread-safe. */
 public final class RankScope implements TaskContext, AutoCloseable {
   private final Site site;
+  private final ReceivedVariables variables;
   private volatile RankStore store; // from the first use of a RankLocal
   private boolean isClosed;
 
@@ -68,19 +68,23 @@ public final class RankScope implements TaskContext, AutoCloseable {
     }
 
     /** Returns a new copy of the function. May block while classes are fetched. */
-    public Object function() {
-      return codec.read(
-          function.bytes(),
-          in -> {
-            Object copy = in.readObject();
-            ShellVariables.read(in);
-            return copy;
-          });
+    public Received function() {
+      return receive(function.bytes());
+    }
+
+    private Received receive(byte[] bytes) {
+      return codec.read(bytes, in -> new Received(in.readObject(), ReceivedVariables.read(in)));
     }
   }
 
-  public RankScope(Site site) {
+  /** A rank's copy of a function or an initializer. */
+  public record Received(Object code, ReceivedVariables variables) {}
+
+  /** Begins a call, during which the JShell variables of the function have their values. */
+  public RankScope(Site site, Received function) {
     this.site = site;
+    this.variables = function.variables();
+    variables.assign();
   }
 
   /** Returns the scope of the context that a function has received. */
@@ -129,7 +133,7 @@ public final class RankScope implements TaskContext, AutoCloseable {
 
   /** The objects of a class that was redefined are useless to its new version. */
   private Object slot(StateKey key) {
-    return key.initializer == null ? List.of(key.id, site.loader) : key.id;
+    return List.of(key.id, site.function.version());
   }
 
   private Object create(StateKey key) throws Exception {
@@ -139,23 +143,15 @@ public final class RankScope implements TaskContext, AutoCloseable {
     byte[] bytes = site.loader.initializer(key.id);
     if (bytes.length == 0) {
       throw new IllegalStateException(
-          "the driver has not sent the initializer; capture the RankLocal in the function, and keep its values below mesh.max-message-size and a third of the rank's heap");
+          "the driver has not sent the initializer; capture the RankLocal in the function, and keep"
+              + " its values below mesh.max-message-size and a third of the rank's heap");
     }
-    Map<Field, Object> ofFunction = new HashMap<>();
-    RankLocal.Initializer<?> initializer =
-        site.codec.read(
-            bytes,
-            in -> {
-              Object copy = in.readObject();
-              ofFunction.putAll(ShellVariables.read(in));
-              return (RankLocal.Initializer<?>) copy;
-            });
+    Received initializer = site.receive(bytes);
+    Map<Field, Object> ofFunction = initializer.variables().assign();
     try {
-      return initializer.create(this);
+      return ((RankLocal.Initializer<?>) initializer.code()).create(this);
     } finally { // the function may have newer values of the same variables
-      for (Map.Entry<Field, Object> variable : ofFunction.entrySet()) {
-        variable.getKey().set(null, variable.getValue());
-      }
+      initializer.variables().release(ofFunction);
     }
   }
 
@@ -188,5 +184,6 @@ public final class RankScope implements TaskContext, AutoCloseable {
     if (entered != null) {
       entered.onCallEnded();
     }
+    variables.release(Map.of());
   }
 }

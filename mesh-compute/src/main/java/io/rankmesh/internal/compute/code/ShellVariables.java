@@ -4,7 +4,6 @@ import io.rankmesh.internal.compute.graph.GraphCodec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.NotSerializableException;
-import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.lang.invoke.SerializedLambda;
 import java.lang.reflect.Field;
@@ -31,6 +30,9 @@ import org.objectweb.asm.Opcodes;
  * does.
  */
 final class ShellVariables {
+  /** The position of the major version in a class file. */
+  static final int VERSION_OFFSET = 7;
+
   private static final String PACKAGE = "REPL";
 
   /** The class of a snippet. Those that the user has declared are nested in it. */
@@ -44,6 +46,9 @@ final class ShellVariables {
 
   private record Variable(String snippet, String name) {}
 
+  /** Identifies the value of a variable. */
+  record Value(String name, long checksum) {}
+
   ShellVariables(ClassLoader loader) {
     this.loader = loader;
   }
@@ -51,6 +56,14 @@ final class ShellVariables {
   /** Takes a class name with dots or slashes. */
   static boolean isOfShell(String name) {
     return name.startsWith(PACKAGE + ".") || name.startsWith(PACKAGE + "/");
+  }
+
+  static boolean isSnippet(String owner) {
+    return SNIPPET.matcher(owner).matches();
+  }
+
+  static boolean isVariable(String owner, String field) {
+    return isSnippet(owner) && !field.equals("$assertionsDisabled");
   }
 
   static boolean isLoaderOfShell(ClassLoader loader) {
@@ -66,6 +79,12 @@ final class ShellVariables {
     }
   }
 
+  static ClassReader reader(byte[] classFile) {
+    byte[] bytes = classFile.clone();
+    bytes[VERSION_OFFSET] = (byte) Opcodes.V17; // ASM refuses versions that are newer than itself
+    return new ClassReader(bytes);
+  }
+
   /** Looks at the code of an object that is being serialized. */
   void observe(Object object) {
     if (object instanceof SerializedLambda lambda) {
@@ -77,13 +96,17 @@ final class ShellVariables {
 
   /** Visits the methods of this name of a snippet, or all methods of any other class. */
   private void visit(String owner, String method) {
-    boolean isSnippet = SNIPPET.matcher(owner).matches();
+    boolean isSnippet = isSnippet(owner);
     if (!isOfShell(owner) || !visited.add(isSnippet ? owner + "." + method : owner)) {
       return;
     }
     byte[] bytes = classFile(loader, owner);
-    bytes[7] = (byte) Opcodes.V17; // ASM refuses versions that are newer than itself
-    ClassReader reader = new ClassReader(bytes);
+    if (bytes.length == 0) {
+      throw new IllegalArgumentException(
+          "it has code that was typed into JShell, but the function was not; pass a lambda that"
+              + " calls the function");
+    }
+    ClassReader reader = reader(bytes);
     Stream.concat(Stream.of(reader.getSuperName()), Stream.of(reader.getInterfaces()))
         .forEach(parent -> visit(parent, ""));
     reader.accept(
@@ -104,13 +127,13 @@ final class ShellVariables {
 
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-      if (!SNIPPET.matcher(owner).matches()) {
+      if (!isSnippet(owner)) {
         visit(owner, "");
       } else if (opcode == Opcodes.PUTSTATIC) {
         throw new IllegalArgumentException(
             "the function assigns the JShell variable %s, which would change only on its rank; return the value instead"
                 .formatted(name));
-      } else if (!name.equals("$assertionsDisabled") && visited.add(owner + ":" + name)) {
+      } else if (isVariable(owner, name) && visited.add(owner + ":" + name)) {
         unsent.add(new Variable(owner.replace('/', '.'), name));
       }
     }
@@ -155,36 +178,19 @@ final class ShellVariables {
     out.writeObject(null);
   }
 
-  /** Returns a checksum of each variable that was written. */
-  Map<String, Long> checksums(GraphCodec codec) {
-    Map<String, Long> checksums = new HashMap<>();
+  /** Returns the values that were written. */
+  Set<Value> values(GraphCodec codec) {
+    Set<Value> values = new HashSet<>();
     written.forEach(
         (name, value) -> {
           CRC32C checksum = new CRC32C();
           checksum.update(codec.serialize(Optional.ofNullable(value)));
-          checksums.put(name, checksum.getValue());
+          values.add(new Value(name, checksum.getValue()));
         });
-    return checksums;
+    return values;
   }
 
-  /**
-   * Sets the variables on a rank, which has its own copy of their classes.
-   *
-   * @return the values that they had before
-   */
-  static Map<Field, Object> read(ObjectInputStream in)
-      throws IOException, ReflectiveOperationException {
-    Map<Field, Object> before = new HashMap<>();
-    for (Object snippet = in.readObject(); snippet != null; snippet = in.readObject()) {
-      Field field = field((Class<?>) snippet, in.readUTF());
-      Object value = in.readObject();
-      before.put(field, field.get(null));
-      field.set(null, value);
-    }
-    return before;
-  }
-
-  private static Field field(Class<?> snippet, String name) throws NoSuchFieldException {
+  static Field field(Class<?> snippet, String name) throws NoSuchFieldException {
     Field field = snippet.getDeclaredField(name);
     field.setAccessible(true);
     return field;

@@ -66,13 +66,14 @@ final class Attempt {
   }
 
   private byte[] call() throws Exception {
-    Object function = site.function();
+    RankScope.Received function = site.function();
     GroupCommunicator ranks =
         new GroupCommunicator(endpoint, group, Optional.of(Thread.currentThread()));
     Optional<Checkpoints> checkpoints =
         params.checkpoints().map(path -> Checkpoints.open(ranks, endpoint, Path.of(path), driver));
-    try (RankScope scope = new RankScope(site)) {
-      byte[] result = apply(function, new JobContext(endpoint, group, scope, number, checkpoints));
+    try (RankScope scope = new RankScope(site, function)) {
+      byte[] result =
+          apply(function.code(), new JobContext(endpoint, group, scope, number, checkpoints));
       checkpoints.ifPresent(Checkpoints::close);
       return result;
     }

@@ -64,7 +64,7 @@ final class TaskWorker {
   private final TimerScheduler<Command> timers;
   private final SpawnContext spawn;
   private final RankScope.Site site;
-  private volatile TaskFunction<Object, ?> function; // from the first task on
+  private volatile RankScope.Received function; // from the first task on
   private TaskBatch batch = new TaskBatch(List.of());
   private Optional<Run> request = Optional.empty();
   private Optional<Report> reply = Optional.empty(); // to that request
@@ -129,21 +129,24 @@ final class TaskWorker {
   }
 
   /** Runs on the thread of the batch. */
-  @SuppressWarnings("unchecked") // the function gets only the items of its map
   private void run(TaskBatch tasks) {
-    try (RankScope scope = new RankScope(site)) {
+    try {
       if (function == null) {
-        function = (TaskFunction<Object, ?>) site.function();
+        function = site.function();
       }
-      tasks.run(item -> call(scope, item));
+      try (RankScope scope = new RankScope(site, function)) {
+        tasks.run(item -> call(scope, item));
+      }
     } catch (RuntimeException | Error e) {
       tasks.fail(Fault.threw(spawn.proc(), e));
     }
   }
 
+  @SuppressWarnings("unchecked") // the function gets only the items of its map
   private Outcome call(RankScope scope, byte[] item) {
     try {
-      Object result = function.apply(scope, site.codec().deserialize(item, Object.class));
+      var task = (TaskFunction<Object, ?>) function.code();
+      Object result = task.apply(scope, site.codec().deserialize(item, Object.class));
       requireNonNull(result, "the function has returned null; return an Optional");
       return new JobMember.Returned(site.codec().serialize(result));
     } catch (RankScope.InitializerException e) {
