@@ -114,9 +114,9 @@ final class GraphOutput extends ObjectOutputStream {
     String remedy =
         capturingClasses.contains(type.getName())
             ? "if this is the object that encloses a lambda, copy the fields that the lambda uses"
-                  + " to local variables, and call only static methods"
+                + " to local variables, and call only static methods"
             : "make it a record or let it implement java.io.Serializable, or create it on the rank,"
-                  + " such as with a RankLocal";
+                + " such as with a RankLocal";
     return type.getName() + "; " + remedy;
   }
 }
