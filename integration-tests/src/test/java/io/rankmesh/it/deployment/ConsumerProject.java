@@ -22,6 +22,10 @@ import java.util.stream.Stream;
  * with the jars and POMs of this checkout.
  */
 public final class ConsumerProject {
+  /** Artery's warning when a peer stops its TCP actors before they have closed a connection. */
+  static final String RESET_BY_EXITING_PEER =
+      "Upstream failed, cause: StreamTcpException: The connection closed with error: Connection reset";
+
   private static final String VERSION = System.getProperty("mesh.version");
   private static final String SOURCES = "integration-tests/src/test/java/io/rankmesh/it/consumer";
   private static final List<String> MODULES =

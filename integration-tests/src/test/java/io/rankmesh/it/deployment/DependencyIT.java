@@ -163,6 +163,7 @@ class DependencyIT {
    */
   private static boolean isNoise(String line) {
     return line.matches(".*(WARN|ERROR|rankmesh.*dead letters).*")
+        && !line.contains(ConsumerProject.RESET_BY_EXITING_PEER)
         && !line.matches(".*(heartbeat|after shutdown.*StopQuarantinedSignal|Dev use only).*");
   }
 

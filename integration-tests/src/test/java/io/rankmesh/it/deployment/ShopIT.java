@@ -75,6 +75,7 @@ class ShopIT {
             .toList();
     assertThat(procs).hasSize(3);
     assertThat(log().filter(PROBLEM.asPredicate()))
+        .filteredOn(line -> !line.contains(ConsumerProject.RESET_BY_EXITING_PEER))
         .noneMatch(line -> procs.stream().anyMatch(line::contains));
 
     nodes.forEach(node -> node.send(Signal.TERM));
