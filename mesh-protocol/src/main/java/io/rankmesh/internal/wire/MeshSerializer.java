@@ -34,14 +34,6 @@ public final class MeshSerializer extends SerializerWithStringManifest {
   /** The longest array that all JVMs can allocate is a little below 2 GiB. */
   private static final long LARGEST_LIMIT = 2047L << 20;
 
-  /** mesh.max-message-size limits values. Jackson's limits would only fail at the receiver. */
-  private static final StreamReadConstraints ANY_LENGTH =
-      StreamReadConstraints.builder()
-          .maxStringLength(Integer.MAX_VALUE)
-          .maxNameLength(Integer.MAX_VALUE)
-          .maxNumberLength(Integer.MAX_VALUE)
-          .build();
-
   private final long maxMessageSize;
   private final AkkaSerializers registry;
   private final AllowedTypes types;
@@ -51,7 +43,7 @@ public final class MeshSerializer extends SerializerWithStringManifest {
   private final Map<String, ObjectReader> readers = new ConcurrentHashMap<>();
 
   public MeshSerializer(ExtendedActorSystem system) {
-    // Not in a static initializer: after an Error, Akka leaves the half-started system running.
+    // No static initializer may use Jackson: after an Error, the half-started system keeps running.
     MeshJacksonModule.checkJacksonVersion();
     this.maxMessageSize =
         Settings.at(system.settings().config(), "mesh")
@@ -67,8 +59,15 @@ public final class MeshSerializer extends SerializerWithStringManifest {
 
   private static ObjectMapper mapper(JacksonObjectMapperProvider provider, String binding) {
     ObjectMapper mapper = provider.getOrCreate(binding, Optional.of(new CBORFactory()));
+    // mesh.max-message-size limits values. Jackson's limits would only fail at the receiver.
+    StreamReadConstraints anyLength =
+        StreamReadConstraints.builder()
+            .maxStringLength(Integer.MAX_VALUE)
+            .maxNameLength(Integer.MAX_VALUE)
+            .maxNumberLength(Integer.MAX_VALUE)
+            .build();
     // The provider may replace the limits of the factory that it is given.
-    mapper.getFactory().setStreamReadConstraints(ANY_LENGTH);
+    mapper.getFactory().setStreamReadConstraints(anyLength);
     return mapper;
   }
 
