@@ -188,6 +188,7 @@ public final class ConsumerProject {
         edition,
         "-Dmaven.repo.local=" + System.getProperty("mesh.repository"),
         "-DskipTests",
+        "-Dmaven.test.skip",
         "-pl",
         "mesh-compute",
         "-am",
