@@ -47,7 +47,9 @@ final class SourceFile {
       written.forEach(path -> path.toFile().deleteOnExit()); // deleted in reverse order
     }
     if (exitCode != 0) {
-      throw new IllegalArgumentException(file + " can't be compiled");
+      throw new IllegalArgumentException(
+          file
+              + " can't be compiled; if it uses other libraries, create a project with `mesh new`");
     }
     return new Code(List.of(classes), List.of(), Optional.empty());
   }
