@@ -8,6 +8,7 @@ import io.rankmesh.agent.ProcAgent;
 import io.rankmesh.internal.host.Command.Heartbeat;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.os.Signals;
+import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.internal.process.ParentWatch;
 import io.rankmesh.internal.process.environment.ProcConfig;
@@ -122,9 +123,10 @@ public final class ProcMain {
     CompletableFuture<Done> over = termination.whenOver().toCompletableFuture();
     List<ActorRef<ProcMessage>> agents = new ArrayList<>();
     List<CompletableFuture<Integer>> codes = new ArrayList<>();
+    ActorTypes types = MeshNode.actorTypes(system);
     for (ProcId proc : procs) {
       CompletableFuture<Integer> code = new CompletableFuture<>();
-      agents.add(ProcNode.startAgent(system, environment, proc, code::complete));
+      agents.add(ProcNode.startAgent(system, environment, types, proc, code::complete));
       codes.add(code);
     }
     CompletableFuture<?>[] ended = codes.toArray(CompletableFuture<?>[]::new);

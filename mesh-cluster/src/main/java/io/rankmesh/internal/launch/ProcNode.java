@@ -17,6 +17,7 @@ import io.rankmesh.internal.host.HostSettings;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.os.PortRange;
+import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
@@ -79,7 +80,11 @@ final class ProcNode {
 
   /** Starts the agent of a proc of this JVM. {@code onTerminated} receives the exit code. */
   static ActorRef<ProcMessage> startAgent(
-      ActorSystem<?> system, ProcEnvironment environment, ProcId proc, IntConsumer onTerminated) {
+      ActorSystem<?> system,
+      ProcEnvironment environment,
+      ActorTypes types,
+      ProcId proc,
+      IntConsumer onTerminated) {
     Config config = system.settings().config();
     ProcSettings settings = ProcSettings.from(config);
     String node = system.address().toString();
@@ -93,7 +98,7 @@ final class ProcNode {
             config.getBoolean(CLUSTER_MEMBER) ? new ClusterNode(node, uid) : environment.host(),
             ProcessHandle.current().pid(),
             HostSettings.from(config).labels(),
-            MeshNode.actorTypes(system),
+            types,
             environment.isPlannedRestart(),
             Optional.of(NodeActors.hostAgent(system, environment.host().address())),
             NodeActors.receptionist(system, environment.host().address()),

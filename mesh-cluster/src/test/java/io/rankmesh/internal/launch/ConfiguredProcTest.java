@@ -49,7 +49,8 @@ class ConfiguredProcTest {
               Shape.parse("slot=2"),
               0,
               false);
-      ProcNode.startAgent(system, environment, environment.proc(), code -> {});
+      ProcNode.startAgent(
+          system, environment, MeshNode.actorTypes(system), environment.proc(), code -> {});
       ActorRef<ProcMessage> agent =
           ActorRefResolver.get(system).resolveActorRef(address + "/system/mesh-proc");
 
