@@ -266,10 +266,13 @@ public record TaskMap<T, R>(
     }
 
     synchronized void close() {
-      if (queue != null && !isClosed) {
+      if (isClosed) {
+        return;
+      }
+      isClosed = true; // first, because cancelling wakes a caller that waits for a chunk
+      if (queue != null) {
         queue.cancel();
       }
-      isClosed = true;
     }
 
     @Override
