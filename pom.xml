@@ -57,6 +57,7 @@
     <!-- These JVMs are short-lived, and spend much of their time loading classes. -->
     <mesh.test.jvm>-Dfile.encoding=UTF-8 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xlog:cds*=off
       -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</mesh.test.jvm>
+    <mesh.test.agent/>
     <mesh.test.groups/>
     <mesh.test.excludedGroups>faults,ecosystem</mesh.test.excludedGroups>
     <mesh.test.patience>1</mesh.test.patience>
@@ -367,7 +368,7 @@
           <forkCount>${mesh.test.forks}</forkCount>
           <!-- Starts the tests of the API before the shorter ones in subpackages, so that the forks finish together. -->
           <runOrder>alphabetical</runOrder>
-          <argLine>${mesh.test.jvm}</argLine>
+          <argLine>@{mesh.test.agent} ${mesh.test.jvm}</argLine>
           <groups>${mesh.test.groups}</groups>
           <excludedGroups>${mesh.test.excludedGroups}</excludedGroups>
           <systemPropertyVariables>
@@ -497,6 +498,39 @@
                 <goals>
                   <goal>sign</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Measures the JVMs that run the tests, but not those that a test starts. integration-tests writes the report. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.16</version>
+            <configuration>
+              <propertyName>mesh.test.agent</propertyName>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>io.rankmesh.*</include>
+                  </includes>
+                  <!-- Some tests compare or send their own bytecode. -->
+                  <excludes>
+                    <exclude>*Test</exclude>
+                    <exclude>*Test$*</exclude>
+                  </excludes>
+                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -109,7 +109,7 @@
           <forkCount>${mesh.test.forks}</forkCount>
           <!-- Starts the longest test, CommandsIT, first. -->
           <runOrder>alphabetical</runOrder>
-          <argLine>${mesh.test.jvm}</argLine>
+          <argLine>@{mesh.test.agent} ${mesh.test.jvm}</argLine>
           <groups>${mesh.test.groups}</groups>
           <excludedGroups>${mesh.test.excludedGroups}</excludedGroups>
           <systemPropertyVariables>
@@ -142,6 +142,61 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- The report covers the direct dependencies. -->
+      <id>coverage</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.rankmesh</groupId>
+          <artifactId>mesh-protocol</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.rankmesh</groupId>
+          <artifactId>mesh-agent</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.rankmesh</groupId>
+          <artifactId>mesh-system</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.rankmesh</groupId>
+          <artifactId>mesh-cluster</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.rankmesh</groupId>
+          <artifactId>mesh-testkit</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.rankmesh</groupId>
+          <artifactId>mesh-compute</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.rankmesh</groupId>
+          <artifactId>mesh-http</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.rankmesh</groupId>
+          <artifactId>mesh-bootstrap</artifactId>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>report</id>
+                <phase>post-integration-test</phase>
+                <goals>
+                  <goal>report-aggregate</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <id>faults</id>
       <properties>
