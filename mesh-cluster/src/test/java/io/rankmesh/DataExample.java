@@ -18,8 +18,8 @@ final class DataExample {
   private DataExample() {}
 
   static List<ValueMesh<Integer>> run(Mesh mesh, ActorMesh<Message> stores, byte[] data) {
-    get(stores.deliver(new Chunk(0, data))); // the same message to every member
-    get(stores.deliverEach(rank -> new Chunk(rank, data))); // one message per rank
+    stores.deliver(new Chunk(0, data)).join(); // the same message to every member
+    stores.deliverEach(rank -> new Chunk(rank, data)).join(); // one message per rank
 
     Source<Chunk, NotUsed> chunks = Source.range(1, 3).map(number -> new Chunk(number, data));
     CompletionStage<Done> delivered = chunks.runWith(stores.sink(), mesh.system());

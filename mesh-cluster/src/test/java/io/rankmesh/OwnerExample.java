@@ -1,7 +1,5 @@
 package io.rankmesh;
 
-import static io.rankmesh.testing.Waiting.get;
-
 import io.rankmesh.Counter.Message;
 import io.rankmesh.actor.StatusMesh;
 import java.util.List;
@@ -18,11 +16,11 @@ final class OwnerExample {
         Ownership.continueOnFailure()
             .withFailureListener(failure -> log.add(failure.rank() + " " + failure.message()));
     OwnedActorMesh<Message> counters =
-        get(world.spawn("counter", Counter.TYPE, new Counter.Params(), ownership));
+        world.spawn("counter", Counter.TYPE, new Counter.Params(), ownership).join();
 
-    get(counters.at(3).stop());
-    StatusMesh now = get(counters.status()); // ranks 0-2 Running, rank 3 Stopped
-    StopReport report = get(counters.stop()); // ranks 0-2 stopped, rank 3 was not running
+    counters.at(3).stop().join();
+    StatusMesh now = counters.status().join(); // ranks 0-2 Running, rank 3 Stopped
+    StopReport report = counters.stop().join(); // ranks 0-2 stopped, rank 3 was not running
     return List.of(now.toString(), report.toString());
   }
 }

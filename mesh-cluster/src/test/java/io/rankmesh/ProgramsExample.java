@@ -1,7 +1,5 @@
 package io.rankmesh;
 
-import static io.rankmesh.testing.Waiting.get;
-
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.topology.ValueMesh;
 import java.util.List;
@@ -13,8 +11,8 @@ final class ProgramsExample {
   static List<Integer> run(Mesh mesh) {
     WorldSpec spec =
         WorldSpec.named("workers").withShape("slot=3").withProgram("sh", "-c", "echo $RANK");
-    World world = get(mesh.createWorld(spec)); // the programs have started
-    ValueMesh<ProcExit> exits = get(world.exits()); // all have exited
+    World world = mesh.createWorld(spec).join(); // the programs have started
+    ValueMesh<ProcExit> exits = world.exits().join(); // all have exited
     List<Integer> codes = exits.map(ProcExit::code).values(); // 0, 0, 0
     return codes;
   }

@@ -1,7 +1,5 @@
 package io.rankmesh;
 
-import static io.rankmesh.testing.Waiting.get;
-
 import io.rankmesh.Counter.Add;
 import io.rankmesh.Counter.Message;
 import java.time.Duration;
@@ -16,7 +14,7 @@ final class RespawnExample {
   ActorMesh<Message> run(Mesh mesh) {
     WorldSpec spec =
         WorldSpec.named("sturdy").withShape("slot=4").withRespawn(3, Duration.ofMinutes(5));
-    World world = get(mesh.createWorld(spec));
+    World world = mesh.createWorld(spec).join();
     ActorMesh<Message> counters = world.actors("counter", Message.class);
     Ownership ownership =
         Ownership.restartOnFailure()
@@ -26,7 +24,7 @@ final class RespawnExample {
                   counters.at(replacement.rank()).cast(new Add(100)); // restore its state
                   log.add("back " + replacement.rank());
                 });
-    get(world.spawn("counter", Counter.TYPE, new Counter.Params(), ownership));
+    world.spawn("counter", Counter.TYPE, new Counter.Params(), ownership).join();
     return counters;
   }
 }

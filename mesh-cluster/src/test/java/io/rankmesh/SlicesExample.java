@@ -1,7 +1,5 @@
 package io.rankmesh;
 
-import static io.rankmesh.testing.Waiting.get;
-
 import io.rankmesh.Counter.Add;
 import io.rankmesh.Counter.Message;
 import io.rankmesh.Counter.Total;
@@ -19,9 +17,8 @@ final class SlicesExample {
   /** Returns the results of the asks, in order. */
   List<Object> run(World world) {
     // The world has the shape rack=2,host=2,gpu=4, and so the ranks 0 to 15.
-    ActorMesh<Message> all =
-        get(world.spawn("counter", Counter.TYPE, new Counter.Params()))
-            .withReturnHandler(back -> log.add(back.destination() + ": " + back.cause()));
+    ActorMesh<Message> all = world.spawn("counter", Counter.TYPE, new Counter.Params()).join();
+    all = all.withReturnHandler(back -> log.add(back.destination() + ": " + back.cause()));
     ActorMesh<Message> even = all.slice("gpu", Selection.range(0, 4, 2)); // ranks 0, 2, 4, ... 14
     ActorMesh<Message> two = even.slice("rack", 1).slice("gpu", 1); // ranks 10 and 14
 
@@ -29,19 +26,17 @@ final class SlicesExample {
     two.cast(new Add(10));
     even.scatter(rank -> new Add(100 * rank)); // one message per rank of the slice
 
-    String first = get(all.at(10).ask(String.class, Where::new).one());
-    Gathered<String> where = get(two.ask(String.class, Where::new).gather());
+    String first = all.at(10).ask(String.class, Where::new).one().join();
+    Gathered<String> where = two.ask(String.class, Where::new).gather().join();
 
-    Ask<Long> totals =
-        all.ask(Long.class, Total::new)
-            .withTimeout(Duration.ofMinutes(5)) // timeout for each member
-            .withIdleTimeout(Duration.ofMinutes(1)); // timeout between two replies
-    Gathered<Long> each = get(totals.gather()); // a value or a failure for every rank
-    Reduced<Long> sum = get(totals.reduce(0L, Long::sum)); // combined in rank order
-    Reduced<Long> largest = get(totals.reduce(Long.MIN_VALUE, Math::max));
-    get(totals.stream((rank, total) -> log.add(rank + ": " + total))); // in order of arrival
-    get(totals.barrier()); // completes when all have replied
+    Ask<Long> totals = all.ask(Long.class, Total::new).withTimeout(Duration.ofMinutes(5));
+    Gathered<Long> each = totals.gather().join(); // a value or a failure for every rank
+    Reduced<Long> sum = totals.reduce(0L, Long::sum).join(); // combined in rank order
+    totals.stream((rank, total) -> log.add(rank + ": " + total)).join(); // in order of arrival
+    totals.barrier().join(); // completes when all have replied
 
+    Reduced<Long> largest =
+        totals.withIdleTimeout(Duration.ofMinutes(1)).reduce(Long.MIN_VALUE, Math::max).join();
     return List.of(
         first,
         where.valuesOrThrow().values(),

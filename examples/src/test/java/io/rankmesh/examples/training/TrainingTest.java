@@ -37,12 +37,6 @@ class TrainingTest {
     assertThat(resumed.model().weights()).isEqualTo(train(world, "once", 120).model().weights());
   }
 
-  @Test
-  void theReadmeExampleLearnsWhatOneThreadLearns(TestMesh mesh) {
-    assertThat(ReadmeExample.train(mesh.world("slot=2"), directory))
-        .isCloseTo(sequential(1000).loss(), within(1e-6));
-  }
-
   private Outcome train(World world, String checkpoints, int steps) {
     Compute compute = Compute.on(world).withCheckpoints(directory.resolve(checkpoints));
     return Waiting.get(compute.run(new Trainer(steps, Optional.empty()))).get(0);

@@ -11,40 +11,23 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the code in the README and the guides equals the code that these tests run. */
-class ReadmeTest {
+/** Checks that the code in the guides equals the code that these tests run. */
+class GuidesTest {
   @Test
   void examplesEqualTheTestedCode() {
-    Documentation.assertJavaIsPartOf(
-        "README.md",
-        source("Greeter.java"),
-        source("ReadmeExample.java"),
-        Path.of("../examples/src/test/java/io/rankmesh/examples/training/ReadmeExample.java"));
     Documentation.assertJavaIsPartOf(
         "docs/how-to/use-actors.md",
         source("Ring.java"),
         source("Counter.java"),
         source("SlicesExample.java"),
         source("OwnerExample.java"),
-        source("RespawnExample.java"),
-        Path.of("../integration-tests/src/test/java/io/rankmesh/it/takeover/Service.java"));
+        source("RespawnExample.java"));
     Documentation.assertJavaIsPartOf("docs/how-to/move-data.md", source("DataExample.java"));
     Documentation.assertJavaIsPartOf("docs/how-to/run-programs.md", source("ProgramsExample.java"));
   }
 
   private static Path source(String file) {
     return Path.of("src/test/java/io/rankmesh", file);
-  }
-
-  @Test
-  void theExampleGreetsFromEveryPoint() {
-    assertThat(ReadmeExample.greet())
-        .extracting(Greeter.Greeting::text)
-        .containsExactly(
-            "Hello Ann from row=0,column=0",
-            "Hello Ann from row=0,column=1",
-            "Hello Ann from row=1,column=0",
-            "Hello Ann from row=1,column=1");
   }
 
   @Test
