@@ -97,7 +97,7 @@ class CodeOfWorldsTest {
   }
 
   @Test
-  @DisplayName("HA-33: a world of local procs with files or variables is refused with the remedy")
+  @DisplayName("a world of local procs with files or variables is refused with the remedy")
   void localProcsGetNoFilesOrVariables() {
     WorldSpec local = JVM.withLocalProcs();
 

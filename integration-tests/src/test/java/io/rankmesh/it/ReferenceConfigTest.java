@@ -30,7 +30,7 @@ class ReferenceConfigTest {
   private final List<URL> ofOthers = files.get(false);
 
   @Test
-  @DisplayName("SY-11: the mesh's jars change no default of another library")
+  @DisplayName("the mesh's jars change no default of another library")
   void changeNoDefault() {
     Map<String, Object> without = settings(ofOthers.stream());
 
@@ -41,7 +41,7 @@ class ReferenceConfigTest {
   }
 
   @Test
-  @DisplayName("SY-11: the mesh's jars add settings only under their own names and types")
+  @DisplayName("the mesh's jars add settings only under their own names and types")
   void addOnlyTheirOwnNames() {
     assertThat(settings(ofMesh.stream()).keySet())
         .isNotEmpty()

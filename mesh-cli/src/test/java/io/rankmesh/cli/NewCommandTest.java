@@ -32,7 +32,7 @@ class NewCommandTest {
   }
 
   @Test
-  @DisplayName("SY-15: a new project is a job, or an actor on request")
+  @DisplayName("a new project is a job, or an actor on request")
   void createsAJobOrAnActor() throws IOException {
     String sources = "src/main/java/com/example";
     Path job = directory.resolve("job");

@@ -55,7 +55,7 @@ class QuietRunTest {
   }
 
   @Test
-  @DisplayName("SY-12: a run with a planned restart logs no warning and no dead letter of ours")
+  @DisplayName("a run with a planned restart logs no warning and no dead letter of ours")
   void isQuiet() {
     try (LocalMesh local = LocalMesh.start(2, SETTINGS)) {
       World world =

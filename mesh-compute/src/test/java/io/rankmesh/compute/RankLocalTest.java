@@ -51,7 +51,7 @@ class RankLocalTest {
   }
 
   @Test
-  @DisplayName("CO-30: each rank keeps its own value, until it is restarted or stopped")
+  @DisplayName("each rank keeps its own value, until it is restarted or stopped")
   void keepsAValueForEachRank(TestMesh mesh) {
     World world = mesh.world(WorldSpec.named("state").withShape("slot=2").withRespawn());
     Compute compute = Compute.on(world);
@@ -78,7 +78,7 @@ class RankLocalTest {
   }
 
   @Test
-  @DisplayName("CO-30: a constant has one value, whether a function captures it or names it")
+  @DisplayName("a constant has one value, whether a function captures it or names it")
   void keepsOneValueForAConstant(TestMesh mesh) {
     Compute compute = Compute.on(mesh.world(WorldSpec.named("constant").withJvmProcs()));
     RankFunction<Integer> count = rank -> ++COUNTER.get(rank)[0];
@@ -103,7 +103,7 @@ class RankLocalTest {
   }
 
   @Test
-  @DisplayName("CO-30: an initializer that throws fails a job or a whole map, once")
+  @DisplayName("an initializer that throws fails a job or a whole map, once")
   void failsOnce(TestMesh mesh) {
     Compute compute = Compute.on(mesh.world("slot=1"));
     RankLocal<String> broken =

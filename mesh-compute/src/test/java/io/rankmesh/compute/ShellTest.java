@@ -36,7 +36,7 @@ public class ShellTest {
   }
 
   @Test
-  @DisplayName("CO-34: JShell's variables arrive with their current values")
+  @DisplayName("JShell's variables arrive with their current values")
   void sendsClassesAndVariables() {
     run(
         "int k = 2;",
@@ -51,7 +51,7 @@ public class ShellTest {
   }
 
   @Test
-  @DisplayName("CO-34: a function that needs a variable that can't be sent is refused")
+  @DisplayName("a function that needs a variable that can't be sent is refused")
   void refusesOtherVariables() {
     run("Thread thread = new Thread();", "int n = 0;");
 
@@ -60,7 +60,7 @@ public class ShellTest {
   }
 
   @Test
-  @DisplayName("CO-34: ranks in one JVM have their own copies of the variables")
+  @DisplayName("ranks in one JVM have their own copies of the variables")
   void givesEachRankItsOwnVariables() {
     run("int[] own = {10};");
 
@@ -72,7 +72,7 @@ public class ShellTest {
   }
 
   @Test
-  @DisplayName("CO-34: calls that overlap can't use different values of a variable")
+  @DisplayName("calls that overlap can't use different values of a variable")
   void refusesOverlappingCallsWithOtherValues() {
     run(
         "int k = 1;",
@@ -85,7 +85,7 @@ public class ShellTest {
   }
 
   @Test
-  @DisplayName("CO-34: code that the function does not name can't read a variable that wasn't sent")
+  @DisplayName("code that the function does not name can't read a variable that wasn't sent")
   void refusesVariablesOfStateAndItems() {
     run(
         "import java.util.function.*;",
@@ -107,7 +107,7 @@ public class ShellTest {
   }
 
   @Test
-  @DisplayName("CO-34: an initializer can't change a variable under a call that is running")
+  @DisplayName("an initializer can't change a variable under a call that is running")
   void refusesAnInitializerWithOtherValuesDuringACall() {
     run(
         "int k = 1;",
@@ -122,7 +122,7 @@ public class ShellTest {
   }
 
   @Test
-  @DisplayName("CO-30: the functions of a shell and of a library share the state of a rank")
+  @DisplayName("the functions of a shell and of a library share the state of a rank")
   void sharesStateWithLibraries() {
     run(
         "var counter = RankLocal.of(rank -> new int[1]);",

@@ -92,7 +92,7 @@ class StreamingMapTest {
   }
 
   @Test
-  @DisplayName("CO-21: an endless input is read only a little ahead of the results")
+  @DisplayName("an endless input is read only a little ahead of the results")
   void readsLazily() {
     AtomicInteger read = new AtomicInteger();
     try (Stream<Integer> results =

@@ -51,7 +51,7 @@ class JavaJobIT {
   @TempDir Path directory;
 
   @Test
-  @DisplayName("HA-33: JVM procs get files and variables, on a new and on a running mesh")
+  @DisplayName("JVM procs get files and variables, on a new and on a running mesh")
   void jvmProcsGetFilesAndVariables() throws IOException {
     assertReads("--port=0");
     try (RunningMesh mesh = new RunningMesh()) {
@@ -60,7 +60,7 @@ class JavaJobIT {
   }
 
   @Test
-  @DisplayName("SY-13: the errors of a source file are shown as javac shows them")
+  @DisplayName("the errors of a source file are shown as javac shows them")
   void showsCompileErrors() throws IOException {
     Path job = Files.writeString(directory.resolve("Job.java"), "class Job { Missing field; }");
 

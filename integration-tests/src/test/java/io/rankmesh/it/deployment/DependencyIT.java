@@ -68,7 +68,7 @@ class DependencyIT {
 
   @ParameterizedTest(name = "Akka {0}")
   @ValueSource(strings = {"2.6.21", "2.8.5", "2.8.8"})
-  @DisplayName("SY-11: an application keeps its Akka and its logging")
+  @DisplayName("an application keeps its Akka and its logging")
   void runsOnTheAkkaOfTheApplication(String akka) throws Exception {
     ConsumerProject project =
         new ConsumerProject(CHECKOUT, directory, documented(CHECKOUT, akka, "2.13", LOGBACK));

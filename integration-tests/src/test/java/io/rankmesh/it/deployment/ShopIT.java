@@ -54,8 +54,7 @@ class ShopIT {
   }
 
   @Test
-  @DisplayName(
-      "SY-12: the shop restocks on three JVMs, and the mesh adds nothing alarming to its log")
+  @DisplayName("the shop restocks on three JVMs, and the mesh adds nothing alarming to its log")
   void runsQuietly() throws IOException {
     ConsumerProject shop = ConsumerProject.copyOf(CHECKOUT, "examples/shop", directory);
     shop.build();

@@ -78,7 +78,7 @@ class LoggingIT {
   }
 
   @Test
-  @DisplayName("SY-14: without the file, INFO events of the application are shown, and no others")
+  @DisplayName("without the file, INFO events of the application are shown, and no others")
   void showsInfoByDefault() throws IOException {
     Path classes = directory.resolve("plain");
     ConsumerProject.copyPackage(LoggingProgram.class, classes);

@@ -42,7 +42,7 @@ class ApplicationClassPathTest {
   }
 
   @Test
-  @DisplayName("HA-31: a JVM proc gets the files of every class loader of its host")
+  @DisplayName("a JVM proc gets the files of every class loader of its host")
   void listsTheFilesOfParentsFirst() throws IOException {
     Path library = directory.resolve("a library+.jar");
     Path classes = directory.resolve("100% classes");
@@ -68,7 +68,7 @@ class ApplicationClassPathTest {
   }
 
   @ParameterizedTest
-  @DisplayName("HA-31: a JVM proc gets the classes and libraries in a Spring Boot jar")
+  @DisplayName("a JVM proc gets the classes and libraries in a Spring Boot jar")
   @CsvSource({
     "file:%s!/BOOT-INF/classes!/, file:%s!/BOOT-INF/lib/a.jar!/",
     "nested:%s/!BOOT-INF/classes/!/, nested:%s/!BOOT-INF/lib/a.jar!/"
@@ -123,7 +123,7 @@ class ApplicationClassPathTest {
   }
 
   @Test
-  @DisplayName("HA-31: a host refuses JVM procs if its code is not in files")
+  @DisplayName("a host refuses JVM procs if its code is not in files")
   void refusesCodeThatIsNotInFiles() throws IOException {
     ClassLoader remote = loader(TESTS, url("http://example.com/app.jar"));
     ClassLoader inMemory =

@@ -45,7 +45,7 @@ class ApplicationTest {
   }
 
   @Test
-  @DisplayName("SY-13: a source file is compiled against the mesh's libraries")
+  @DisplayName("a source file is compiled against the mesh's libraries")
   void compilesASourceFile() throws IOException {
     Path file =
         Files.writeString(

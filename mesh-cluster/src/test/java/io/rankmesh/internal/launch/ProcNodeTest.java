@@ -27,7 +27,7 @@ class ProcNodeTest {
   private static final ClusterNode HOST = new ClusterNode("akka://shop@127.0.0.1:1", 1);
 
   @Test
-  @DisplayName("HA-32: a proc inherits what actors need, and nothing of the application's node")
+  @DisplayName("a proc inherits what actors need, and nothing of the application's node")
   void inheritsNothingOfTheNode() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Config application =
@@ -64,7 +64,7 @@ class ProcNodeTest {
   }
 
   @Test
-  @DisplayName("HA-32: a dispatcher that names no executor gets Akka's, with its own settings")
+  @DisplayName("a dispatcher that names no executor gets Akka's, with its own settings")
   void onlyTheDefaultDispatcherIsElastic() {
     ActorSystem<Void> proc =
         start("shop.dispatcher.fork-join-executor { parallelism-min = 3, parallelism-max = 3 }");
@@ -80,7 +80,7 @@ class ProcNodeTest {
   }
 
   @Test
-  @DisplayName("SY-12: at SIGTERM, no hook of Akka aborts the connections while actors stop")
+  @DisplayName("at SIGTERM, no hook of Akka aborts the connections while actors stop")
   void hasNoShutdownHookOfAkka() {
     ActorSystem<Void> proc = start("akka.jvm-shutdown-hooks = on");
     stop(proc);
@@ -97,7 +97,7 @@ class ProcNodeTest {
   }
 
   @Test
-  @DisplayName("SY-12: a proc prints no warnings after Akka has stopped its loggers")
+  @DisplayName("a proc prints no warnings after Akka has stopped its loggers")
   void staysQuietUntilItExits() {
     ActorSystem<Void> proc = start("");
     stop(proc);
@@ -114,7 +114,7 @@ class ProcNodeTest {
   }
 
   @Test
-  @DisplayName("HA-32: a proc reads application.conf only if its world has shipped code")
+  @DisplayName("a proc reads application.conf only if its world has shipped code")
   void ignoresAnApplicationConfThatItsHostHasIgnored() {
     assertThat(ProcConfig.ofHost(Map.of(ProcConfig.HAS_CODE, "false")).isEmpty()).isTrue();
     assertThat(ProcConfig.ofHost(Map.of(ProcConfig.HAS_CODE, "true")).isEmpty()).isFalse();

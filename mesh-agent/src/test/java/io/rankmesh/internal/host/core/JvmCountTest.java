@@ -18,7 +18,7 @@ class JvmCountTest {
   private boolean hasAllHosts;
 
   @Test
-  @DisplayName("HA-35: JVMs that arrive one by one, as in a drain, leave room for the others")
+  @DisplayName("JVMs that arrive one by one, as in a drain, leave room for the others")
   void theFirstJvmLeavesRoom() {
     assertThat(IntStream.range(0, 4).map(rank -> begin("train", 1, rank))).containsOnly(4);
   }

@@ -53,7 +53,7 @@ class JvmCommandTest {
   }
 
   @Test
-  @DisplayName("HA-35: the JVMs of a machine divide its memory and cores")
+  @DisplayName("the JVMs of a machine divide its memory and cores")
   void dividesMemoryAndCores() {
     JvmCommand jvm = new JvmCommand(Path.of("/jdk"), "a.jar", "Main", List.of(), Optional.empty());
 
@@ -78,7 +78,7 @@ class JvmCommandTest {
   }
 
   @Test
-  @DisplayName("HA-32: a proc inherits the options in its host's environment, except agents")
+  @DisplayName("a proc inherits the options in its host's environment, except agents")
   void removesAgentsFromTheEnvironment() {
     Map<String, String> host =
         Map.of(

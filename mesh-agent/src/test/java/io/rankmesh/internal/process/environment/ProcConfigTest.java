@@ -39,7 +39,7 @@ class ProcConfigTest {
   }
 
   @Test
-  @DisplayName("HA-32: a proc receives the settings of its host, but not the defaults")
+  @DisplayName("a proc receives the settings of its host, but not the defaults")
   void aProcReceivesTheSettingsOfItsHost() throws IOException {
     Config received = ProcConfig.ofHost(Map.of(ProcConfig.FILE, config.file().toString()));
 
@@ -53,7 +53,7 @@ class ProcConfigTest {
   }
 
   @Test
-  @DisplayName("HA-32: a proc receives settings that are system properties of its host")
+  @DisplayName("a proc receives settings that are system properties of its host")
   void aProcReceivesSystemProperties() throws IOException {
     Config received = ProcConfig.ofHost(Map.of(ProcConfig.FILE, config.file().toString()));
 
@@ -61,7 +61,7 @@ class ProcConfigTest {
   }
 
   @Test
-  @DisplayName("HA-32: a proc receives copies of defaults, empty sections and nulls")
+  @DisplayName("a proc receives copies of defaults, empty sections and nulls")
   void aProcReceivesWholeSections() throws IOException {
     Config host =
         ConfigFactory.load(

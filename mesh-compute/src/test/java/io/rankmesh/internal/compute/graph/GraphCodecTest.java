@@ -64,7 +64,7 @@ class GraphCodecTest {
   }
 
   @Test
-  @DisplayName("CO-31: references that were shared stay shared")
+  @DisplayName("references that were shared stay shared")
   void keepsSharedReferences() {
     Pair inner = new Pair(new float[1], null);
 

@@ -169,7 +169,7 @@ class TaskSchedulerTest {
   }
 
   @Test
-  @DisplayName("CO-21: results that wait for an item stop all other items, and the reading")
+  @DisplayName("results that wait for an item stop all other items, and the reading")
   void boundsTheResultsThatWait() {
     TaskScheduler scheduler = started(1, 2, TaskSchedulerTest::bytes);
     int slow = scheduler.dispatch().get(0).worker();
@@ -188,7 +188,7 @@ class TaskSchedulerTest {
   }
 
   @Test
-  @DisplayName("CO-21: errors that wait count with their stack traces")
+  @DisplayName("errors that wait count with their stack traces")
   void boundsTheErrorsThatWait() {
     TaskScheduler scheduler = started(1, 64, TaskSchedulerTest::bytes);
     RuntimeException error = new IllegalStateException();
