@@ -31,8 +31,12 @@ class CommandReferenceTest {
 
       # Commands
 
-      `mesh COMMAND --help` prints the same text. See also the [JSON output](json.md), and the syntax of
-      [shapes and slices](concepts.md#names).
+      `mesh COMMAND --help` prints the same text. [Concepts](concepts.md#names) has the syntax of slices.
+
+      With `--json`, a command prints one line of JSON; `watch` and `logs` print one for each event or line.
+      The [OpenAPI file] describes the documents of `world list`, `top`, `stacks`, `links` and `watch`.
+
+      [OpenAPI file]: ../../mesh-http/src/main/resources/io/rankmesh/http/openapi.json
 
       %s
       ## Common options

@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import java.util.function.DoubleSupplier;
 
-/** The metrics of a mesh. docs/reference/http.md lists them under their Prometheus names. */
+/** The metrics of a mesh. openapi.json lists them under their Prometheus names. */
 enum Metric {
   AGE("mesh.refresh.age", "Time since these metrics were last refreshed."),
   CONTROL_PLANE_UP("mesh.control.plane.up", "1 if the control plane replies to this node, else 0."),
@@ -30,7 +30,7 @@ enum Metric {
   RANK_EXITS("mesh.rank.exits", "Rank exits by cause."),
   RANK_RESTARTS("mesh.rank.restarts", "Ranks that rejoined after an exit."),
   ENVELOPES("mesh.envelopes", "Messages between nodes, one for each receiver, by result."),
-  ENVELOPES_WAITING("mesh.envelopes.waiting", "Messages sent by name and not yet handled."),
+  ENVELOPES_WAITING("mesh.envelopes.waiting", "Messages between nodes that are not yet handled."),
   NODES_UNRESPONSIVE("mesh.nodes.unresponsive", "Hosts and procs that did not reply in time.");
 
   /** One time series of a metric. */

@@ -91,12 +91,12 @@ class MetricsTest extends HttpTest {
   @EnabledOnOs(OS.LINUX)
   void documentsEveryMetric() throws IOException {
     mesh.world("slot=1");
-    String page = Files.readString(Path.of("../docs/reference/http.md"));
+    String description = get("/api/v1/openapi.json").body();
 
     Waiting.untilAsserted(
         () ->
             assertThat(names("# TYPE (\\w+)", get("/metrics").body()))
-                .isEqualTo(names("`(mesh_\\w+)", page)));
+                .isEqualTo(names("`(mesh_\\w+)", description)));
   }
 
   private static Set<String> names(String pattern, String text) {

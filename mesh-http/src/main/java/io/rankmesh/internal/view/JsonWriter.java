@@ -16,7 +16,7 @@ import io.rankmesh.topology.RankSet;
 import java.io.IOException;
 import java.time.Instant;
 
-/** Writes views as JSON. docs/reference/json.md and openapi.json describe the documents. */
+/** Writes views as JSON. openapi.json describes the documents of the HTTP API. */
 public final class JsonWriter {
   /** Numbers from this size on are mostly bytes, and are rounded to integers. */
   private static final double LARGE = 1000;

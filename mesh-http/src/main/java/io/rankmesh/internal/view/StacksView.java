@@ -17,8 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What the ranks of a world are doing, the most suspicious first. docs/reference/json.md describes
- * the components of the activities.
+ * What the ranks of a world are doing, the most suspicious first.
  *
  * @param deadlock actors that each wait for the next; the last waits for the first
  * @param notes why ranks have no Python frames
