@@ -63,7 +63,7 @@
     <mesh.test.patience>1</mesh.test.patience>
     <spotless.check.skip>${skipTests}</spotless.check.skip>
 
-    <!-- 2.8.5 is the newest Akka under Apache 2.0 on Maven Central: docs/reference/licence.md. -->
+    <!-- 2.8.5 is the newest Akka under Apache 2.0 on Maven Central: docs/reference/dependencies.md. -->
     <akka.version>2.8.5</akka.version>
     <akka-http.version>10.5.3</akka-http.version>
     <akka-management.version>1.4.0</akka-management.version>
