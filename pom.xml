@@ -84,6 +84,9 @@
     <selenium.version>4.55.0</selenium.version>
     <axe.version>4.11.1</axe.version>
     <google-java-format.version>1.28.0</google-java-format.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <error-prone.version>2.53.0</error-prone.version>
+    <nullaway.version>0.14.4</nullaway.version>
   </properties>
 
   <dependencyManagement>
@@ -278,6 +281,12 @@
     <dependency>
       <groupId>at.yawk.lz4</groupId>
       <artifactId>lz4-java</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <version>${jspecify.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -533,6 +542,48 @@
                 </configuration>
               </execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Error Prone and NullAway check the main sources: `mvn compile -Panalysis`, on JDK 25. -->
+      <id>analysis</id>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <maven.resources.skip>true</maven.resources.skip>
+      </properties>
+      <build>
+        <!-- Maven would not check classes that the plain build has already compiled. -->
+        <directory>${project.basedir}/target/analysis</directory>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <proc>none</proc>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <!-- ArrayRecordComponent: messages carry bytes and numbers in arrays, to avoid copies.
+                     EnumOrdinal: the binary formats write a constant as its ordinal.
+                     FutureReturnValueIgnored: nothing may block, so chains of futures end in a callback. -->
+                <arg>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:FutureReturnValueIgnored:OFF -XepOpt:NullAway:AnnotatedPackages=io.rankmesh -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
           </plugin>
         </plugins>
       </build>
