@@ -48,7 +48,7 @@ public record Gathered<R>(ValueMesh<Reply<R>> replies) {
     if (!equal.isEmpty()) {
       throw new MeshException(message(equal.values()), causes);
     }
-    return replies.map(reply -> reply.fold(value -> value, failure -> unreachable()));
+    return replies.map(reply -> ((Reply.Value<R>) reply).value());
   }
 
   /** Lists equal failures once: those that may explain the others first, then the rarest. */
@@ -58,7 +58,7 @@ public record Gathered<R>(ValueMesh<Reply<R>> replies) {
             Comparator.comparing((List<Reply.Failure<R>> equal) -> !isLoss(equal.get(0).cause()))
                 .thenComparing(
                     equal -> !(equal.get(0).cause() instanceof FailureCause.ActorTerminated))
-                .thenComparing(List::size))
+                .thenComparingInt(List::size))
         .map(
             equal ->
                 equal.get(0).message()
@@ -69,9 +69,5 @@ public record Gathered<R>(ValueMesh<Reply<R>> replies) {
 
   private static boolean isLoss(FailureCause cause) {
     return cause instanceof FailureCause.ProcLost && !cause.isPlanned();
-  }
-
-  private static <T> T unreachable() {
-    throw new IllegalStateException("unexpected failure among successful replies");
   }
 }

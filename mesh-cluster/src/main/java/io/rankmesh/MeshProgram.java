@@ -136,7 +136,7 @@ public final class MeshProgram {
     CompletableFuture<Done> ended = mesh.whenTerminated();
     boolean requested = ended.isDone() && !ended.isCompletedExceptionally();
     boolean mayRetry =
-        termination.isRemoved() || entry.discovers() && termination.isJoinUnsuccessful();
+        termination.isRemoved() || (entry.discovers() && termination.isJoinUnsuccessful());
     if (!requested && !interrupted.get() && !wasUp.get() && mayRetry) {
       System.err.println(name + ": restarting, because " + termination.why());
       return OptionalInt.empty();

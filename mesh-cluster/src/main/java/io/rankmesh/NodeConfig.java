@@ -204,7 +204,7 @@ public final class NodeConfig {
     }
     chosen = chosen.withFallback(detection(known));
     if (roles.isEmpty()
-        || known.hasPath(DETECTION) && known.getString(DETECTION).equals("patient")) {
+        || (known.hasPath(DETECTION) && known.getString(DETECTION).equals("patient"))) {
       chosen = chosen.withFallback(LONG_PAUSES);
     }
     chosen =

@@ -68,9 +68,10 @@ public final class ProcInput {
     }
     int end = Math.min(bytes.length, from + WriteInput.MAX_BYTES);
     byte[] part = Arrays.copyOfRange(bytes, from, end);
+    long start = position;
     AskPattern.<HostMessage, InputWritten>ask(
             host,
-            replyTo -> new WriteInput(proc, id, position, part, replyTo),
+            replyTo -> new WriteInput(proc, id, start, part, replyTo),
             client.settings().retryInterval(),
             client.system().scheduler())
         .whenComplete(
@@ -81,7 +82,7 @@ public final class ProcInput {
                 written.completeExceptionally(
                     new MeshException("proc " + proc() + ": its standard input is closed"));
               } else {
-                position += part.length;
+                position = start + part.length;
                 if (end == bytes.length) {
                   written.complete(Done.getInstance());
                 } else {

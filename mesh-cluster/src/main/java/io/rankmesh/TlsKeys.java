@@ -1,5 +1,7 @@
 package io.rankmesh;
 
+import static java.util.Objects.requireNonNull;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
@@ -176,11 +178,12 @@ public final class TlsKeys {
     }
     try {
       Path real = file.toRealPath();
-      if (!PrivateDirectory.isPrivate(real.getParent()) && !PrivateDirectory.isSharedByRoot(real)) {
+      if (!PrivateDirectory.isPrivate(requireNonNull(real.getParent()))
+          && !PrivateDirectory.isSharedByRoot(real)) {
         throw new IllegalArgumentException(
             ("keys %s: the directory is owned by or accessible to other users; if the keys are yours"
                     + " and still secret, run `chown -R %s %s && chmod -R go= %3$s`")
-                .formatted(directory, PrivateDirectory.user(), real.getParent()));
+                .formatted(directory, PrivateDirectory.user(), requireNonNull(real.getParent())));
       }
       if (!KeyStore.getInstance(real.toFile(), PASSWORD.toCharArray()).isKeyEntry(ALIAS)) {
         throw new IOException(FILE + " has no private key");
@@ -228,7 +231,7 @@ public final class TlsKeys {
 
   /** Returns the absolute path of the directory. */
   public Path directory() {
-    return file.getParent();
+    return requireNonNull(file.getParent());
   }
 
   /** Returns Akka's settings for a node with these keys. They contain no secret. */

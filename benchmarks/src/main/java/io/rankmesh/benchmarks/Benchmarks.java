@@ -45,7 +45,7 @@ public final class Benchmarks implements Callable<Integer> {
   private Optional<Integer> maxRuns = Optional.empty();
 
   @Option(names = "--help", usageHelp = true, description = "Show this help and exit.")
-  private boolean help;
+  boolean help;
 
   private Benchmarks() {}
 
@@ -69,6 +69,7 @@ public final class Benchmarks implements Callable<Integer> {
       case CASTS -> MessagingBenchmarks.casts(results, jvms, procs);
       case GROWTH -> MessagingBenchmarks.growth(results);
       case SCALE -> ScaleBenchmark.run(results, procs);
+      case PEERS -> throw new AssertionError(name);
     }
     return 0;
   }

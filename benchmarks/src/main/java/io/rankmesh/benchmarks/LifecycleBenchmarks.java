@@ -1,5 +1,7 @@
 package io.rankmesh.benchmarks;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.Mesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
@@ -90,7 +92,9 @@ final class LifecycleBenchmarks {
       nodes.addHosts(1);
     }
     String node = world(nodes.mesh()).hosts().get(0).node();
-    return nodes.mesh().admin().inspect(SnapshotFilter.all()).join().hosts().get(node).pid();
+    return requireNonNull(
+            nodes.mesh().admin().inspect(SnapshotFilter.all()).join().hosts().get(node))
+        .pid();
   }
 
   private static WorldSnapshot world(Mesh mesh) {

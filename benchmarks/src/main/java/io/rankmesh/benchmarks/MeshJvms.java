@@ -148,7 +148,7 @@ final class MeshJvms implements AutoCloseable {
   private static long endOfLongestGap(List<Long> replies) {
     return IntStream.range(1, replies.size())
         .boxed()
-        .max(Comparator.comparing(i -> replies.get(i) - replies.get(i - 1)))
+        .max(Comparator.comparingLong(i -> replies.get(i) - replies.get(i - 1)))
         .map(replies::get)
         .orElseThrow();
   }

@@ -30,18 +30,23 @@ final class ScaleBenchmark {
     Iterator<HostNode> hosts = fleet.hosts().iterator();
     int losses = Math.min(100, fleet.hosts().size());
     results.measure("host loss", 0, losses, () -> Results.time(() -> world.lose(hosts.next())));
-    results.print("memory per proc", retainedBytes(procs) / procs + " B");
-    Reference.reachabilityFence(world);
-    Reference.reachabilityFence(first);
+    try {
+      results.print("memory per proc", retainedBytes(procs) / procs + " B");
+    } finally {
+      Reference.reachabilityFence(world);
+      Reference.reachabilityFence(first);
+    }
   }
 
   /** Returns the heap that the core retains for a world, including its names and addresses. */
   private static long retainedBytes(int procs) {
     long before = usedBytes();
     Object core = LiveWorld.of(new Fleet(procs)).core();
-    long after = usedBytes();
-    Reference.reachabilityFence(core);
-    return after - before;
+    try {
+      return usedBytes() - before;
+    } finally {
+      Reference.reachabilityFence(core);
+    }
   }
 
   private static long usedBytes() {

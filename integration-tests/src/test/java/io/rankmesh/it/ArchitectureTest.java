@@ -72,6 +72,7 @@ class ArchitectureTest {
               "topology..",
               "admin..",
               "protocol..",
+              "internal.error",
               "internal.protocol",
               "internal.settings",
               "internal.time",
@@ -145,6 +146,7 @@ class ArchitectureTest {
         .onlyDependOnClassesThat(
             resideInAnyPackage(
                 "java..",
+                "org.jspecify.annotations",
                 "io.rankmesh.protocol..",
                 "io.rankmesh.internal.protocol",
                 "io.rankmesh.internal.settings",
@@ -223,6 +225,7 @@ class ArchitectureTest {
                     not(
                         resideInAnyPackage(
                             "io.rankmesh.internal.settings",
+                            "io.rankmesh.internal.error",
                             "io.rankmesh.internal.time",
                             "io.rankmesh.internal.stacks",
                             "io.rankmesh.internal.feed",

@@ -1,5 +1,7 @@
 package io.rankmesh.cli;
 
+import static java.util.Objects.requireNonNull;
+
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.cli.application.ApplicationLoader;
 import io.rankmesh.cli.inspect.LinksCommand;
@@ -112,7 +114,8 @@ public final class Main {
     line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
     line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Main::commands);
     line.setExpandAtFiles(false); // @file may be an argument of the user's program
-    line.getSubcommands().get("run").setStopAtPositional(true); // the program's own options follow
+    requireNonNull(line.getSubcommands().get("run"))
+        .setStopAtPositional(true); // the program's own options follow
     return line;
   }
 

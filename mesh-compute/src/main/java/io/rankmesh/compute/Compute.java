@@ -14,6 +14,7 @@ import io.rankmesh.internal.compute.job.JobLaunch;
 import io.rankmesh.internal.compute.job.JobMember;
 import io.rankmesh.internal.compute.task.ProgressBar;
 import io.rankmesh.internal.compute.task.TaskMap;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.topology.ValueMesh;
 import java.io.Serializable;
 import java.nio.file.Path;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -152,8 +152,7 @@ public final class Compute {
               if (failure == null) {
                 result.complete(value);
               } else {
-                result.completeExceptionally(
-                    failure instanceof CompletionException ? failure.getCause() : failure);
+                result.completeExceptionally(Throwables.unwrap(failure));
               }
             });
     result.whenComplete((value, failure) -> job.cancel(false));

@@ -1,5 +1,7 @@
 package io.rankmesh.compute;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The failure of a job or a communicator: a rank has thrown an exception, was lost, has returned
  * while others were waiting for it, or has made a call that does not match theirs. The message
@@ -15,7 +17,7 @@ public final class RankException extends RuntimeException {
    *
    * @param cause null unless the rank has thrown an exception
    */
-  public RankException(String message, int rank, RemoteException cause) {
+  public RankException(String message, int rank, @Nullable RemoteException cause) {
     super(message, cause);
     this.rank = rank;
   }

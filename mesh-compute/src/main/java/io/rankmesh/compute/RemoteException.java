@@ -1,5 +1,9 @@
 package io.rankmesh.compute;
 
+import static java.util.Objects.requireNonNull;
+
+import org.jspecify.annotations.Nullable;
+
 /**
  * Stands for an exception that was thrown on a rank. It has the stack trace and the causes of the
  * original, and its message is the original's class and message.
@@ -15,7 +19,7 @@ public final class RemoteException extends RuntimeException {
    * @param text its {@code toString}
    * @param cause may be null
    */
-  public RemoteException(String className, String text, RemoteException cause) {
+  public RemoteException(String className, String text, @Nullable RemoteException cause) {
     super(text, cause);
     this.className = className;
   }
@@ -27,7 +31,8 @@ public final class RemoteException extends RuntimeException {
 
   /** Returns the text of the original, so that a printed stack trace looks like its own. */
   @Override
+  @SuppressWarnings("OverrideThrowableToString") // the text already names the original class
   public String toString() {
-    return getMessage();
+    return requireNonNull(getMessage());
   }
 }

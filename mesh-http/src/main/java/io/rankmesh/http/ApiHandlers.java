@@ -7,6 +7,7 @@ import io.rankmesh.admin.MeshLinks;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.feed.ReplyCache;
 import io.rankmesh.internal.view.HostsView;
 import io.rankmesh.internal.view.KnownWorld;
@@ -218,9 +219,9 @@ final class ApiHandlers {
   }
 
   private static RankLog.Lines notFoundIfRefused(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Throwables.unwrap(failure);
     throw cause instanceof MeshException
-        ? HttpProblem.notFound(cause.getMessage())
+        ? HttpProblem.notFound(Throwables.message(cause))
         : new CompletionException(cause);
   }
 }

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
  * The latest events, which each reader consumes at its own pace and can resume after a reconnect.
  * The oldest events are discarded when the total size exceeds a limit. Thread-safe.
  */
+@SuppressWarnings("UndefinedEquals") // futures are compared by identity
 final class EventBuffer {
   /**
    * An event.

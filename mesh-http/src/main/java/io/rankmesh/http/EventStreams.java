@@ -152,11 +152,11 @@ final class EventStreams implements AutoCloseable {
   }
 
   private Route tooManyStreams() {
-    String detail =
-        "events: this server already has %s streams; close others, or raise"
-            + " mesh.http.max-event-streams";
     return new HttpProblem(
-            StatusCodes.SERVICE_UNAVAILABLE, detail.formatted(settings.maxEventStreams()))
+            StatusCodes.SERVICE_UNAVAILABLE,
+            ("events: this server already has %s streams; close others, or raise"
+                    + " mesh.http.max-event-streams")
+                .formatted(settings.maxEventStreams()))
         .route();
   }
 

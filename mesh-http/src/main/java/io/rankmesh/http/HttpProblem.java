@@ -15,6 +15,7 @@ import akka.http.javadsl.server.RejectionHandler;
 import akka.http.javadsl.server.Route;
 import akka.http.scaladsl.model.IllegalRequestException;
 import io.rankmesh.MeshException;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.view.JsonWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -26,9 +27,6 @@ final class HttpProblem extends RuntimeException {
   private static final Logger LOG = LoggerFactory.getLogger(HttpProblem.class);
   private static final ContentType PROBLEM_JSON =
       MediaTypes.applicationBinary("problem+json", true).toContentType();
-
-  static final HttpProblem NO_SUCH_PATH =
-      notFound("path: does not exist; api/v1/openapi.json lists the paths");
 
   /** Responds to every exception with a problem. */
   static final ExceptionHandler EXCEPTIONS =
@@ -45,7 +43,7 @@ final class HttpProblem extends RuntimeException {
   static final RejectionHandler REJECTIONS =
       RejectionHandler.newBuilder()
           .handleAll(MethodRejection.class, HttpProblem::methodNotAllowed)
-          .handleNotFound(NO_SUCH_PATH.route())
+          .handleNotFound(noSuchPath())
           .build()
           .withFallback(RejectionHandler.defaultHandler());
 
@@ -58,6 +56,10 @@ final class HttpProblem extends RuntimeException {
     this.status = status;
   }
 
+  static Route noSuchPath() {
+    return notFound("path: does not exist; api/v1/openapi.json lists the paths").route();
+  }
+
   static HttpProblem badRequest(String detail) {
     return new HttpProblem(StatusCodes.BAD_REQUEST, detail);
   }
@@ -67,7 +69,7 @@ final class HttpProblem extends RuntimeException {
   }
 
   private static Route route(StatusCode status, Exception cause) {
-    return new HttpProblem(status, cause.getMessage()).route();
+    return new HttpProblem(status, Throwables.message(cause)).route();
   }
 
   private static Route internalError(Throwable cause) {
@@ -99,6 +101,6 @@ final class HttpProblem extends RuntimeException {
 
   String json() {
     return JsonWriter.line(
-        new Document("about:blank", status.reason(), status.intValue(), getMessage()));
+        new Document("about:blank", status.reason(), status.intValue(), Throwables.message(this)));
   }
 }

@@ -14,6 +14,7 @@ import akka.http.javadsl.model.headers.RawRequestURI;
 import akka.http.javadsl.server.Route;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
+import io.rankmesh.internal.error.Throwables;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -86,7 +87,7 @@ public final class MeshHttp implements AutoCloseable {
       route.close();
       throw new MeshException(
           "HTTP server: cannot listen on %s: %s; choose another address with --http or mesh.http.address"
-              .formatted(address, e.getCause().getMessage()));
+              .formatted(address, Throwables.message(e)));
     }
   }
 
@@ -96,7 +97,7 @@ public final class MeshHttp implements AutoCloseable {
         headerValueByType(
             RawRequestURI.class,
             raw -> NOT_NORMALIZED.matcher(raw.uri()).find() ? reject() : route),
-        mesh.guarded(HttpProblem.NO_SUCH_PATH::route));
+        mesh.guarded(HttpProblem::noSuchPath));
   }
 
   /** Returns the address that the server listens on, such as {@code http://127.0.0.1:8080}. */

@@ -138,9 +138,10 @@ public final class MeshRoute implements AutoCloseable {
   }
 
   private HttpResponse timedOut() {
-    String detail = "mesh: no reply within %s s; try again, or raise mesh.http.response-timeout";
     return new HttpProblem(
-            StatusCodes.GATEWAY_TIMEOUT, detail.formatted(settings.responseTimeout().toSeconds()))
+            StatusCodes.GATEWAY_TIMEOUT,
+            "mesh: no reply within %s s; try again, or raise mesh.http.response-timeout"
+                .formatted(settings.responseTimeout().toSeconds()))
         .response()
         .addHeaders(RequestGuard.RESPONSE_HEADERS);
   }

@@ -69,7 +69,7 @@ final class RequestGuard {
     String name = host.toString().toLowerCase(Locale.ROOT);
     return name.equals("localhost")
         || hosts.contains(name)
-        || (host.isIPv4() || host.isIPv6()) && isLocal(host.getInetAddresses().iterator().next());
+        || ((host.isIPv4() || host.isIPv6()) && isLocal(host.getInetAddresses().iterator().next()));
   }
 
   private static boolean isLocal(InetAddress address) {
@@ -81,8 +81,10 @@ final class RequestGuard {
   }
 
   private static Route misdirected(Uri uri) {
-    String detail = "host %s: not a name of this server; add it to mesh.http.hosts";
-    return new HttpProblem(StatusCodes.MISDIRECTED_REQUEST, detail.formatted(uri.getHost()))
+    return new HttpProblem(
+            StatusCodes.MISDIRECTED_REQUEST,
+            "host %s: not a name of this server; add it to mesh.http.hosts"
+                .formatted(uri.getHost()))
         .route();
   }
 
@@ -106,10 +108,11 @@ final class RequestGuard {
   }
 
   private static Route unauthorized(String problem) {
-    String detail =
-        "token: %s; send `Authorization: Bearer TOKEN` with the contents of the token file";
     return complete(
-        new HttpProblem(StatusCodes.UNAUTHORIZED, detail.formatted(problem))
+        new HttpProblem(
+                StatusCodes.UNAUTHORIZED,
+                "token: %s; send `Authorization: Bearer TOKEN` with the contents of the token file"
+                    .formatted(problem))
             .response()
             .addHeader(WWWAuthenticate.create(HttpChallenge.createOAuth2("mesh"))));
   }

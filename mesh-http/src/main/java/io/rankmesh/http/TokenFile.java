@@ -3,6 +3,7 @@ package io.rankmesh.http;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_EXECUTE;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
+import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -62,7 +63,7 @@ final class TokenFile implements AutoCloseable {
 
   private static Path createIfAbsent(Path file) throws IOException {
     if (!Files.exists(file)) {
-      Path complete = createIn(file.getParent());
+      Path complete = createIn(requireNonNull(file.getParent()));
       try {
         Files.createLink(file, complete); // atomic, and unlike a move, it never replaces a file
       } catch (FileAlreadyExistsException e) {

@@ -1,5 +1,7 @@
 package io.rankmesh.metrics;
 
+import static java.util.Objects.requireNonNull;
+
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.rankmesh.metrics.Metric.Series;
@@ -45,7 +47,7 @@ final class BoundMeters {
   void update(Map<Series, Double> samples) {
     for (Series series : List.copyOf(cells.keySet())) {
       if (!samples.containsKey(series)) {
-        registry.remove(cells.remove(series).meter);
+        registry.remove(requireNonNull(cells.remove(series)).meter);
       }
     }
     samples.forEach(

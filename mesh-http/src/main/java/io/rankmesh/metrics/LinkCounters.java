@@ -44,7 +44,7 @@ final class LinkCounters {
         (counter, count) -> {
           long before = previous.getOrDefault(counter, 0L);
           boolean wasReset = count < before;
-          add(counter.result(), wasReset ? count : count - before);
+          add(counter.result(), (double) (wasReset ? count : count - before));
         });
     previous = current;
   }

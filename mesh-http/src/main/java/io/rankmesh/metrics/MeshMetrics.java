@@ -50,7 +50,7 @@ public final class MeshMetrics implements MeterBinder, AutoCloseable {
 
   // Guarded by this.
   private final LinkCounters linkCounters = new LinkCounters();
-  private final Map<MeterRegistry, BoundMeters> registries = new IdentityHashMap<>();
+  private final IdentityHashMap<MeterRegistry, BoundMeters> registries = new IdentityHashMap<>();
   private Map<Series, Double> samples = Map.of();
 
   private MeshMetrics(Mesh mesh) {

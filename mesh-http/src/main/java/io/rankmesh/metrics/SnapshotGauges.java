@@ -1,5 +1,7 @@
 package io.rankmesh.metrics;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
@@ -31,11 +33,13 @@ final class SnapshotGauges {
 
   static Map<Series, Double> of(SystemSnapshot snapshot, Instant now) {
     SnapshotGauges gauges = new SnapshotGauges();
-    gauges.add(Metric.CONTROL_PLANE_EPOCH.with(), snapshot.epoch());
+    gauges.add(Metric.CONTROL_PLANE_EPOCH.with(), (double) snapshot.epoch());
     gauges.addHosts(snapshot);
     STATUSES.forEach(status -> gauges.add(Metric.WORLDS.with("status", status), 0));
     Map<WorldId, String> tags = tags(snapshot);
-    snapshot.worlds().forEach(world -> gauges.addWorld(world, tags.get(world.world()), now));
+    snapshot
+        .worlds()
+        .forEach(world -> gauges.addWorld(world, requireNonNull(tags.get(world.world())), now));
     return gauges.samples;
   }
 

@@ -1,5 +1,7 @@
 package io.rankmesh.metrics;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldUsage;
@@ -56,7 +58,7 @@ final class UsageGauges {
     Map<WorldId, WorldUsage> byName = new HashMap<>();
     worlds.forEach(usage -> byName.put(usage.world(), usage));
     for (WorldSnapshot world : snapshot.worlds()) {
-      String tag = tags.get(world.world());
+      String tag = requireNonNull(tags.get(world.world()));
       if (!byName.containsKey(world.world())) {
         continue;
       }

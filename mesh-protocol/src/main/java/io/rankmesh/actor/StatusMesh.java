@@ -21,7 +21,7 @@ public record StatusMesh(@JsonValue ValueMesh<Status> statuses) {
   private static final Comparator<Status> BY_BADNESS =
       Comparator.<Status, Boolean>comparing(status -> status.stage() >= FIRST_FAILURE)
           .thenComparing(status -> status instanceof Status.Unknown)
-          .thenComparing(Status::stage);
+          .thenComparingInt(Status::stage);
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public StatusMesh {

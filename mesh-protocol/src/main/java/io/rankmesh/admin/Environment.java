@@ -275,7 +275,7 @@ public sealed interface Environment {
       if (!SHA_256.matcher(sha256).matches()) {
         throw new IllegalArgumentException("sha256 must be 64 hexadecimal digits, was " + sha256);
       }
-      if (bytes < 0 || bytes == 0 && !sha256.equals(EMPTY)) {
+      if (bytes < 0 || (bytes == 0 && !sha256.equals(EMPTY))) {
         throw new IllegalArgumentException(name + " with this hash can't have " + bytes + " bytes");
       }
     }

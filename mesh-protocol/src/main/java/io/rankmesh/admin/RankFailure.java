@@ -260,8 +260,8 @@ public record RankFailure(
       Outcome outcome = exit.outcome();
       boolean hasEndedItself =
           outcome instanceof Outcome.Failing
-              || outcome instanceof Outcome.Exited exited && !NOT_STARTED.contains(exited.code())
-              || outcome instanceof Outcome.Signaled signaled && signaled.signal() != SIGKILL;
+              || (outcome instanceof Outcome.Exited exited && !NOT_STARTED.contains(exited.code()))
+              || (outcome instanceof Outcome.Signaled signaled && signaled.signal() != SIGKILL);
       if (!hasEndedItself) {
         return OWN;
       }

@@ -221,8 +221,8 @@ public record WorldStacks(
 
     /** Returns whether another thread waits for a lock that is held here. */
     default boolean isBlockingOthers() {
-      return this instanceof Actor actor && actor.blocksOthers()
-          || this instanceof UserThread thread && thread.blocksOthers();
+      return (this instanceof Actor actor && actor.blocksOthers())
+          || (this instanceof UserThread thread && thread.blocksOthers());
     }
   }
 

@@ -45,7 +45,7 @@ public record Epoch(@JsonValue long value) implements Comparable<Epoch> {
    */
   public record RecordVersion(Epoch epoch, long revision) implements Comparable<RecordVersion> {
     private static final Comparator<RecordVersion> ORDER =
-        Comparator.comparing(RecordVersion::epoch).thenComparing(RecordVersion::revision);
+        Comparator.comparing(RecordVersion::epoch).thenComparingLong(RecordVersion::revision);
 
     @Override
     public int compareTo(RecordVersion other) {

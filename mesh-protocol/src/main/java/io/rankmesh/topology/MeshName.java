@@ -1,7 +1,6 @@
 package io.rankmesh.topology;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
-import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -13,13 +12,6 @@ import java.util.Optional;
  */
 public sealed interface MeshName extends Comparable<MeshName>
     permits WorldId, ProcId, ActorId, PortId {
-
-  Comparator<MeshName> ORDER =
-      Comparator.comparing((MeshName name) -> name.world().name())
-          .thenComparing(name -> name.proc().map(proc -> proc.rank().value()), absentFirst())
-          .thenComparing(name -> name.actor().map(ActorId::name), absentFirst())
-          .thenComparing(name -> name.actor().map(ActorId::pid), absentFirst())
-          .thenComparing(name -> name.port().map(PortId::index), absentFirst());
 
   /** Returns the world that this name belongs to, or the name itself if it is a world. */
   WorldId world();
@@ -51,7 +43,7 @@ public sealed interface MeshName extends Comparable<MeshName>
 
   @Override
   default int compareTo(MeshName other) {
-    return ORDER.compare(this, other);
+    return NameOrder.ORDER.compare(this, other);
   }
 
   /**
@@ -82,15 +74,6 @@ public sealed interface MeshName extends Comparable<MeshName>
 
   private static <T> boolean absentOrEqual(Optional<T> mine, Optional<T> theirs) {
     return mine.isEmpty() || Objects.equals(mine, theirs);
-  }
-
-  private static <T extends Comparable<T>> Comparator<Optional<T>> absentFirst() {
-    return (a, b) -> {
-      if (a.isPresent() && b.isPresent()) {
-        return a.get().compareTo(b.get());
-      }
-      return Boolean.compare(a.isPresent(), b.isPresent());
-    };
   }
 
   /**

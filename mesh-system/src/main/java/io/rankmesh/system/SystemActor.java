@@ -37,12 +37,12 @@ import io.rankmesh.internal.controlplane.Subscriptions;
 import io.rankmesh.internal.controlplane.WorldStore;
 import io.rankmesh.internal.controlplane.core.DurableCommits;
 import io.rankmesh.internal.controlplane.core.Worlds;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.system.SystemMessage;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -194,7 +194,7 @@ public final class SystemActor {
           if (error == null) {
             return new Loaded(state);
           }
-          return cause(error) instanceof WorldStore.OtherSystem other
+          return Throwables.unwrap(error) instanceof WorldStore.OtherSystem other
               ? new Unusable(other)
               : new LoadFailed();
         });
@@ -210,12 +210,6 @@ public final class SystemActor {
           waiting.size());
     }
     return Behaviors.same();
-  }
-
-  private static Throwable cause(Throwable error) {
-    return error instanceof CompletionException && error.getCause() != null
-        ? error.getCause()
-        : error;
   }
 
   private Behavior<Command> start() {

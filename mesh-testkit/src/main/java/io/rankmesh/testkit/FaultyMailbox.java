@@ -12,6 +12,7 @@ import com.typesafe.config.Config;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.proc.lifecycle.MailboxMarker;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import scala.Option;
 
 /**
@@ -48,7 +49,7 @@ final class FaultyMailbox implements MailboxType, ProducesMessageQueue<MessageQu
     }
 
     @Override
-    public Envelope dequeue() {
+    public @Nullable Envelope dequeue() {
       if (!hasMessages()) {
         return null;
       }

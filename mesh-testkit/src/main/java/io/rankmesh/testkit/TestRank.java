@@ -144,7 +144,8 @@ public final class TestRank {
 
     @Override
     public Runnable reportProgress(Supplier<PeerProgress> progress) {
-      Supplier<PeerProgress> report = progress::get; // distinct, even if a supplier is added twice
+      Supplier<PeerProgress> report =
+          () -> progress.get(); // distinct, even if a supplier is added twice
       reports.add(report);
       return () -> reports.remove(report);
     }

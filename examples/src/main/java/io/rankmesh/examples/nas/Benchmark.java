@@ -1,5 +1,7 @@
 package io.rankmesh.examples.nas;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.Mesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
@@ -19,7 +21,7 @@ import picocli.CommandLine.Option;
     showDefaultValues = true)
 abstract class Benchmark implements Callable<Integer> {
   @Option(names = "--help", usageHelp = true, description = "Show this help.")
-  private boolean help;
+  boolean help;
 
   @Option(names = "--shape", description = "Shape of the world.")
   private String shape = "host=2,slot=2";
@@ -59,7 +61,7 @@ abstract class Benchmark implements Callable<Integer> {
       world.stop().join();
       return report(results, world.shape().size(), seconds, System.out);
     } catch (CompletionException failure) {
-      System.err.println(failure.getCause().getMessage());
+      System.err.println(requireNonNull(failure.getCause()).getMessage());
       return ExitCode.SOFTWARE;
     }
   }

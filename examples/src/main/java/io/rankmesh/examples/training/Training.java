@@ -1,5 +1,7 @@
 package io.rankmesh.examples.training;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.Mesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
@@ -28,7 +30,7 @@ public final class Training implements Callable<Integer> {
   private Path directory;
 
   @Option(names = "--help", usageHelp = true, description = "Show this help.")
-  private boolean help;
+  boolean help;
 
   @Option(names = "--shape", description = "Shape of the world.")
   private String shape = "host=2,slot=2";
@@ -60,7 +62,7 @@ public final class Training implements Callable<Integer> {
       report(outcome, world.shape().size());
       return ExitCode.OK;
     } catch (CompletionException failure) {
-      System.err.println(failure.getCause().getMessage());
+      System.err.println(requireNonNull(failure.getCause()).getMessage());
       return ExitCode.SOFTWARE;
     }
   }

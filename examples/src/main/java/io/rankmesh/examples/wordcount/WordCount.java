@@ -1,5 +1,7 @@
 package io.rankmesh.examples.wordcount;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.Mesh;
@@ -39,7 +41,7 @@ public final class WordCount implements Callable<Integer> {
   private Path path;
 
   @Option(names = "--help", usageHelp = true, description = "Show this help.")
-  private boolean help;
+  boolean help;
 
   @Option(names = "--shape", description = "Shape of the world.")
   private String shape = "host=2,slot=2";
@@ -103,7 +105,7 @@ public final class WordCount implements Callable<Integer> {
       System.out.println(json ? new ObjectMapper().writeValueAsString(result) : text(result));
       return ExitCode.OK;
     } catch (CompletionException failure) {
-      System.err.println(failure.getCause().getMessage());
+      System.err.println(requireNonNull(failure.getCause()).getMessage());
       return ExitCode.SOFTWARE;
     }
   }

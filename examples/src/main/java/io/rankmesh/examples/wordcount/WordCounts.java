@@ -25,7 +25,7 @@ final class WordCounts {
   void read(byte[] text, int length) {
     for (int i = 0; i < length; i++) {
       byte next = text[i];
-      if (next == ' ' || next >= '\t' && next <= '\r') {
+      if (next == ' ' || (next >= '\t' && next <= '\r')) {
         endWord();
       } else {
         if (wordBytes < word.length) {

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.code;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.admin.Environment.CodeJar;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -108,7 +110,7 @@ public final class ClassPathJars implements AutoCloseable {
 
   /** Returns the file with the content of one of these jars. */
   public Path file(CodeJar jar) {
-    return byHash.get(jar.sha256());
+    return requireNonNull(byHash.get(jar.sha256()));
   }
 
   /** Deletes the temporary jars. */

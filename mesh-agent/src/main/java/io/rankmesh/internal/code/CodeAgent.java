@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.protocol.CodeMessage;
 import io.rankmesh.internal.protocol.CodeMessage.Kept;
 import io.rankmesh.internal.protocol.CodeMessage.Piece;
@@ -192,7 +193,7 @@ public final class CodeAgent {
     for (CodeJar jar : load.jars()) {
       try {
         if (downloads.containsKey(jar.sha256())
-            || store().find(jar).isEmpty() && !store().share(jar, used())) {
+            || (store().find(jar).isEmpty() && !store().share(jar, used()))) {
           Download download = downloads.computeIfAbsent(jar.sha256(), hash -> new Download(jar));
           client.ifPresent(download::addClient);
         }
@@ -361,7 +362,7 @@ public final class CodeAgent {
   }
 
   private static String reason(IOException e) {
-    return e instanceof FileSystemException ? e.toString() : e.getMessage();
+    return e instanceof FileSystemException ? e.toString() : Throwables.message(e);
   }
 
   private Behavior<Command> onPostStop() {

@@ -86,7 +86,7 @@ public final class CodePolicy {
     boolean isLocal = host.ProviderClass().equals("akka.actor.LocalActorRefProvider");
     // Such a setup replaces the configured provider, and may not require client certificates.
     boolean hasOwnEngine = host.setup().get(SSLEngineProviderSetup.class).isPresent();
-    return isLocal || isMutualTls(host.config()) && !hasOwnEngine;
+    return isLocal || (isMutualTls(host.config()) && !hasOwnEngine);
   }
 
   /** Returns whether only nodes with a trusted certificate can connect. */

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.code;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.admin.Environment.CodeJar;
 import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.Closeable;
@@ -110,7 +112,7 @@ public final class ContentStore implements AutoCloseable {
    * @throws IOException if there is no room for the jar; the message states the reason
    */
   public boolean share(CodeJar jar, Set<String> inUse) throws IOException {
-    for (Path store : PrivateDirectory.list(directory.getParent(), "*")) {
+    for (Path store : PrivateDirectory.list(requireNonNull(directory.getParent()), "*")) {
       Path file = store.resolve(jar.sha256() + JAR);
       if (Files.isRegularFile(file)) {
         makeRoom(jar, inUse);

@@ -122,7 +122,7 @@ final class Download {
    *     fail while it has a source.
    */
   Optional<String> check(List<ActorRef<CodeMessage>> keepers) {
-    boolean isWaiting = inFlight() > 0 || clients.isEmpty() && keepers.isEmpty();
+    boolean isWaiting = inFlight() > 0 || (clients.isEmpty() && keepers.isEmpty());
     if (!isWaiting || received() > receivedAtLastCheck) {
       idleChecks = 0;
     } else if (++idleChecks == ATTEMPTS) {

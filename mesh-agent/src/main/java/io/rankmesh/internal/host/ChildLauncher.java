@@ -17,6 +17,7 @@ import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodePolicy;
 import io.rankmesh.internal.code.CodeSettings;
 import io.rankmesh.internal.code.ProgramFiles;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.host.Command.ChildExited;
 import io.rankmesh.internal.host.Command.ChildLaunched;
 import io.rankmesh.internal.host.RunningChild.LocalChild;
@@ -417,10 +418,10 @@ final class ChildLauncher {
   private static Outcome notStarted(Throwable failure) {
     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
     if (cause instanceof CommandException e) {
-      return new Outcome.NotStarted(e.getMessage(), Optional.of(e.exitCode()));
+      return new Outcome.NotStarted(Throwables.message(e), Optional.of(e.exitCode()));
     }
     return new Outcome.NotStarted(
-        cause instanceof IOException ? cause.getMessage() : cause.toString());
+        cause instanceof IOException ? Throwables.message(cause) : cause.toString());
   }
 
   private static ChildExited exited(ProcStart proc, Outcome outcome) {

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.host;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
@@ -93,7 +95,7 @@ public final class HostStops {
   /** Replies after the control plane has been notified of the stopped procs. */
   private void reply(StopDone done) {
     HostStopResult result = HostStopResult.of(setup.node(), done.exited());
-    ActorRef<HostStopResult> caller = callers.get(done.stop());
+    ActorRef<HostStopResult> caller = requireNonNull(callers.get(done.stop()));
     ActorRef<Command> self = context.getSelf();
     ControlTransport transport = LinkTransport.get(context.getSystem());
     controlPlane.tell(

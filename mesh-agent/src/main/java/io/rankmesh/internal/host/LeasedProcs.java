@@ -1,5 +1,7 @@
 package io.rankmesh.internal.host;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
@@ -114,7 +116,8 @@ final class LeasedProcs {
     current.ifPresent(
         term -> {
           term.renew();
-          List.copyOf(waiting.keySet()).forEach(proc -> admit(proc, term, waiting.remove(proc)));
+          List.copyOf(waiting.keySet())
+              .forEach(proc -> admit(proc, term, requireNonNull(waiting.remove(proc))));
         });
     Duration beforeExpiry = Collections.max(List.of(remaining.dividedBy(2), MIN_INTERVAL));
     timers.startSingleTimer(

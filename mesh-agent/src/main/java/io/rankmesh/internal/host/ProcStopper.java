@@ -1,5 +1,7 @@
 package io.rankmesh.internal.host;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
@@ -184,7 +186,7 @@ public final class ProcStopper {
 
   private void killAfter(ProcStart proc, Duration time) {
     KillDue deadline = new KillDue(proc, time);
-    if (stops.get(proc).deadlines.add(deadline)) {
+    if (requireNonNull(stops.get(proc)).deadlines.add(deadline)) {
       timers.startSingleTimer(deadline, time);
     }
   }
@@ -196,7 +198,7 @@ public final class ProcStopper {
   private void notifyProc(ProcStart proc, String reason) {
     RunningChild child = children.apply(proc);
     Optional<ActorRef<ProcMessage>> agent = child.agentInHost().or(() -> rejoins.agent(proc));
-    Stop stop = stops.get(proc);
+    Stop stop = requireNonNull(stops.get(proc));
     ProcMessage request =
         stop.kind == Kind.PLANNED_CHANGE
             ? new ProcMessage.HandOver(reason, stop.gracePeriod)
@@ -238,8 +240,10 @@ public final class ProcStopper {
   ProcExit exited(ProcStart proc, ProcExit seen) {
     Stop stop = stops.remove(proc);
     UnaryOperator<ProcExit> cause = causes.remove(proc);
-    boolean isExplained = cause == null || table.launch(proc).isProgram() && seen.at().isPresent();
-    ProcExit exit = isExplained ? seen : cause.apply(seen);
+    ProcExit exit =
+        cause == null || (table.launch(proc).isProgram() && seen.at().isPresent())
+            ? seen
+            : cause.apply(seen);
     boolean isPreempted =
         stop != null
             && stop.kind != Kind.WITH_WORLD

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.host;
 
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.internal.os.PortReservation;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
@@ -41,7 +42,7 @@ public final class RendezvousPorts implements AutoCloseable {
       try {
         next = latest.isPresent() ? range.reserveAfter(latest.get()) : range.reserve();
       } catch (UncheckedIOException e) {
-        return refuse(e.getMessage(), "raise its limit on open files");
+        return refuse(Throwables.message(e), "raise its limit on open files");
       }
       if (next.isEmpty()) {
         return refuse(range.exhausted(), "widen the range, so that MASTER_PORT gets one");

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.link;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.Done;
 import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
@@ -31,6 +33,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The outgoing link to another node. Thread-safe. Messages from one thread are sent in the order in
@@ -47,7 +50,7 @@ public final class Link {
   private final Map<String, AtomicLong> refused = new ConcurrentHashMap<>(); // since the last stats
   private final LongAdder received = new LongAdder();
   private final LongAdder duplicates = new LongAdder();
-  private ActorRef<LinkSender.Command> sender;
+  private @Nullable ActorRef<LinkSender.Command> sender;
   private final CompletableFuture<Done> terminated = new CompletableFuture<>();
 
   // Guarded by the map of all links.
@@ -115,9 +118,13 @@ public final class Link {
     message.returned(why);
   }
 
+  private void tell(LinkSender.Command command) {
+    requireNonNull(sender).tell(command);
+  }
+
   void wake() {
     if (awake.compareAndSet(false, true)) {
-      sender.tell(new LinkSender.Posted());
+      tell(new LinkSender.Posted());
     }
   }
 
@@ -127,7 +134,7 @@ public final class Link {
    */
   void report(ObjLongConsumer<Sender> event) {
     nodeEvents.add(event);
-    sender.tell(new LinkSender.Posted());
+    tell(new LinkSender.Posted());
   }
 
   /** Counts messages that were received from the other node, and the duplicates among them. */
@@ -139,7 +146,7 @@ public final class Link {
   /** Returns the statistics of both directions, or empty if the link was discarded. */
   CompletableFuture<Optional<LinkStats>> stats() {
     CompletableFuture<LinkStats> stats = new CompletableFuture<>();
-    sender.tell(new LinkSender.GetStats(stats));
+    tell(new LinkSender.GetStats(stats));
     return CompletableFuture.anyOf(stats, terminated)
         .thenApply(first -> Optional.ofNullable(stats.getNow(null)));
   }
@@ -147,7 +154,7 @@ public final class Link {
   /** Completes when the link has no messages left, or none has made progress for the given time. */
   CompletableFuture<?> drain(long patienceNanos) {
     CompletableFuture<Done> drained = new CompletableFuture<>();
-    sender.tell(new LinkSender.Drain(patienceNanos, drained));
+    tell(new LinkSender.Drain(patienceNanos, drained));
     return CompletableFuture.anyOf(drained, terminated);
   }
 

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,8 +82,8 @@ final class LinkEndpoint {
     private final AtomicBoolean isWoken = new AtomicBoolean();
     private final Receiver receiver;
     private String ackTo = "";
-    private ActorRef<AckMessage> sender;
-    private String address;
+    private @Nullable ActorRef<AckMessage> sender;
+    private String address = "an unknown node";
     private boolean hasExited;
     private long heardAt = AwakeClock.nanos();
     private long received; // as last counted

@@ -8,6 +8,7 @@ import io.rankmesh.internal.link.core.LinkAck.Reject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A message between the two ends of a link, serialized by {@link LinkSerializer}. */
 sealed interface LinkMessage extends DeadLetterSuppression {
@@ -53,7 +54,7 @@ sealed interface LinkMessage extends DeadLetterSuppression {
 
     /** Joins the parts of acks. An ack that has lost a part is lost. */
     static final class Joiner {
-      private LinkAck joined;
+      private @Nullable LinkAck joined;
       private int parts;
 
       /** Returns the ack that this part completes. */
@@ -62,7 +63,7 @@ sealed interface LinkMessage extends DeadLetterSuppression {
           joined = next.ack.with(new ArrayList<>(), new ArrayList<>());
           parts = 0;
         }
-        if (next.part != parts || next.ack.number() != joined.number()) {
+        if (joined == null || next.part != parts || next.ack.number() != joined.number()) {
           return Optional.empty();
         }
         parts++;

@@ -47,6 +47,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The outgoing links of a node, and the local procs that receive messages over links. Thread-safe;
@@ -165,7 +166,7 @@ public final class Links implements Extension {
   private FailureCause missing(PortId port, long start) {
     ProcId id = port.owner().owner();
     LinkedProc proc = procs.get(id);
-    if (isIncarnation(proc, start)) {
+    if (proc != null && isIncarnation(proc, start)) {
       return proc.missing(port);
     }
     Long stopped = handedOver.get(id);
@@ -176,11 +177,11 @@ public final class Links implements Extension {
   }
 
   private static boolean isIncarnation(LinkedProc proc, long start) {
-    return proc != null && (start == Target.ANY_INCARNATION || start == proc.incarnation().start());
+    return start == Target.ANY_INCARNATION || start == proc.incarnation().start();
   }
 
   /** Returns the proc if it runs on this node, otherwise null. */
-  public LinkedProc local(ProcId proc) {
+  public @Nullable LinkedProc local(ProcId proc) {
     return procs.get(proc);
   }
 
@@ -427,7 +428,7 @@ public final class Links implements Extension {
       return own == null ? new InboundPort.Missing(new NoSuchName(port)) : own;
     }
     LinkedProc proc = procs.get(port.owner().owner());
-    if (!isIncarnation(proc, target.incarnation())) {
+    if (proc == null || !isIncarnation(proc, target.incarnation())) {
       return new InboundPort.Missing(missing(port, target.incarnation()));
     }
     return target

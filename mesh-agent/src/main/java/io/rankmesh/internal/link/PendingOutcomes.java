@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
  * executor, so that the senders' continuations never run on a link's thread or under a lock.
  * Thread-safe.
  */
+@SuppressWarnings("UndefinedEquals") // futures are compared by identity
 public final class PendingOutcomes {
   private final Executor executor;
   private final Set<CompletableFuture<Done>> pending = ConcurrentHashMap.newKeySet();

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.messaging;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.admin.WorldStacks.AskProgress;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.time.AwakeClock;
@@ -88,13 +90,13 @@ final class AskLog {
       Map<Integer, Long> times = Map.copyOf(replyTimes);
       List<Integer> fastestFirst =
           times.keySet().stream()
-              .filter(rank -> times.get(rank) >= 0)
+              .filter(rank -> requireNonNull(times.get(rank)) >= 0)
               .sorted(Comparator.comparing(times::get))
               .toList();
       RankSet missing =
           RankSet.of(
               times.keySet().stream()
-                  .filter(rank -> times.get(rank) < 0)
+                  .filter(rank -> requireNonNull(times.get(rank)) < 0)
                   .mapToInt(rank -> rank)
                   .sorted());
       int slowest = missing.isEmpty() && !times.isEmpty() ? fastestFirst.get(times.size() - 1) : -1;
@@ -109,7 +111,10 @@ final class AskLog {
           Duration.ofNanos(now - arrivedAt),
           slowest,
           Duration.ofNanos(times.getOrDefault(slowest, 0L)),
-          Duration.ofNanos(median < fastestFirst.size() ? times.get(fastestFirst.get(median)) : 0),
+          Duration.ofNanos(
+              median < fastestFirst.size()
+                  ? requireNonNull(times.get(fastestFirst.get(median)))
+                  : 0),
           Optional.of(caller).filter(actor -> !actor.equals(Router.CLIENT)));
     }
   }

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.messaging;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.Done;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.link.UndeliveredLog;
@@ -22,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serialized messages for many receivers, ready to be sent as one envelope for each. Receivers on
@@ -31,7 +34,7 @@ public final class Cast {
   private final Router router;
   private final Receivers receivers;
   private final Map<Integer, Message> ofRank = new HashMap<>();
-  private Message ofAll; // null if each receiver has its own
+  private @Nullable Message ofAll; // null if each receiver has its own
   private long payloadBytes;
 
   /** A message, as receivers on this node and on others get it. */
@@ -119,7 +122,8 @@ public final class Cast {
       boolean isHere = router.isHere(group.getKey());
       List<Outgoing> messages = new ArrayList<>(group.getValue().size());
       for (Target target : group.getValue()) {
-        Message message = ofAll == null ? ofRank.get(Receivers.rankOf(target)) : ofAll;
+        Message message =
+            ofAll == null ? requireNonNull(ofRank.get(Receivers.rankOf(target))) : ofAll;
         MessageBody body = isHere ? message.here() : message.elsewhere();
         last =
             ofAll == null || last == null

@@ -15,6 +15,7 @@ import io.rankmesh.topology.Labels;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where the path of an envelope ends: at a mailbox, a callback or an ask that waits for replies.
@@ -79,8 +80,8 @@ public abstract class Port implements InboundPort {
   /** An envelope that has reached its port, and waits for its handler. */
   public abstract static class Arrival extends Delivery implements DeadLetterSuppression {
     private final MessageEnvelope envelope;
-    private Object content;
-    Requests.Request request; // null unless the envelope has a reply address
+    private @Nullable Object content;
+    Requests.@Nullable Request request; // null unless the envelope has a reply address
 
     private Arrival(MessageEnvelope envelope) {
       this.envelope = envelope;

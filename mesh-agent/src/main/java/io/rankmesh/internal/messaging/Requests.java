@@ -93,6 +93,7 @@ public final class Requests {
     }
 
     /** Fails the requests that have begun. The others are returned to their senders. */
+    @SuppressWarnings("UndefinedEquals") // futures are compared by identity
     void failAll(FailureCause cause) {
       if (!open.isEmpty()) {
         CompletableFuture<?> failed =

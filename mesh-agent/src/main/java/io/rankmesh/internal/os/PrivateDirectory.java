@@ -78,16 +78,18 @@ public final class PrivateDirectory {
   /** Returns whether this is a directory, not a link, to which only the user has access. */
   public static boolean isPrivate(Path directory) throws IOException {
     return Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
-        && (!POSIX || isOwn(directory) && allowsAtMost(directory, "rwx------"));
+        && (!POSIX || (isOwn(directory) && allowsAtMost(directory, "rwx------")));
   }
 
   /** Returns whether root provides the file to this user, and at most one group can read it. */
   public static boolean isSharedByRoot(Path file) throws IOException {
-    return !user().equals(ROOT)
+    Path directory = file.getParent();
+    return directory != null
+        && !user().equals(ROOT)
         && owner(file).equals(ROOT)
         && allowsAtMost(file, "rw-r-----")
-        && owner(file.getParent()).equals(ROOT)
-        && allowsAtMost(file.getParent(), "rwxr-xr-x");
+        && owner(directory).equals(ROOT)
+        && allowsAtMost(directory, "rwxr-xr-x");
   }
 
   /** Returns the name of the user, or the ID of a user without a name, as in many containers. */

@@ -139,7 +139,7 @@ public record ProcessState(long pid, String command, char state, long ticks) {
     if (nameEnd < 0) {
       return Optional.empty();
     }
-    String[] rest = stat.substring(nameEnd + 2).split(" ");
+    String[] rest = stat.substring(nameEnd + 2).split(" ", -1);
     char state = rest[STATE].charAt(0);
     String children = read(pid, "task/" + pid + "/children");
     if (state == 'S'
@@ -192,7 +192,7 @@ public record ProcessState(long pid, String command, char state, long ticks) {
   }
 
   private Optional<String> onFile() {
-    String[] call = read(pid, "syscall").split(" ");
+    String[] call = read(pid, "syscall").split(" ", -1);
     if (call.length < 2 || !ON_FILES.containsKey(call[0])) {
       return Optional.empty();
     }

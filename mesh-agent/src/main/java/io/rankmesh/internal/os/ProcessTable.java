@@ -116,7 +116,7 @@ public final class ProcessTable {
 
   private static Duration uptime() {
     try {
-      String seconds = Files.readString(Path.of("/proc/uptime")).split(" ")[0];
+      String seconds = Files.readString(Path.of("/proc/uptime")).split(" ", 2)[0];
       return Duration.ofMillis(Math.round(1000 * Double.parseDouble(seconds)));
     } catch (IOException noProcDirectory) {
       return Duration.ZERO;

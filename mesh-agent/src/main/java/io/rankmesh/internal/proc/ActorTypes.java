@@ -103,7 +103,7 @@ public final class ActorTypes {
         problem = "; no static field of " + definedBy + " has it";
       } catch (ReflectiveOperationException | LinkageError | RuntimeException e) {
         problem =
-            ("; its class can't be loaded (%s); ship it with withJvmProcs() and withCode(..) of the WorldSpec, or start the host with `mesh host --classpath PATH`")
+            "; its class can't be loaded (%s); ship it with withJvmProcs() and withCode(..) of the WorldSpec, or start the host with `mesh host --classpath PATH`"
                 .formatted(e);
       }
     }

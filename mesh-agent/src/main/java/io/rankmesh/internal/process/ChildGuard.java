@@ -1,5 +1,7 @@
 package io.rankmesh.internal.process;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -85,7 +87,8 @@ final class ChildGuard implements AutoCloseable {
 
   /** Removes a child that could not be forked, or has exited with all its descendants. */
   synchronized void forget(String mark) {
-    children.remove(mark).ifPresent(child -> guard.ifPresent(its -> its.remove(child.pid())));
+    requireNonNull(children.remove(mark))
+        .ifPresent(child -> guard.ifPresent(its -> its.remove(child.pid())));
     if (children.isEmpty()) {
       guard.ifPresent(GuardProcess::dismiss);
       replaceBy(Optional.empty());

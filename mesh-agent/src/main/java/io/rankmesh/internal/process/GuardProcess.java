@@ -96,7 +96,7 @@ final class GuardProcess {
   private String currentDeadline() throws IOException {
     long nowTicks =
         HAS_UPTIME
-            ? Long.parseLong(Files.readString(UPTIME).split(" ")[0].replace(".", ""))
+            ? Long.parseLong(Files.readString(UPTIME).split(" ", 2)[0].replace(".", ""))
             : WallClock.now().toEpochMilli() / TICK_MS;
     Duration remaining = lease.get();
     return remaining.compareTo(FOREVER) >= 0

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.process;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.rankmesh.internal.process.output.ProcessPipes;
@@ -126,7 +127,7 @@ final class Orphans {
 
   private boolean isFilter(ProcessHandle process, List<ProcessHandle> orphans) {
     Optional<Object> input = inputPipe(process.pid());
-    return input.isPresent() && !input.equals(inputOfChild)
+    return (input.isPresent() && !input.equals(inputOfChild))
         || process.parent().filter(orphans::contains).filter(p -> isFilter(p, orphans)).isPresent();
   }
 
@@ -142,8 +143,8 @@ final class Orphans {
     try {
       Path input = Path.of("/proc", Long.toString(pid), "fd", "0");
       Map<String, Object> file = Files.readAttributes(input, "unix:mode,fileKey");
-      boolean isPipe = ((int) file.get("mode") & FILE_TYPE_MASK) == PIPE_TYPE;
-      return isPipe ? Optional.of(file.get("fileKey")) : Optional.empty();
+      boolean isPipe = ((int) requireNonNull(file.get("mode")) & FILE_TYPE_MASK) == PIPE_TYPE;
+      return isPipe ? Optional.ofNullable(file.get("fileKey")) : Optional.empty();
     } catch (IOException exitedOrNoProcDirectory) {
       return Optional.empty();
     }

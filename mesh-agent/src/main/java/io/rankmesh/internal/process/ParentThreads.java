@@ -2,6 +2,7 @@ package io.rankmesh.internal.process;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.process.environment.JvmCommand;
 import io.rankmesh.internal.shell.ShellCommand;
 import java.io.IOException;
@@ -33,7 +34,7 @@ final class ParentThreads implements AutoCloseable {
     } catch (RejectedExecutionException e) {
       throw new IOException("its host is shutting down", e);
     } catch (CompletionException e) {
-      throw new IOException(e.getCause().getMessage(), e.getCause());
+      throw new IOException(Throwables.message(e), e.getCause());
     }
   }
 

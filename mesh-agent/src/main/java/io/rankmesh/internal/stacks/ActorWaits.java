@@ -1,5 +1,7 @@
 package io.rankmesh.internal.stacks;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.admin.WorldStacks.Activity;
 import io.rankmesh.admin.WorldStacks.AskProgress;
@@ -164,7 +166,7 @@ public final class ActorWaits {
     return peers.actors(one).allMatch(debtors::containsKey)
         ? peers
             .actors(one)
-            .flatMap(actor -> debtors.get(actor).stream())
+            .flatMap(actor -> requireNonNull(debtors.get(actor)).stream())
             .collect(Collectors.toCollection(TreeSet::new))
         : Set.of();
   }
@@ -196,13 +198,15 @@ public final class ActorWaits {
     List<Set<ActorId>> outside;
     do { // removing actors that only wait for others outside the set leaves the cycles
       outside = waits.keySet().stream().filter(its -> !overlap(its, stuck)).toList();
-      outside.forEach(its -> waits.remove(its).forEach(stuck::remove));
+      outside.forEach(its -> requireNonNull(waits.remove(its)).forEach(stuck::remove));
     } while (!outside.isEmpty());
     Set<ActorId> path = new LinkedHashSet<>();
     Optional<ActorId> next = stuck.stream().min(Comparator.naturalOrder());
     while (next.isPresent() && path.add(next.get())) {
       next =
-          awaited.get(next.get()).stream().filter(stuck::contains).min(Comparator.naturalOrder());
+          requireNonNull(awaited.get(next.get())).stream()
+              .filter(stuck::contains)
+              .min(Comparator.naturalOrder());
     }
     List<ActorId> all = new ArrayList<>(path);
     return next.map(first -> all.subList(all.indexOf(first), all.size())).orElse(List.of());

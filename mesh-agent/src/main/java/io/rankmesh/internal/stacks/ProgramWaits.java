@@ -96,7 +96,7 @@ public final class ProgramWaits {
   /** Returns the line at which most of the {@link #waitingRanks} wait. */
   public Optional<String> waitingAt() {
     return waiting.stream()
-        .max(Comparator.comparing(one -> one.ranks().size()))
+        .max(Comparator.comparingInt(one -> one.ranks().size()))
         .flatMap(ProgramWaits::stack)
         .map(Stack::place);
   }

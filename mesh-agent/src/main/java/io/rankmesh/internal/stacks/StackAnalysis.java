@@ -107,8 +107,8 @@ public final class StackAnalysis {
                         isCommon(one, all)
                             && !(one.activity() instanceof Activity.UserThread)
                             && !holdsUpPeers(one, waits))
-                .thenComparing(one -> order(one, waits))
-                .thenComparing(one -> one.ranks().size())
+                .thenComparingInt(one -> order(one, waits))
+                .thenComparingInt(one -> one.ranks().size())
                 .thenComparing(RankActivity::longest, Comparator.reverseOrder()))
         .toList();
   }
@@ -151,9 +151,9 @@ public final class StackAnalysis {
             one ->
                 programs.isAwaited(one)
                     || waits.peers().awaitedFor(one).compareTo(LONG) >= 0
-                    || !isCommon(one, all)
+                    || (!isCommon(one, all)
                         && needsAttention(one, LONG)
-                        && !isCommonTask(one, stacks))
+                        && !isCommonTask(one, stacks)))
         .filter(one -> isIn(deadlock, one) || !waits.isWaiting(one))
         .toList();
   }
@@ -195,7 +195,7 @@ public final class StackAnalysis {
                     Collectors.toList()));
     int all = byRank.values().stream().mapToInt(List::size).sum();
     return byRank.values().stream()
-        .max(Comparator.comparing(List::size))
+        .max(Comparator.comparingInt(List::size))
         .filter(last -> last.size() >= MIN_LAST && 2 * last.size() >= all)
         .map(
             last ->
@@ -308,9 +308,9 @@ public final class StackAnalysis {
   }
 
   private static boolean isBlocked(Activity activity) {
-    return activity instanceof Activity.Actor actor && actor.state() == Activity.State.BLOCKED
-        || activity instanceof Activity.UserThread thread
-            && thread.state() == Activity.State.BLOCKED;
+    return (activity instanceof Activity.Actor actor && actor.state() == Activity.State.BLOCKED)
+        || (activity instanceof Activity.UserThread thread
+            && thread.state() == Activity.State.BLOCKED);
   }
 
   /**
@@ -325,9 +325,9 @@ public final class StackAnalysis {
       return program.isSuspended();
     }
     return one.hasLongQueue()
-        || activity instanceof Activity.Actor actor
+        || (activity instanceof Activity.Actor actor
             && actor.state() != Activity.State.WORKING
             && (actor.state() != Activity.State.IDLE || actor.pendingAsk().isPresent())
-            && one.longest().compareTo(time) >= 0;
+            && one.longest().compareTo(time) >= 0);
   }
 }

@@ -16,6 +16,7 @@ import com.typesafe.config.ConfigUtil;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.Bootstrapper;
 import io.rankmesh.internal.discovery.DiscoverySettings;
+import io.rankmesh.internal.error.Throwables;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -80,8 +81,7 @@ public final class ManagementBootstrapper implements Bootstrapper {
     } catch (CompletionException e) {
       throw new IllegalStateException(
           "the management port %d (the node's port plus mesh.discovery.management-port-offset) can't be bound: %s"
-              .formatted(
-                  management.settings().getHttpEffectiveBindPort(), e.getCause().getMessage()),
+              .formatted(management.settings().getHttpEffectiveBindPort(), Throwables.message(e)),
           e);
     }
   }

@@ -37,14 +37,16 @@ public final class ReturningJoinDecider implements JoinDecider {
   }
 
   private JoinDecision forward(JoinDecision decision, SeedNodesInformation info) {
-    if (Cluster.get(system).selfMember().status() != MemberStatus.removed()) {
+    if (!Cluster.get(system).selfMember().status().equals(MemberStatus.removed())) {
       return JoinSelf.getInstance(); // stops Cluster Bootstrap; Akka ignores the join of a member
     }
     List<String> seeds =
         decision instanceof JoinOtherSeedNodes
             ? info.getAllSeedNodes().stream().map(Address::toString).sorted().toList()
             : List.of();
-    system.eventStream().publish(new SeedJoiner.Seeds(seeds, decision == JoinSelf.getInstance()));
+    system
+        .eventStream()
+        .publish(new SeedJoiner.Seeds(seeds, decision.equals(JoinSelf.getInstance())));
     return KeepProbing.getInstance();
   }
 }

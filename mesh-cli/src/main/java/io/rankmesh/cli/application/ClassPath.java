@@ -1,5 +1,7 @@
 package io.rankmesh.cli.application;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,10 +32,10 @@ public final class ClassPath {
   public static List<Path> parse(List<String> texts) {
     List<Path> files = new ArrayList<>();
     for (String text : texts) {
-      for (String entry : text.split(File.pathSeparator)) {
+      for (String entry : text.split(File.pathSeparator, 0)) {
         Path path = Path.of(entry).toAbsolutePath().normalize();
         if (path.endsWith(ALL_JARS)) {
-          files.addAll(jarsIn(path.getParent()));
+          files.addAll(jarsIn(requireNonNull(path.getParent())));
         } else if (Files.isDirectory(path)) {
           files.add(path);
         } else if (Files.exists(path)) {
@@ -66,7 +68,7 @@ public final class ClassPath {
   static Path distribution() {
     try {
       URI jar = ClassPath.class.getProtectionDomain().getCodeSource().getLocation().toURI();
-      return Path.of(jar).getParent();
+      return requireNonNull(Path.of(jar).getParent());
     } catch (URISyntaxException e) {
       throw new IllegalStateException(e);
     }

@@ -1,5 +1,6 @@
 package io.rankmesh.cli.application;
 
+import io.rankmesh.internal.error.Throwables;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Modifier;
@@ -66,7 +67,7 @@ final class MainClasses implements AutoCloseable {
    */
   void check(String name) throws IOException {
     try {
-      Class.forName(name, false, loader).getMethods();
+      var unused = Class.forName(name, false, loader).getMethods();
     } catch (ClassNotFoundException e) {
       List<String> found = findAll();
       String choice =
@@ -85,7 +86,7 @@ final class MainClasses implements AutoCloseable {
     }
     Matcher version = CLASS_VERSION.matcher(String.valueOf(error.getMessage()));
     if (error instanceof UnsupportedClassVersionError && version.find()) {
-      String newer = error.getMessage().split(" ")[0].replace('/', '.');
+      String newer = Throwables.message(error).split(" ", 2)[0].replace('/', '.');
       int needed = Integer.parseInt(version.group(1)) - CLASS_VERSION_OFFSET;
       return ("can't run on Java %1$s, because %2$s was compiled for Java %3$s; set JAVA_HOME to"
               + " Java %3$s or later, or compile for Java %1$s")

@@ -74,10 +74,10 @@ final class MeshLibraries {
     Matcher have = PATCH.matcher(used);
     Matcher want = PATCH.matcher(wanted);
     return used.equals(wanted)
-        || have.matches()
+        || (have.matches()
             && want.matches()
             && have.group(1).equals(want.group(1))
-            && Integer.parseInt(have.group(2)) > Integer.parseInt(want.group(2));
+            && Integer.parseInt(have.group(2)) > Integer.parseInt(want.group(2)));
   }
 
   /** A jar may have been renamed, or merged from several. Maven's metadata survives both. */

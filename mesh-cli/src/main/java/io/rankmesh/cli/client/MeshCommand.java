@@ -194,13 +194,14 @@ public abstract class MeshCommand implements Callable<Integer> {
    * @throws MeshException if there is none
    */
   protected static KnownWorld findOrFinished(Mesh mesh, WorldId name, Optional<String> id) {
-    String noId = "world %s: no finished world has id %s; omit --id to list the ids";
     return Await.value(KnownWorld.find(mesh, name, id))
         .orElseThrow(
             () ->
                 id.isEmpty()
                     ? unknown(mesh, name)
-                    : new MeshException(noId.formatted(name, id.get())));
+                    : new MeshException(
+                        "world %s: no finished world has id %s; omit --id to list the ids"
+                            .formatted(name, id.get())));
   }
 
   private static MeshException unknown(Mesh mesh, WorldId name) {

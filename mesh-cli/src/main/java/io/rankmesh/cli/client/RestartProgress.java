@@ -37,7 +37,7 @@ public final class RestartProgress implements Consumer<WorldEvent> {
   @Override
   public void accept(WorldEvent event) {
     if (event instanceof WorldEvent.ProcLost lost) {
-      if (lost.health().isStoppedOnRequest() && starting.add(lost.proc())
+      if ((lost.health().isStoppedOnRequest() && starting.add(lost.proc()))
           || starting.contains(lost.proc())) {
         log.accept(lost.proc() + " " + lost.health());
       }

@@ -74,7 +74,7 @@ public final class LogsCommand extends MeshCommand {
       log(where + " has not printed anything");
     }
     boolean isUnwritten = printer.whenFailed().isDone() && !printer.isClosedByReader();
-    return isUnwritten || isUnavailable && !hasOutput ? ExitCode.SOFTWARE : ExitCode.OK;
+    return isUnwritten || (isUnavailable && !hasOutput) ? ExitCode.SOFTWARE : ExitCode.OK;
   }
 
   private EventSubscription subscribe(Mesh mesh, SliceName where, Consumer<RankOutput> consumer) {

@@ -195,7 +195,7 @@ public final class Arguments {
   }
 
   /** An integer in a range. */
-  private abstract static class Range implements ITypeConverter<Integer> {
+  abstract static class Range implements ITypeConverter<Integer> {
     private final int first;
     private final int last;
 

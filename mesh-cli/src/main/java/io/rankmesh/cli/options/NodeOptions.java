@@ -126,7 +126,7 @@ public final class NodeOptions {
     Config settings = file();
     return !others.seeds.isEmpty()
         || !source(settings).equals(OFF)
-        || settings.hasPath(SEEDS) && !settings.getStringList(SEEDS).isEmpty();
+        || (settings.hasPath(SEEDS) && !settings.getStringList(SEEDS).isEmpty());
   }
 
   public boolean hasAddress() {

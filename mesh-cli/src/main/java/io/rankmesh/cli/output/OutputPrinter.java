@@ -1,6 +1,7 @@
 package io.rankmesh.cli.output;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.RankOutput.Stream;
@@ -107,7 +108,7 @@ public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable 
   public void expectOneRank() {
     consoles.forEach(
         (console, destination) -> {
-          boolean isShared = stdout == stderr || console.kind() == Console.Kind.TERMINAL;
+          boolean isShared = stdout.equals(stderr) || console.kind() == Console.Kind.TERMINAL;
           if (!hasPrefixes || !isShared) {
             destination.use(new SingleRank(console.writer(), hasPrefixes));
           }
@@ -184,7 +185,7 @@ public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable 
 
   private void write(Source source, Destination.Write write) {
     Console console = source.stream() == Stream.STDOUT ? stdout : stderr;
-    files.orElse(consoles.get(console)).submit(write).join();
+    files.orElse(to(console)).submit(write).join();
   }
 
   /**
@@ -211,12 +212,16 @@ public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable 
 
   private void awaitReports() {
     reports.flush();
-    consoles.get(stderr).submit(Layout::flush).join();
+    to(stderr).submit(Layout::flush).join();
+  }
+
+  private Destination to(Console console) {
+    return requireNonNull(consoles.get(console));
   }
 
   private void printReport(String message) {
     byte[] line = (command + ": " + Words.printable(message) + "\n").getBytes(UTF_8);
-    Destination destination = consoles.get(stderr);
+    Destination destination = to(stderr);
     destination.submit(Layout::flush);
     destination.submit(layout -> writeReport(line));
   }
@@ -279,9 +284,9 @@ public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable 
     }
     List.copyOf(openSources.keySet()).forEach(this::endSourcesOf);
     files.ifPresent(Destination::close);
-    consoles.get(stdout).close();
+    to(stdout).close();
     reports.flush();
-    consoles.get(stderr).close();
+    to(stderr).close();
     isClosed = true;
     awaitReports();
   }

@@ -15,8 +15,8 @@ import java.util.OptionalInt;
 
 /** The file descriptors 1 and 2 of this process, and what they are connected to. */
 public enum StandardStream {
-  STDOUT(1, FileDescriptor.out),
-  STDERR(2, FileDescriptor.err);
+  STDOUT(1),
+  STDERR(2);
 
   // File types of stat(2).
   private static final int S_IFMT = 0170000;
@@ -27,11 +27,9 @@ public enum StandardStream {
   private static volatile List<PrintStream> systemStreams = List.of();
 
   private final int number;
-  private final FileDescriptor descriptor;
 
-  StandardStream(int number, FileDescriptor descriptor) {
+  StandardStream(int number) {
     this.number = number;
-    this.descriptor = descriptor;
   }
 
   /**
@@ -45,7 +43,7 @@ public enum StandardStream {
   /** Returns whether both streams lead to the same file, pipe or terminal. */
   static boolean areMerged() {
     if (STDOUT.isReplaced() || STDERR.isReplaced()) {
-      return System.out == System.err;
+      return System.out.equals(System.err);
     }
     try {
       return Files.isSameFile(STDOUT.path(), STDERR.path());
@@ -86,7 +84,8 @@ public enum StandardStream {
   WritableByteChannel channel() {
     return isReplaced()
         ? Channels.newChannel(printStream())
-        : new FileOutputStream(descriptor).getChannel();
+        : new FileOutputStream(this == STDOUT ? FileDescriptor.out : FileDescriptor.err)
+            .getChannel();
   }
 
   private boolean isReplaced() {

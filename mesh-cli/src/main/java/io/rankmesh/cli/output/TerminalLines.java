@@ -1,5 +1,7 @@
 package io.rankmesh.cli.output;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import java.io.ByteArrayOutputStream;
@@ -109,7 +111,7 @@ final class TerminalLines implements Layout {
       printOldest();
     }
     for (Source source : List.copyOf(unfinished.keySet())) {
-      if (unfinished.get(source).tick() < tick) {
+      if (requireNonNull(unfinished.get(source)).tick() < tick) {
         print(takePart(source));
       }
     }
@@ -134,7 +136,7 @@ final class TerminalLines implements Layout {
   private Part takePart(Source source) {
     BitSet ranks = new BitSet();
     ranks.set(source.proc().rank().value());
-    byte[] bytes = unfinished.remove(source).bytes().toByteArray();
+    byte[] bytes = requireNonNull(unfinished.remove(source)).bytes().toByteArray();
     Part part = new Part(source, ranks, bytes, partlyShown.remove(source), tick);
     if (!part.endsLine()) {
       partlyShown.add(source);

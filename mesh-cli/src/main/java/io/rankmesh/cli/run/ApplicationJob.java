@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Java application. Its main class, the driver, runs in a JVM of its own, with the standard
@@ -146,7 +147,7 @@ final class ApplicationJob implements Job {
 
   /** The worlds keep running until the driver has exited, so that it can take a checkpoint. */
   @Override
-  public void terminate(Mesh mesh) {
+  public void terminate(@Nullable Mesh mesh) {
     isTerminated = true;
     driver.ifPresent(Process::destroy);
   }

@@ -7,6 +7,7 @@ import io.rankmesh.topology.ProcId;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** What a {@link Run} runs: a program on each rank, or a Java application. */
 sealed interface Job extends AutoCloseable permits ProgramJob, ApplicationJob {
@@ -27,7 +28,7 @@ sealed interface Job extends AutoCloseable permits ProgramJob, ApplicationJob {
   boolean hasStarted();
 
   /** Asks the job to exit, as SIGTERM does. */
-  void terminate(Mesh mesh);
+  void terminate(@Nullable Mesh mesh);
 
   /** Returns whether the job fails if output of this rank is missing. Call it after the exit. */
   boolean needsOutputOf(ProcId rank);

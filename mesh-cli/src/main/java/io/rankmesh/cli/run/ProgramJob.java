@@ -1,5 +1,7 @@
 package io.rankmesh.cli.run;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.Done;
 import com.typesafe.config.Config;
 import io.rankmesh.EventSubscription;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /** A program that runs once per rank of one world. */
 final class ProgramJob implements Job {
@@ -131,11 +134,11 @@ final class ProgramJob implements Job {
   }
 
   @Override
-  public void terminate(Mesh mesh) {
+  public void terminate(@Nullable Mesh mesh) {
     isTerminated = true;
     failures.onTerminating();
     accepted
-        .thenCompose(done -> mesh.admin().stop(own))
+        .thenCompose(done -> requireNonNull(mesh).admin().stop(own))
         .thenApply(ShutdownReport::exited)
         .exceptionally(failure -> List.of()) // the run tries again, and reports a failure
         .thenAccept(failures::onTerminated);

@@ -257,7 +257,7 @@ final class RankFailures {
     int all = spec.shape().size();
     if (listsAll) {
       causes.lines().forEach(messages::say);
-    } else if (failed > 1 || failFast && failed == 1 && all > 1) {
+    } else if (failed > 1 || (failFast && failed == 1 && all > 1)) {
       messages.say(
           "%s of %s ranks %s failed\n%s"
               .formatted(

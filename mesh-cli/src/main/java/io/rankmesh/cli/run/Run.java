@@ -1,5 +1,6 @@
 package io.rankmesh.cli.run;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import akka.Done;
@@ -14,6 +15,7 @@ import io.rankmesh.cli.options.HttpOptions;
 import io.rankmesh.cli.output.OutputPrinter;
 import io.rankmesh.cli.output.StandardStream;
 import io.rankmesh.http.MeshHttp;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.os.Signals;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.view.Words;
@@ -25,8 +27,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ExitCode;
 
 /**
@@ -57,10 +59,10 @@ final class Run {
   private final Messages messages;
   private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
   private final Set<String> saidReasons = new HashSet<>();
-  private volatile Mesh mesh;
+  private volatile @Nullable Mesh mesh;
 
   /** Completes when the mesh was shut down, and fails when its control plane is gone. */
-  private CompletableFuture<Done> meshEnd;
+  private CompletableFuture<Done> meshEnd = new CompletableFuture<>();
 
   private Optional<StopRequest> stopRequest = Optional.empty();
   private Optional<Long> interruptedAtNanos = Optional.empty();
@@ -124,6 +126,10 @@ final class Run {
     printLastMessages();
   }
 
+  private Mesh mesh() {
+    return requireNonNull(mesh);
+  }
+
   private void printLastMessages() {
     closePrinter().completeOnTimeout(null, LAST_MESSAGES.toMillis(), MILLISECONDS).join();
   }
@@ -133,7 +139,7 @@ final class Run {
     while (!tasks.isEmpty()) { // signals that have arrived during the start of the mesh
       tasks.take().run();
     }
-    job.start(mesh)
+    job.start(mesh())
         .whenCompleteAsync((code, failure) -> onJobExit(code, failure, output), tasks::add);
     printer.whenFailed().thenRunAsync(() -> stop(StopRequest.OUTPUT_FAILURE), tasks::add);
     output
@@ -151,7 +157,7 @@ final class Run {
   }
 
   private void onOutput(RankOutput output) {
-    job.onOutput(mesh, output);
+    job.onOutput(mesh(), output);
     printer.accept(output);
   }
 
@@ -187,7 +193,7 @@ final class Run {
   private void onTimeLimit() {
     if (stopRequest.isEmpty() && jobExitCode.isEmpty()) {
       CompletableFuture<Done> stacks =
-          worlds.stacks(mesh, text -> messages.say("the ranks at the time limit:\n" + text));
+          worlds.stacks(mesh(), text -> messages.say("the ranks at the time limit:\n" + text));
       orSay("can't read the stacks", stacks)
           .thenRunAsync(() -> stop(StopRequest.TIME_LIMIT), tasks::add);
     }
@@ -236,14 +242,15 @@ final class Run {
 
   private CompletableFuture<Done> forward(Signal signal) {
     job.driver().filter(ProcessHandle::isAlive).ifPresent(driver -> send(signal, driver));
-    return orSay("can't send SIG" + signal + " to the ranks", worlds.signal(mesh, signal));
+    return orSay("can't send SIG" + signal + " to the ranks", worlds.signal(mesh(), signal));
   }
 
   private void send(Signal signal, ProcessHandle process) {
     try {
       Signals.send(List.of(process.pid()), signal.name());
     } catch (IOException e) {
-      messages.say("can't send SIG" + signal + " to process " + process.pid() + ": " + reason(e));
+      String reason = Throwables.message(e);
+      messages.say("can't send SIG" + signal + " to process " + process.pid() + ": " + reason);
     }
   }
 
@@ -280,13 +287,13 @@ final class Run {
             .map(its -> "its driver " + ProcExit.Outcome.of(its));
     CompletableFuture<?> stopped =
         worlds
-            .stop(mesh)
+            .stop(mesh())
             .thenCompose(
                 done ->
                     ofDriver
                         .map(
                             cause ->
-                                worlds.markFailed(mesh, cause).exceptionally(unrecorded -> null))
+                                worlds.markFailed(mesh(), cause).exceptionally(unrecorded -> null))
                         .orElse(CompletableFuture.completedFuture(null)));
     CompletableFuture.anyOf(stopped, meshEnd)
         .whenCompleteAsync((done, error) -> onStopped(error, output), tasks::add);
@@ -340,21 +347,16 @@ final class Run {
   private CompletableFuture<Done> orSay(String problem, CompletableFuture<Done> action) {
     return action.exceptionally(
         failure -> {
-          messages.say(problem + ": " + reason(failure));
+          messages.say(problem + ": " + Throwables.message(failure));
           return Done.getInstance();
         });
   }
 
   /** The loss of the control plane fails the job, its output and its stop for the same reason. */
   private void sayOnce(String effect, Throwable failure) {
-    if (saidReasons.add(reason(failure))) {
-      messages.say(effect + reason(failure));
+    if (saidReasons.add(Throwables.message(failure))) {
+      messages.say(effect + Throwables.message(failure));
     }
-  }
-
-  private static String reason(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause.getMessage() == null ? cause.toString() : cause.getMessage();
   }
 
   private void after(Duration delay, Runnable task) {

@@ -30,7 +30,7 @@ final class StandardInput {
     }
     try {
       String stat = Files.readString(Path.of("/proc/self/stat"), ISO_8859_1);
-      String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
+      String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
       long foreground = Long.parseLong(fields[FOREGROUND_GROUP]);
       return foreground > 0 && foreground != Long.parseLong(fields[GROUP]);
     } catch (IOException e) {

@@ -30,7 +30,7 @@ record StopRequest(Optional<String> reason, int exitCode, boolean isSignal) {
   /** Returns whether a process has died of the SIGTERM or SIGKILL of a stop. */
   static boolean explains(Outcome outcome) {
     return outcome instanceof Outcome.Failing
-        || outcome instanceof Outcome.Signaled by && (by.signal() == 15 || by.signal() == 9);
+        || (outcome instanceof Outcome.Signaled by && (by.signal() == 15 || by.signal() == 9));
   }
 
   /**

@@ -102,7 +102,7 @@ public final class RankCommand {
             + " STOP and CONT apply only to programs."
       })
   static final class SendSignal extends MeshCommand {
-    private record Result(SliceName ranks, Signal signal) {}
+    private record Sent(SliceName ranks, Signal signal) {}
 
     @Parameters(paramLabel = "WORLD", description = Arguments.RANKS)
     private SliceName where;
@@ -113,7 +113,7 @@ public final class RankCommand {
     @Override
     protected int run(Connection connection) {
       Await.value(connection.attach().admin().signal(where, signal));
-      return print(new Result(where, signal), result -> "sent SIG" + signal + " to " + where);
+      return print(new Sent(where, signal), result -> "sent SIG" + signal + " to " + where);
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.ask;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.Status;
@@ -85,7 +87,7 @@ record FailureDiagnosis(WorldClient world, Recipients recipients) {
     Map<Integer, Reply.Failure<R>> explained = new HashMap<>();
     for (int position : failed) {
       ActorId member = recipients.group().member(recipients.ranks()[position]);
-      Reply.Failure<R> failure = unexplained.get(position);
+      Reply.Failure<R> failure = requireNonNull(unexplained.get(position));
       ProcHealth health = dead.get(member.owner());
       if (health != null) {
         String effect = "\n  so " + failure.message();

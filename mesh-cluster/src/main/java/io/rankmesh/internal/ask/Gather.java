@@ -1,5 +1,7 @@
 package io.rankmesh.internal.ask;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.Reply;
@@ -32,6 +34,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends one request to many recipients. Completes when each recipient has replied, been lost or
@@ -54,7 +57,7 @@ public final class Gather<R> implements Losses.Listener {
   private final Queue<Cancellable> timers = new ConcurrentLinkedQueue<>();
   private final Queue<Event> events = new ConcurrentLinkedQueue<>();
   private final AtomicInteger unhandled = new AtomicInteger(1); // one more until it has started
-  private Deadlines deadlines; // set before the first event is handled
+  private @Nullable Deadlines deadlines; // set before the first event is handled
   private boolean isAwaitingCauses;
 
   /**
@@ -195,7 +198,7 @@ public final class Gather<R> implements Losses.Listener {
 
   private void onResult(Runnable record) {
     record.run();
-    deadlines.onReply(timing.clock().getAsLong());
+    deadlines().onReply(timing.clock().getAsLong());
     if (state.hasHeldBack() && !isAwaitingCauses) {
       isAwaitingCauses = true;
       // The watch itself waits one timeout for a lost proc's exit report, so allow for two.
@@ -236,6 +239,10 @@ public final class Gather<R> implements Losses.Listener {
   }
 
   /** The check uses the time at which it was enqueued, because later replies wait behind it. */
+  private Deadlines deadlines() {
+    return requireNonNull(deadlines);
+  }
+
   private void checkDeadlinesAfter(long nanos) {
     schedule(
         Duration.ofNanos(nanos),
@@ -246,9 +253,9 @@ public final class Gather<R> implements Losses.Listener {
   }
 
   private void checkDeadlines(long now) {
-    Optional<String> expired = deadlines.expired(now);
+    Optional<String> expired = deadlines().expired(now);
     if (expired.isEmpty()) {
-      checkDeadlinesAfter(Math.max(0, deadlines.remaining(timing.clock().getAsLong())));
+      checkDeadlinesAfter(Math.max(0, deadlines().remaining(timing.clock().getAsLong())));
       return;
     }
     for (int position : state.outstanding().toArray()) {

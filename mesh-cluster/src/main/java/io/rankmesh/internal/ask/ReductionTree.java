@@ -1,5 +1,7 @@
 package io.rankmesh.internal.ask;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -64,7 +66,7 @@ final class ReductionTree<T> {
     int first = some.firstKey();
     int last = some.lastKey();
     if (first == last) {
-      return some.get(first).value();
+      return requireNonNull(some.get(first)).value();
     }
     int middle = last & -Integer.highestOneBit(first ^ last);
     return combine.apply(

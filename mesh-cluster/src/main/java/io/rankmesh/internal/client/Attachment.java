@@ -71,7 +71,7 @@ public final class Attachment {
                     conflict ->
                         conflict.ifPresent(
                             why -> result.completeExceptionally(new MeshException(why))));
-    comparison.get();
+    var unused = comparison.get(); // fails the result itself
     return client
         .ping(timeout)
         .thenCompose(reply -> comparison.get())

@@ -173,6 +173,7 @@ public final class ControlPlaneClient {
   }
 
   /** Returns a future for a request. The future fails when the ActorSystem terminates. */
+  @SuppressWarnings("UndefinedEquals") // futures are compared by identity
   public <T> CompletableFuture<T> pending() {
     CompletableFuture<T> future = new CompletableFuture<>();
     pending.add(future);

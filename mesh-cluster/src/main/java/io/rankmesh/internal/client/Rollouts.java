@@ -5,6 +5,7 @@ import io.rankmesh.MeshException;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.Change.ChangeReply;
 import io.rankmesh.protocol.system.Change.Generation;
@@ -81,7 +82,7 @@ public record Rollouts(ControlPlaneClient client) {
         .apply(change)
         .exceptionally(
             silence -> {
-              throw new MeshException(goal.unanswered(silence.getMessage()));
+              throw new MeshException(goal.unanswered(Throwables.message(silence)));
             })
         .thenCompose(reply -> await(reply, goal));
   }

@@ -83,8 +83,8 @@ final class RunningRanks implements Goal<SystemSnapshot, WorldSnapshot> {
       return failed("it " + watchEnd.get().how());
     }
     boolean isRelevant =
-        change instanceof WorldEvent.ProcJoined joined && isAwaited(joined.proc())
-            || change instanceof WorldEvent.ProcLost lost && isAwaited(lost.proc());
+        (change instanceof WorldEvent.ProcJoined joined && isAwaited(joined.proc()))
+            || (change instanceof WorldEvent.ProcLost lost && isAwaited(lost.proc()));
     return isRelevant ? new Outdated<>() : new Ignored<>();
   }
 

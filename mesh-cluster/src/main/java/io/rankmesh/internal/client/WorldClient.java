@@ -1,5 +1,7 @@
 package io.rankmesh.internal.client;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
@@ -24,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client's connection to one world. Knows where the procs run; all actor meshes and requests of
@@ -40,7 +43,7 @@ public final class WorldClient {
   private final Shape shape;
   private final boolean restartsLostRanks;
   private volatile Placement placement; // many threads read, the watch updates
-  private volatile WorldWatch.Handle watch; // null until it is started
+  private volatile WorldWatch.@Nullable Handle watch; // null until it is started
 
   public WorldClient(ControlPlaneClient controlPlane, WorldSnapshot snapshot) {
     this.controlPlane = controlPlane;
@@ -106,7 +109,7 @@ public final class WorldClient {
     Placement first = placement();
     AtomicReference<Located> last = new AtomicReference<>(new Located(first, locate.apply(first)));
     return () -> {
-      Located known = last.get();
+      Located known = requireNonNull(last.get());
       Placement current = placement();
       if (known.placement() != current) {
         known = new Located(current, locate.apply(current));

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.client;
 
 import static io.rankmesh.admin.ProcHealth.ConnectionFailure.SUPERSEDED;
+import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SystemSnapshot;
@@ -88,7 +89,7 @@ final class WorldView {
       vanished.remove(world.world());
       apply(world, missed);
     }
-    vanished.forEach(world -> vanish(worlds.get(world), missed));
+    vanished.forEach(world -> vanish(requireNonNull(worlds.get(world)), missed));
     return missed;
   }
 
@@ -278,17 +279,16 @@ final class WorldView {
                 proc.address(),
                 host.filter(node -> !node.equals(proc.node()))));
       }
-      boolean isSame = known != null && known.incarnation().equals(proc.incarnation());
-      if (!(proc.health() instanceof ProcHealth.Alive)
-          && !(isSame && known.health().equals(proc.health()))) {
+      ProcHealth before =
+          known != null && known.incarnation().equals(proc.incarnation()) ? known.health() : null;
+      if (!(proc.health() instanceof ProcHealth.Alive) && !proc.health().equals(before)) {
         missed.add(
             proc.health() instanceof ProcHealth.Completed
                 ? new WorldEvent.ProcCompleted(proc.proc())
                 : proc.health() instanceof ProcHealth.Unreachable
                     ? new WorldEvent.ProcUnreachable(proc.proc(), proc.health())
                     : new WorldEvent.ProcLost(proc.proc(), proc.health()));
-      } else if (isSame
-          && known.health() instanceof ProcHealth.Unreachable
+      } else if (before instanceof ProcHealth.Unreachable
           && proc.health() instanceof ProcHealth.Alive) {
         missed.add(new WorldEvent.ProcReachable(proc.proc()));
       }

@@ -16,6 +16,7 @@ import io.rankmesh.internal.client.Verdict.Pending;
 import io.rankmesh.internal.client.Verdict.Reached;
 import io.rankmesh.internal.client.WaitLimits.Timeout;
 import io.rankmesh.internal.client.WorldSubscription.Update;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.internal.time.WallClock;
@@ -29,7 +30,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -232,7 +232,7 @@ final class WorldWaiter<S, T> {
   private Behavior<Command> onRequested(
       Requested requested, WorldSpec spec, WorldUid uid, List<WorldEvent.Change> early) {
     if (requested.failure() != null) {
-      return fail(message(requested.failure()));
+      return fail(Throwables.message(requested.failure()));
     }
     early.add(0, new WorldEvent.Created(spec.id(), uid, spec.shape()));
     scheduleRead();
@@ -305,7 +305,7 @@ final class WorldWaiter<S, T> {
     }
     scheduleRead();
     if (reply.failure() != null) {
-      String cause = message(reply.failure());
+      String cause = Throwables.message(reply.failure());
       return apply(goal.onReadFailure(cause, expired, WallClock.now()))
           .or(() -> expired.map(any -> fail(cause)));
     }
@@ -390,9 +390,5 @@ final class WorldWaiter<S, T> {
   private Behavior<Command> fail(String error) {
     wait.result().completeExceptionally(new MeshException(error));
     return Behaviors.stopped();
-  }
-
-  private static String message(Throwable failure) {
-    return (failure instanceof CompletionException ? failure.getCause() : failure).getMessage();
   }
 }

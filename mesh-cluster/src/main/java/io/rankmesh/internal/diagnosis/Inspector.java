@@ -45,6 +45,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Queries the agents of procs and hosts. A query does not fail if some of them do not reply. */
 public final class Inspector {
@@ -99,7 +100,7 @@ public final class Inspector {
     return new Inspection(system, all.procs(), all.hosts(), all.timeout());
   }
 
-  private static boolean isSilentOrHasOne(HostProcs host, Ranks ranks, SliceName where) {
+  private static boolean isSilentOrHasOne(@Nullable HostProcs host, Ranks ranks, SliceName where) {
     return host == null
         || host.procs().stream()
             .map(child -> child.proc().proc())

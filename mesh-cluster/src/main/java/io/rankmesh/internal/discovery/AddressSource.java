@@ -7,12 +7,12 @@ import akka.discovery.ServiceDiscovery.Resolved;
 import akka.discovery.ServiceDiscovery.ResolvedTarget;
 import io.rankmesh.MeshException;
 import io.rankmesh.NodeConfig;
+import io.rankmesh.internal.error.Throwables;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -120,10 +120,7 @@ public final class AddressSource {
 
   /** Returns why a lookup has failed. */
   static String reason(Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    Throwable cause = Throwables.unwrap(failure);
     if (cause instanceof NoSuchFileException) {
       return "there is no file "
           + cause.getMessage()

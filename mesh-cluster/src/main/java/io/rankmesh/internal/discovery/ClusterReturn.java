@@ -1,5 +1,7 @@
 package io.rankmesh.internal.discovery;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.internal.downing.ProcessProbe.Result;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -92,7 +94,7 @@ final class ClusterReturn {
     if (leaseHolders.contains(node)) {
       limitNs = Math.max(limitNs, settings.grace().toNanos());
     }
-    return state != Result.REFUSED && nowNs - sinceNs.get(node) < limitNs;
+    return state != Result.REFUSED && nowNs - requireNonNull(sinceNs.get(node)) < limitNs;
   }
 
   private Optional<String> waitingReason(List<String> silent, List<String> missing) {

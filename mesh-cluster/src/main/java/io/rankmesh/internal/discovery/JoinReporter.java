@@ -130,12 +130,14 @@ public final class JoinReporter {
   }
 
   private boolean isMember() {
-    return cluster.selfMember().status() != MemberStatus.removed();
+    return !cluster.selfMember().status().equals(MemberStatus.removed());
   }
 
   private boolean isWaiting() {
     MemberStatus status = cluster.selfMember().status();
     return !cluster.isTerminated()
-        && (!isMember() || status == MemberStatus.joining() || status == MemberStatus.weaklyUp());
+        && (!isMember()
+            || status.equals(MemberStatus.joining())
+            || status.equals(MemberStatus.weaklyUp()));
   }
 }

@@ -96,14 +96,15 @@ public final class NewClusterWatch {
   private boolean hasControlPlaneNode() {
     return members().stream()
         .filter(
-            member -> member.hasRole(MeshRoles.SYSTEM) && member.status() != MemberStatus.down())
+            member ->
+                member.hasRole(MeshRoles.SYSTEM) && !member.status().equals(MemberStatus.down()))
         .anyMatch(member -> !cluster.state().getUnreachable().contains(member));
   }
 
   private static boolean isUpControlPlaneNode(Member member) {
     return member.hasRole(MeshRoles.SYSTEM)
-        && member.status() != MemberStatus.joining()
-        && member.status() != MemberStatus.down();
+        && !member.status().equals(MemberStatus.joining())
+        && !member.status().equals(MemberStatus.down());
   }
 
   private Behavior<Tick> awaitingMajority(Timers<Tick> timers) {
@@ -132,7 +133,8 @@ public final class NewClusterWatch {
         .filter(member -> !member.address().equals(cluster.selfMember().address()))
         .allMatch(
             member ->
-                member.status() == MemberStatus.joining() && !member.hasRole(MeshRoles.SYSTEM));
+                member.status().equals(MemberStatus.joining())
+                    && !member.hasRole(MeshRoles.SYSTEM));
   }
 
   private boolean hasMajority() {

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.discovery;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.actor.Address;
 import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorSystem;
@@ -54,7 +56,7 @@ public final class SeedJoiner {
   private List<Address> joining = List.of();
   private Optional<String> reported = Optional.empty();
 
-  private sealed interface Command {}
+  sealed interface Command {}
 
   /**
    * The nodes to contact in addition to the former members. Publishing this on the event stream
@@ -125,7 +127,7 @@ public final class SeedJoiner {
   }
 
   private Behavior<Command> onProbe() {
-    if (cluster.selfMember().status() != MemberStatus.removed()) {
+    if (!cluster.selfMember().status().equals(MemberStatus.removed())) {
       return Behaviors.stopped();
     }
     List<Address> nodes = seedNodes(survivors());
@@ -148,7 +150,8 @@ public final class SeedJoiner {
   private ClusterReturn.Survivors survivors() {
     Map<String, Result> ports = new HashMap<>();
     probes.forEach((node, probe) -> ports.put(node, hasTcpPorts ? probe.ask() : Result.OPEN));
-    return clusterReturn.survivors(ports, node -> probes.get(node).hasExited(), AwakeClock.nanos());
+    return clusterReturn.survivors(
+        ports, node -> requireNonNull(probes.get(node)).hasExited(), AwakeClock.nanos());
   }
 
   private List<Address> seedNodes(ClusterReturn.Survivors survivors) {

@@ -17,7 +17,7 @@ record WaitingReason(
 
   /** Returns whether a single listed node that does not reply can keep this node waiting. */
   boolean needsAllNodes() {
-    return settings.source().isPresent() || isControlPlane && settings.seeds().contains(self);
+    return settings.source().isPresent() || (isControlPlane && settings.seeds().contains(self));
   }
 
   /** Returns the reason if the control plane nodes can't be looked up. */

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.downing;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
@@ -32,7 +34,7 @@ record ClusterView(Roster roster, Map<String, Member> members, Set<String> unrea
       Roster.Status status = admitted.isEmpty() ? Roster.Status.UP : status(member, voters);
       nodes.add(
           new Roster.Node(name(member), isVoter(member), member.hasRole(MeshRoles.HOST), status));
-      if (member.status() != MemberStatus.down()) {
+      if (!member.status().equals(MemberStatus.down())) {
         members.put(name(member), member);
       }
     }
@@ -44,18 +46,24 @@ record ClusterView(Roster roster, Map<String, Member> members, Set<String> unrea
     return new ClusterView(new Roster(nodes), members, unreachable);
   }
 
+  Member member(String node) {
+    return requireNonNull(members.get(node));
+  }
+
   /** No quorum can down a sole voter. If it is down, it has exited. */
   private static Roster.Status status(Member member, long voters) {
     if (!ClusterInternals.hasBeenUp(member)) {
       return Roster.Status.JOINING;
     }
-    if (member.status() == MemberStatus.down()) {
+    if (member.status().equals(MemberStatus.down())) {
       return isVoter(member) && voters == 1 ? Roster.Status.GONE : Roster.Status.LEAVING;
     }
-    if (member.status() == MemberStatus.exiting()) {
+    if (member.status().equals(MemberStatus.exiting())) {
       return Roster.Status.GONE;
     }
-    return member.status() == MemberStatus.leaving() ? Roster.Status.LEAVING : Roster.Status.UP;
+    return member.status().equals(MemberStatus.leaving())
+        ? Roster.Status.LEAVING
+        : Roster.Status.UP;
   }
 
   static boolean isVoter(Member member) {

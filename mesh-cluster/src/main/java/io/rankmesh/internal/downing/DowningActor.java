@@ -1,5 +1,7 @@
 package io.rankmesh.internal.downing;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.actor.AbstractActorWithTimers;
 import akka.actor.Address;
 import akka.actor.Props;
@@ -108,7 +110,7 @@ final class DowningActor extends AbstractActorWithTimers {
     boolean hasNewLoss = !probes.keySet().containsAll(view.unreachable());
     getTimers().startSingleTimer(Tick.CHECK, Tick.CHECK, hasNewLoss ? BUSY : IDLE);
     if (!view.members().containsKey(self)
-        || cluster.selfMember().status() == MemberStatus.exiting()) {
+        || cluster.selfMember().status().equals(MemberStatus.exiting())) {
       return;
     }
     List<Loss> losses = new ArrayList<>(ClusterInternals.losses(cluster));
@@ -122,7 +124,7 @@ final class DowningActor extends AbstractActorWithTimers {
     downed.retainAll(view.members().keySet());
     verdict.down().stream()
         .filter(downed::add)
-        .forEach(node -> down(view.members().get(node), exited.contains(node)));
+        .forEach(node -> down(view.member(node), exited.contains(node)));
     List<Address> voters =
         view.members().values().stream().filter(ClusterView::isVoter).map(Member::address).toList();
     lastVoters = voters.isEmpty() ? lastVoters : voters;
@@ -137,12 +139,10 @@ final class DowningActor extends AbstractActorWithTimers {
     probes.keySet().retainAll(view.unreachable());
     view.unreachable()
         .forEach(
-            node ->
-                probes.computeIfAbsent(
-                    node, n -> ProcessProbe.of(view.members().get(n).address())));
+            node -> probes.computeIfAbsent(node, n -> ProcessProbe.of(view.member(n).address())));
     return probes.keySet().stream()
-        .filter(node -> view.members().get(node).status() != MemberStatus.exiting())
-        .filter(node -> probes.get(node).hasExited())
+        .filter(node -> !view.member(node).status().equals(MemberStatus.exiting()))
+        .filter(node -> requireNonNull(probes.get(node)).hasExited())
         .collect(Collectors.toSet());
   }
 
@@ -164,7 +164,7 @@ final class DowningActor extends AbstractActorWithTimers {
    */
   private void onMemberRemoved(ClusterEvent.MemberRemoved removed) {
     if (ClusterView.isVoter(cluster.selfMember())
-        && removed.previousStatus() == MemberStatus.down()
+        && removed.previousStatus().equals(MemberStatus.down())
         && !removed.member().address().equals(cluster.selfAddress())) {
       ClusterInternals.quarantine(cluster, removed.member().uniqueAddress(), "it was downed");
     }
@@ -193,7 +193,7 @@ final class DowningActor extends AbstractActorWithTimers {
               + " `{}`",
           view.unreachable().stream()
               .filter(node -> !node.equals(self))
-              .map(node -> view.members().get(node).address().toString())
+              .map(node -> view.member(node).address().toString())
               .sorted()
               .toList(),
           grace.toSeconds(),

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.downing;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
 import java.time.Duration;
 import java.util.HashMap;
@@ -103,7 +105,7 @@ final class DowningStrategy {
     Set<String> down = new TreeSet<>(seen.exited());
     down.removeIf(node -> voters.size() > 1 && voters.contains(node) && !roster.hasQuorum(side));
     boolean mayRemove =
-        roster.hasQuorum(side) || roster.hasVeto(side) && lostOnlyNewcomers(roster, side);
+        roster.hasQuorum(side) || (roster.hasVeto(side) && lostOnlyNewcomers(roster, side));
     // When a partition heals, nodes become reachable one by one. Give the last ones time, too.
     quorumSince = since(quorumSince, mayRemove, nowNs);
     if (side.contains(self) && (voters.contains(self) || voters.isEmpty())) {
@@ -123,7 +125,7 @@ final class DowningStrategy {
 
   private List<String> lostFor(long durationNs, long nowNs) {
     return lostSince.keySet().stream()
-        .filter(node -> nowNs - lostSince.get(node) >= durationNs)
+        .filter(node -> nowNs - requireNonNull(lostSince.get(node)) >= durationNs)
         .toList();
   }
 

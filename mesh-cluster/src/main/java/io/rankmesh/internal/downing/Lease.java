@@ -1,5 +1,7 @@
 package io.rankmesh.internal.downing;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -42,11 +44,11 @@ final class Lease {
     confirmations.put(member, new Confirmation(askedNs, settings));
     confirmations.values().removeIf(old -> nowNs - old.askedNs > own.duration().toNanos());
     Set<String> side = new HashSet<>(confirmations.keySet());
-    side.removeIf(node -> confirmations.get(node).askedNs - askedNs < 0);
+    side.removeIf(node -> requireNonNull(confirmations.get(node)).askedNs - askedNs < 0);
     List<String> voters = roster.voters().stream().filter(side::contains).toList();
     LeaseSettings terms =
         voters.stream()
-            .map(voter -> confirmations.get(voter).settings)
+            .map(voter -> requireNonNull(confirmations.get(voter)).settings)
             .reduce(own, LeaseSettings::atMost);
     if (roster.hasMajorityOfVoters(side) && voters.size() >= terms.majority()) {
       grantedNs = askedNs;

@@ -179,17 +179,18 @@ final class LeaseAgent {
   private Set<String> ask() {
     long nowNs = System.nanoTime();
     boolean isHost = cluster.getSelfRoles().contains(MeshRoles.HOST);
-    if (!isMember() || !isHost && !isStandalone) {
+    if (!isMember() || (!isHost && !isStandalone)) {
       return Set.of();
     }
     lease.confirmed(self, nowNs, terms(), view.roster(), nowNs);
     boolean needsHosts = isHost && lease.needsHosts(nowNs);
-    Set<String> asked = view.roster().names(node -> node.isVoter() || needsHosts && node.isHost());
+    Set<String> asked =
+        view.roster().names(node -> node.isVoter() || (needsHosts && node.isHost()));
     if (isStandalone) {
       asked.addAll(view.unreachable());
     }
     asked.removeIf(node -> node.equals(self) || !view.members().containsKey(node));
-    asked.forEach(node -> send(system, view.members().get(node), new Confirm(self, nowNs)));
+    asked.forEach(node -> send(system, view.member(node), new Confirm(self, nowNs)));
     return asked;
   }
 

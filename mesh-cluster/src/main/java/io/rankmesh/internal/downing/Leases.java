@@ -82,7 +82,7 @@ public final class Leases implements Extension, HostLease {
   private boolean isUnlimitedFor(String host) {
     State now = state;
     return now.isUnlimited
-        && (host.equals(self) || now.members.contains(host) && !cluster.isTerminated());
+        && (host.equals(self) || (now.members.contains(host) && !cluster.isTerminated()));
   }
 
   @Override

@@ -9,6 +9,7 @@ import com.typesafe.config.Config;
 import io.rankmesh.internal.time.AwakeClock;
 import java.lang.reflect.Field;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import scala.Option;
 import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.DurationConverters;
@@ -26,7 +27,7 @@ public final class ProbingFailureDetector extends PhiAccrualFailureDetector {
 
   private final long localPauseNs;
   private long lastHeartbeatNs = AwakeClock.nanos();
-  private ProcessProbe probe;
+  private @Nullable ProcessProbe probe;
 
   /** Called by Akka. */
   public ProbingFailureDetector(Config config, EventStream events) {
@@ -66,7 +67,7 @@ public final class ProbingFailureDetector extends PhiAccrualFailureDetector {
     if (hasHeartbeat) {
       lastHeartbeatNs = AwakeClock.nanos();
     }
-    return !isRefused && (hasHeartbeat || canBePaused());
+    return !isRefused && (hasHeartbeat || canBePaused(probe));
   }
 
   /** Reads a private field, because only some versions of Akka have an accessor for it. */
@@ -84,7 +85,7 @@ public final class ProbingFailureDetector extends PhiAccrualFailureDetector {
   }
 
   /** No network separates nodes on one machine, so a silent one is paused or starved of CPU. */
-  private boolean canBePaused() {
+  private boolean canBePaused(ProcessProbe probe) {
     return probe.isOnThisMachine() && AwakeClock.nanos() - lastHeartbeatNs < localPauseNs;
   }
 }

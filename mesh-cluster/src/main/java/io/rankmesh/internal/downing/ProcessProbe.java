@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Observes the process of another node through a connection to its port. When the process exits,
@@ -46,7 +47,7 @@ public final class ProcessProbe {
 
   /** Closed when the probe is no longer in use, which Akka's failure detectors don't report. */
   private static final class Connection implements Runnable {
-    private SocketChannel channel;
+    private @Nullable SocketChannel channel;
     private long since;
 
     @Override
@@ -132,7 +133,7 @@ public final class ProcessProbe {
     }
     try {
       // If the process has closed the connection, the second call opens a new one.
-      return isOpen() || isFound() && isOpen() ? Result.OPEN : Result.NONE;
+      return isOpen() || (isFound() && isOpen()) ? Result.OPEN : Result.NONE;
     } catch (ConnectException e) {
       connection.run();
       return Result.REFUSED;
@@ -163,7 +164,7 @@ public final class ProcessProbe {
       }
       return false;
     }
-    if (isClosed()) {
+    if (isClosed(connection.channel)) {
       connection.run();
       return false;
     }
@@ -171,9 +172,9 @@ public final class ProcessProbe {
   }
 
   /** A node sends nothing over a connection on which it has received nothing. */
-  private boolean isClosed() {
+  private static boolean isClosed(SocketChannel channel) {
     try {
-      return connection.channel.read(ByteBuffer.allocate(1)) < 0;
+      return channel.read(ByteBuffer.allocate(1)) < 0;
     } catch (IOException reset) {
       return true;
     }

@@ -35,8 +35,8 @@ record Roster(List<Node> nodes) {
   private record Votes(int voters, int hosts) {
     /** A single voter needs half of the hosts. Without voters, the hosts decide. */
     boolean outvote(Votes others) {
-      return voters > others.voters && (voters > 1 || hosts >= others.hosts)
-          || others.voters == 0 && hosts > others.hosts;
+      return (voters > others.voters && (voters > 1 || hosts >= others.hosts))
+          || (others.voters == 0 && hosts > others.hosts);
     }
   }
 

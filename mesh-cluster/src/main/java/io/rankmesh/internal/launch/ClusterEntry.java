@@ -164,7 +164,7 @@ public final class ClusterEntry {
     if (usesSeedJoiner()) {
       SeedJoiner.Seeds seeds = new SeedJoiner.Seeds(settings.seeds(), !discovers() && isCreator());
       SeedJoiner.start(system, name, seeds, former, leaseHolders(system));
-    } else if (isForced || !discovers() && seeds().isEmpty()) {
+    } else if (isForced || (!discovers() && seeds().isEmpty())) {
       Cluster cluster = Cluster.get(system);
       cluster.manager().tell(Join.create(cluster.selfMember().address()));
     }

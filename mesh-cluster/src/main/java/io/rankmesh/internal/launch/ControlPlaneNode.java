@@ -15,6 +15,7 @@ import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.controlplane.ControlPlaneSetup;
 import io.rankmesh.internal.controlplane.SystemSettings;
 import io.rankmesh.internal.controlplane.WorldStore;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.membership.ClusterMembership;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
@@ -117,7 +118,7 @@ final class ControlPlaneNode {
     CoordinatedShutdown.get(system)
         .runAll(
             cause instanceof WorldStore.OtherSystem
-                ? new NodeTermination.Refused(cause.getMessage())
+                ? new NodeTermination.Refused(Throwables.message(cause))
                 : CoordinatedShutdown.clusterDowningReason());
   }
 

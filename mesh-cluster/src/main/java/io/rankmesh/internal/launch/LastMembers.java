@@ -1,5 +1,7 @@
 package io.rankmesh.internal.launch;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.FormerCluster;
 import io.rankmesh.internal.os.PrivateDirectory;
@@ -55,7 +57,7 @@ record LastMembers(Path file) {
   void write(FormerCluster members) throws IOException {
     List<String> lines = new ArrayList<>(members.others());
     members.controlPlane().forEach(node -> lines.add(node + ROLE));
-    Path directory = file.toAbsolutePath().getParent();
+    Path directory = requireNonNull(file.toAbsolutePath().getParent());
     PrivateDirectory.create(directory);
     StoreDirectory.replace(file, StandardCharsets.UTF_8.encode(String.join("\n", lines)));
     StoreDirectory.force(directory);

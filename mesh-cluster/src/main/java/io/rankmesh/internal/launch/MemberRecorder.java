@@ -1,5 +1,7 @@
 package io.rankmesh.internal.launch;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -118,10 +120,11 @@ final class MemberRecorder {
                 Collectors.partitioningBy(
                     member -> member.hasRole(MeshRoles.SYSTEM),
                     Collectors.mapping(MemberRecorder::address, Collectors.toList())));
-    boolean hasMajority = byRole.get(true).size() + 1 >= DiscoverySettings.majority(nodes);
+    boolean hasMajority =
+        requireNonNull(byRole.get(true)).size() + 1 >= DiscoverySettings.majority(nodes);
     if (missing.isEmpty() && isPresent() && hasMajority) {
       former = FormerCluster.NONE;
-      write(new FormerCluster(byRole.get(true), byRole.get(false)));
+      write(new FormerCluster(requireNonNull(byRole.get(true)), requireNonNull(byRole.get(false))));
     }
     return Behaviors.same();
   }
@@ -131,7 +134,7 @@ final class MemberRecorder {
     List<Member> up =
         others()
             .filter(member -> member.hasRole(MeshRoles.SYSTEM))
-            .filter(member -> member.status() == MemberStatus.up())
+            .filter(member -> member.status().equals(MemberStatus.up()))
             .toList();
     return up.stream().anyMatch(member -> member.isOlderThan(cluster.selfMember()))
         ? List.of()

@@ -143,7 +143,7 @@ public final class MeshNode implements Extension {
     CurrentClusterState state = Cluster.get(system).state();
     return StreamSupport.stream(state.getMembers().spliterator(), false)
         .filter(member -> member.hasRole(MeshRoles.SYSTEM))
-        .filter(member -> member.status() == MemberStatus.up())
+        .filter(member -> member.status().equals(MemberStatus.up()))
         .filter(member -> !state.getUnreachable().contains(member))
         .map(member -> NodeActors.codeAgent(system, member.address().toString()))
         .toList();

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.launch;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.Done;
 import akka.actor.ActorSelection;
 import akka.actor.typed.ActorRef;
@@ -63,7 +65,7 @@ public final class ProcMain {
     AtomicReference<Runnable> sendHeartbeat = new AtomicReference<>(() -> {});
     ParentWatch.listen(
         new FileInputStream(FileDescriptor.in),
-        () -> sendHeartbeat.get().run(),
+        () -> requireNonNull(sendHeartbeat.get()).run(),
         () ->
             Runtime.getRuntime().halt(FAILED)); // silently, because only the host reads its output
     System.setIn(InputStream.nullInputStream()); // actors must not read the host's messages

@@ -44,7 +44,7 @@ public record ClusterMembership(ActorSystem<?> system, Cluster cluster) implemen
   public List<String> nodes() {
     return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
         .filter(member -> member.hasRole(MeshRoles.SYSTEM) || member.hasRole(MeshRoles.HOST))
-        .filter(member -> member.status() != MemberStatus.down())
+        .filter(member -> !member.status().equals(MemberStatus.down()))
         .map(member -> member.address().toString())
         .sorted()
         .toList();

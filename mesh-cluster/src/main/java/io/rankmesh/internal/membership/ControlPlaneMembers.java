@@ -45,7 +45,7 @@ public final class ControlPlaneMembers {
   /** Returns the number of nodes that are up. */
   public int upNodes() {
     return (int)
-        controlPlane().stream().filter(member -> member.status() == MemberStatus.up()).count();
+        controlPlane().stream().filter(member -> member.status().equals(MemberStatus.up())).count();
   }
 
   /**
@@ -59,8 +59,8 @@ public final class ControlPlaneMembers {
   /** Returns the members that count for a majority. */
   public List<ClusterNode> admitted() {
     return controlPlane().stream()
-        .filter(member -> member.status() != MemberStatus.joining())
-        .filter(member -> member.status() != MemberStatus.weaklyUp())
+        .filter(member -> !member.status().equals(MemberStatus.joining()))
+        .filter(member -> !member.status().equals(MemberStatus.weaklyUp()))
         .map(ControlPlaneMembers::node)
         .toList();
   }

@@ -90,7 +90,7 @@ public final class ManualDowning {
 
   private static List<String> unreachable(CurrentClusterState state, List<Member> except) {
     return state.getUnreachable().stream()
-        .filter(member -> member.status() != MemberStatus.down() && !except.contains(member))
+        .filter(member -> !member.status().equals(MemberStatus.down()) && !except.contains(member))
         .map(Member::address)
         .map(Address::toString)
         .sorted()

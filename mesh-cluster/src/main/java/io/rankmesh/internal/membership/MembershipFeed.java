@@ -1,5 +1,7 @@
 package io.rankmesh.internal.membership;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -105,14 +107,16 @@ final class MembershipFeed {
     ClusterNode node = node(member);
     MemberStatus status = member.status();
     boolean isHost = member.hasRole(MeshRoles.HOST);
-    if (status == MemberStatus.down() || status == MemberStatus.removed()) {
-      return isHost ? lose(node, status == MemberStatus.removed()) : report(new NodeRemoved(node));
+    if (status.equals(MemberStatus.down()) || status.equals(MemberStatus.removed())) {
+      return isHost
+          ? lose(node, status.equals(MemberStatus.removed()))
+          : report(new NodeRemoved(node));
     }
     stopped(old -> old.address().equals(node.address())); // one process per address
-    if (isHost && status == MemberStatus.up()) {
+    if (isHost && status.equals(MemberStatus.up())) {
       ProcAddress agent = new ProcAddress(member.address() + "/system/" + NodeActors.HOST_AGENT);
       report(new MembershipEvent.HostUp(node, agent, member.appVersion().version()));
-    } else if (isHost && status == MemberStatus.leaving()) {
+    } else if (isHost && status.equals(MemberStatus.leaving())) {
       report(new NodeUnreachable(node)); // so that it gets no new procs
     }
     return Behaviors.same();
@@ -142,7 +146,7 @@ final class MembershipFeed {
   }
 
   private Behavior<Object> onCheck() {
-    stopped(host -> leases.isReleased(host) || lost.get(host).hasExited());
+    stopped(host -> leases.isReleased(host) || requireNonNull(lost.get(host)).hasExited());
     if (!lost.isEmpty()) {
       timers.startSingleTimer(new Check(), INTERVAL);
     }

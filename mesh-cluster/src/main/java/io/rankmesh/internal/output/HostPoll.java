@@ -179,7 +179,7 @@ final class HostPoll {
     }
     boolean isWorthWaiting =
         health == Health.ALIVE && silence < patience && !unfinished().isEmpty();
-    return health == Health.REMOVED || isDraining && !isWorthWaiting;
+    return health == Health.REMOVED || (isDraining && !isWorthWaiting);
   }
 
   /** Gives up on the host, and returns the events for the consumer. */

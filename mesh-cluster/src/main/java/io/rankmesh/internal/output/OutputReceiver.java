@@ -17,6 +17,7 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.WorldSubscription;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.output.HostPoll.Health;
 import io.rankmesh.internal.output.HostPoll.State;
@@ -34,7 +35,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
@@ -208,7 +208,7 @@ final class OutputReceiver {
   private Behavior<Command> onConsumed(Consumed consumed) {
     if (consumed.failure().isPresent()) {
       Throwable failure = consumed.failure().get();
-      return fail(failure instanceof CompletionException ? failure.getCause() : failure);
+      return fail(Throwables.unwrap(failure));
     }
     if (--backlog == MAX_BACKLOG - 1) {
       for (HostPoll host : hosts.values()) {

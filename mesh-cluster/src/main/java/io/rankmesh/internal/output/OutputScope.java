@@ -63,11 +63,11 @@ record OutputScope(OutputSelection selection, Optional<FinishedWorld> finished) 
 
   /** Returns the error for a world that does not exist, and of which no host has output. */
   MeshException noOutput(WorldId world, SystemSnapshot state, MeshCommands commands) {
-    String gone =
-        "world %s: it has finished, and no host has the requested output: hosts keep it for a limited"
-            + " time, and lose it when they stop; `%s` has the world's history";
     return finished.isPresent()
-        ? new MeshException(gone.formatted(world, commands.line("world show", world)))
+        ? new MeshException(
+            ("world %s: it has finished, and no host has the requested output: hosts keep it for a limited"
+                    + " time, and lose it when they stop; `%s` has the world's history")
+                .formatted(world, commands.line("world show", world)))
         : WorldLookup.unknown(world, state);
   }
 

@@ -99,6 +99,7 @@ final class Archive {
     limit(Entry::bytes, max);
   }
 
+  @SuppressWarnings("ReferenceEquality") // removes this entry, and no equal one
   private void limit(ToLongFunction<Entry> weight, long max) {
     while (entries().mapToLong(weight).sum() > max) {
       boolean dropsFailed =

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.recorder;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
@@ -106,10 +108,11 @@ final class MeshHistory {
 
   private void discard(Instant at, long bytes) {
     List<WorldId> largestFirst = new ArrayList<>(existing.keySet());
-    largestFirst.sort(Comparator.comparingLong(world -> -existing.get(world).history().bytes()));
+    largestFirst.sort(
+        Comparator.comparingLong(world -> -requireNonNull(existing.get(world)).history().bytes()));
     long freed = 0;
     for (int i = 0; i < largestFirst.size() && freed < bytes; i++) {
-      Recording recording = existing.get(largestFirst.get(i));
+      Recording recording = requireNonNull(existing.get(largestFirst.get(i)));
       freed += recording.history().bytes();
       recording.discardHistory(at);
       freed -= recording.history().bytes();
@@ -132,7 +135,7 @@ final class MeshHistory {
       return new HistoryReply.Usages(
           existing.keySet().stream()
               .filter(world -> all.worlds().isEmpty() || all.worlds().contains(world))
-              .map(world -> existing.get(world).history().usage())
+              .map(world -> requireNonNull(existing.get(world)).history().usage())
               .toList());
     } else if (query instanceof HistoryQuery.OneUsage one) {
       return answer(

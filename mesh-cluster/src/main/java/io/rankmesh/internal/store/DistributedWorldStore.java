@@ -8,6 +8,7 @@ import io.rankmesh.internal.controlplane.WorldStore;
 import io.rankmesh.internal.controlplane.WorldStore.StoredState;
 import io.rankmesh.internal.controlplane.WorldStore.Superseded;
 import io.rankmesh.internal.controlplane.core.NewerRecords;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.store.RecordCollector.Found;
 import io.rankmesh.protocol.Epoch;
@@ -23,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -60,9 +60,9 @@ public record DistributedWorldStore(
         .thenCompose(before -> readHosts(before).thenCompose(onHosts -> begin(before, onHosts)))
         .exceptionallyCompose(
             failure ->
-                cause(failure) instanceof Superseded
+                Throwables.unwrap(failure) instanceof Superseded
                     ? takeOver()
-                    : CompletableFuture.failedStage(cause(failure)));
+                    : CompletableFuture.failedStage(Throwables.unwrap(failure)));
   }
 
   /** Returns the hosts of respawning worlds, according to the records on this node. */
@@ -203,7 +203,7 @@ public record DistributedWorldStore(
               }
               return copy(worlds);
             })
-        .exceptionallyCompose(failure -> CompletableFuture.failedStage(cause(failure)));
+        .exceptionallyCompose(failure -> CompletableFuture.failedStage(Throwables.unwrap(failure)));
   }
 
   /**
@@ -217,11 +217,5 @@ public record DistributedWorldStore(
 
   private Instant forgotten() {
     return clock.instant().minus(settings.endedKept());
-  }
-
-  private static Throwable cause(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? cause(failure.getCause())
-        : failure;
   }
 }

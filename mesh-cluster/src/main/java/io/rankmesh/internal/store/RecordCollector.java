@@ -86,7 +86,7 @@ final class RecordCollector {
   private static Set<String> hosts(CurrentClusterState state, Set<Member> without) {
     return StreamSupport.stream(state.getMembers().spliterator(), false)
         .filter(member -> member.hasRole(MeshRoles.HOST))
-        .filter(member -> member.status() == MemberStatus.up())
+        .filter(member -> member.status().equals(MemberStatus.up()))
         .filter(member -> !without.contains(member))
         .map(Member::address)
         .map(Object::toString)

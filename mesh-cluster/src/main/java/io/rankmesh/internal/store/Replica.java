@@ -1,5 +1,7 @@
 package io.rankmesh.internal.store;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
@@ -175,9 +177,13 @@ final class Replica {
     ask(lastRound);
   }
 
+  private Value serialized(String name) {
+    return requireNonNull(entries.get(name)).serialized();
+  }
+
   private void onRetry() {
     for (long id : List.copyOf(rounds.keySet())) {
-      Round round = rounds.get(id);
+      Round round = requireNonNull(rounds.get(id));
       members.missed(AwakeClock.since(round.startedAtNanos));
       if (round.isRepeatedAtThisTick()) {
         ask(id);
@@ -189,14 +195,14 @@ final class Replica {
     if (completeIfEnough(id)) {
       return;
     }
-    Round round = rounds.get(id);
+    Round round = requireNonNull(rounds.get(id));
     String name = round.operation.name();
     for (ClusterNode node : members.admitted()) {
       if (round.replied.contains(node)) {
         continue;
       }
       if (round.operation.change().isPresent()) {
-        sendValue(node, name, new Write(self, id, name, entries.get(name).serialized()));
+        sendValue(node, name, new Write(self, id, name, serialized(name)));
       } else {
         send(node, new Read(self, id, name, version(name)));
       }
@@ -205,7 +211,7 @@ final class Replica {
 
   /** The reply of a node that has left since does not count. */
   private boolean completeIfEnough(long id) {
-    Round round = rounds.get(id);
+    Round round = requireNonNull(rounds.get(id));
     List<ClusterNode> admitted = members.admitted();
     int needed =
         switch (round.operation.quorum()) {
@@ -262,7 +268,7 @@ final class Replica {
   private boolean sendIfNew(ClusterNode to, long round, String name, RecordVersion known) {
     boolean isNew = entries.containsKey(name) && StoredData.mayAdd(name, version(name), known);
     if (isNew) {
-      Optional<Value> value = Optional.of(entries.get(name).serialized());
+      Optional<Value> value = Optional.of(serialized(name));
       sendValue(to, name, new Reply(self, round, name, value));
     }
     return isNew;
@@ -299,6 +305,7 @@ final class Replica {
     return data(name).map(StoredData::version).orElse(StoredData.ABSENT);
   }
 
+  @SuppressWarnings("ReferenceEquality") // the same object need not be serialized again
   private void merge(String name, Value value) {
     if (StoredData.mayAdd(name, value.version(), version(name))) {
       StoredData other =
@@ -325,7 +332,7 @@ final class Replica {
   }
 
   private void whenOnDisk(String name, Runnable then) {
-    byte[] bytes = entries.get(name).serialized().content().bytes();
+    byte[] bytes = serialized(name).content().bytes();
     disk.ifPresentOrElse(its -> its.tell(new DiskStore.Store(name, bytes, then)), then);
   }
 

@@ -1,6 +1,9 @@
 package io.rankmesh.internal.store;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.MeshException;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.membership.MeshVersion;
 import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.Closeable;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The values that one node stores on its disk: a file for each name, in a directory that no other
@@ -115,7 +119,7 @@ public final class StoreDirectory implements AutoCloseable {
         .orElseThrow(() -> new IOException("another process is using the directory"));
   }
 
-  private static void close(Closeable lock) {
+  private static void close(@Nullable Closeable lock) {
     try {
       if (lock != null) {
         lock.close();
@@ -212,7 +216,7 @@ public final class StoreDirectory implements AutoCloseable {
       isReleaseWritten = true;
     }
     for (String name : unwritten) {
-      write(name, values.get(name));
+      write(name, requireNonNull(values.get(name)));
     }
     if (values.keySet().containsAll(names) && Files.notExists(directory.resolve(COMPLETE))) {
       Files.createFile(directory.resolve(COMPLETE));
@@ -264,7 +268,7 @@ public final class StoreDirectory implements AutoCloseable {
     }
     return e instanceof FileSystemException file && file.getReason() == null
         ? e.toString()
-        : e.getMessage();
+        : Throwables.message(e);
   }
 
   @Override

@@ -21,7 +21,7 @@ public sealed interface StoredData permits LeadershipTerm, Bucket {
   /** Returns whether a merge with a value of this version may yield something new. */
   static boolean mayAdd(String name, RecordVersion offered, RecordVersion known) {
     int order = offered.compareTo(known);
-    return order > 0 || order == 0 && type(name) == LeadershipTerm.class;
+    return order > 0 || (order == 0 && type(name) == LeadershipTerm.class);
   }
 
   static Class<? extends StoredData> type(String name) {

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.MemberFailure;
 import io.rankmesh.MeshException;
 import io.rankmesh.internal.ask.ProcStoppingException;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.supervision.MeshSupervisor.BackoffElapsed;
 import io.rankmesh.internal.supervision.MeshSupervisor.Command;
 import io.rankmesh.internal.supervision.MeshSupervisor.RestartFailed;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /**
  * The part of a {@link MeshSupervisor} that replaces members. Used by the supervisor's thread only.
@@ -58,7 +58,7 @@ final class MemberRestarts {
                 self.tell(
                     failure == null
                         ? new Restarted(successor)
-                        : new RestartFailed(proc, cause(failure))));
+                        : new RestartFailed(proc, Throwables.unwrap(failure))));
   }
 
   void onStarted(ProcId proc) {
@@ -73,13 +73,10 @@ final class MemberRestarts {
       return List.of();
     }
     timers.startSingleTimer(proc, new BackoffElapsed(proc), settings.retry());
-    String why = failure instanceof MeshException ? failure.getMessage() : failure.toString();
+    String why =
+        failure instanceof MeshException ? Throwables.message(failure) : failure.toString();
     Optional<String> error =
         failure.getCause() instanceof ProcStoppingException ? Optional.empty() : Optional.of(why);
     return mesh.update(proc, rank -> rank.restartFailed(error));
-  }
-
-  static Throwable cause(Throwable failure) {
-    return failure instanceof CompletionException ? failure.getCause() : failure;
   }
 }

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.supervision;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.MemberFailure;
 import io.rankmesh.MemberReplacement;
 import io.rankmesh.MeshFailure;
@@ -127,13 +129,13 @@ final class MeshSupervision {
           .filter(rank -> rank.stage() == SupervisedRank.Stage.DUE)
           .forEach(rank -> due.put(rank.latest().proc(), rank.incarnation()));
     }
-    due.keySet().forEach(proc -> ranks.get(proc).beginStart());
+    due.keySet().forEach(proc -> requireNonNull(ranks.get(proc)).beginStart());
     return due;
   }
 
   /** Returns the notification for the member of a proc, before it is {@link #restarted}. */
   MemberReplacement replacement(ProcId proc) {
-    SupervisedRank rank = ranks.get(proc);
+    SupervisedRank rank = requireNonNull(ranks.get(proc));
     return new MemberReplacement(rank.latest().actor(), rank.failure(), recentDeaths(proc));
   }
 
@@ -217,7 +219,7 @@ final class MeshSupervision {
 
   private MeshFailure limitExceeded(ProcId proc) {
     List<MemberFailure> all =
-        new ArrayList<>(deaths.get(proc).stream().map(Death::failure).toList());
+        new ArrayList<>(requireNonNull(deaths.get(proc)).stream().map(Death::failure).toList());
     int rank = proc.rank().value();
     String why =
         ": rank %s has failed %s times within %s s; the restart limit is %s"

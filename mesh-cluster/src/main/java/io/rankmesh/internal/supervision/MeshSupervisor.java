@@ -18,6 +18,7 @@ import io.rankmesh.Ownership.FailurePolicy;
 import io.rankmesh.Restarts;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.client.WorldWatch;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.topology.ProcId;
@@ -295,8 +296,7 @@ public final class MeshSupervisor {
     }
     ActorRef<Command> self = context.getSelf();
     stopped.whenComplete(
-        (any, error) ->
-            self.tell(new Stopped(Optional.ofNullable(error).map(MemberRestarts::cause))));
+        (any, error) -> self.tell(new Stopped(Optional.ofNullable(error).map(Throwables::unwrap))));
   }
 
   private Behavior<Command> onStopped(Stopped stopped) {

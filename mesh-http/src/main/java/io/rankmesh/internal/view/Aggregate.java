@@ -1,5 +1,7 @@
 package io.rankmesh.internal.view;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.admin.WorldUsage.Usage;
@@ -38,7 +40,7 @@ public record Aggregate(double total, double min, double median, double max, int
         ascending.stream()
             .flatMapToDouble(
                 sample ->
-                    DoubleStream.generate(() -> sample.values().get(measure))
+                    DoubleStream.generate(() -> requireNonNull(sample.values().get(measure)))
                         .limit(sample.isShared() ? 1 : sample.ranks().size()))
             .toArray();
     int last = values.length - 1;

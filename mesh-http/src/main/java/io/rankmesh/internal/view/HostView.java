@@ -50,7 +50,7 @@ public record HostView(
     lostHosts(world)
         .forEach((node, ranks) -> hosts.add(of(Optional.empty(), node, RankSet.of(ranks), states)));
     if (hosts.size() > world.hosts().size()) { // a lost host keeps its place
-      hosts.sort(Comparator.comparing(host -> host.ranks().end()));
+      hosts.sort(Comparator.comparingInt(host -> host.ranks().end()));
     }
     return hosts;
   }

@@ -24,8 +24,13 @@ public record HostsView(List<Host> hosts) {
       }
     }
     return new HostsView(
-        worlds.keySet().stream()
-            .map(node -> new Host(node, worlds.get(node), system.drainingHosts().contains(node)))
+        worlds.entrySet().stream()
+            .map(
+                host ->
+                    new Host(
+                        host.getKey(),
+                        host.getValue(),
+                        system.drainingHosts().contains(host.getKey())))
             .toList());
   }
 }

@@ -6,6 +6,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.SliceName;
@@ -13,7 +14,6 @@ import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -68,8 +68,8 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
   }
 
   private static String reason(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause instanceof TimeoutException ? OverviewReader.NO_REPLY : cause.getMessage();
+    Throwable cause = Throwables.unwrap(failure);
+    return cause instanceof TimeoutException ? OverviewReader.NO_REPLY : Throwables.message(cause);
   }
 
   private CompletableFuture<List<FinishedWorld>> finishedOfThisName(Mesh mesh) {

@@ -54,7 +54,7 @@ public record RankView(
                   world.procs().stream().map(RankView::of),
                   world.pending().stream().flatMap(RankView::of))
               .filter(isWanted)
-              .sorted(Comparator.comparing(RankView::rank))
+              .sorted(Comparator.comparingInt(RankView::rank))
               .toList();
       return new Page(
           world.world(),

@@ -42,7 +42,7 @@ record StacksReading(
   StacksReading next(WorldSnapshot world, WorldStacks next, long now) {
     RankSet before = only(troubled(stacks), isSameStart(world));
     RankSet again = only(troubled(next), before::contains);
-    boolean repeats = isStale(world, now) || !pause.equals(SOON) && !again.equals(troubled(next));
+    boolean repeats = isStale(world, now) || (!pause.equals(SOON) && !again.equals(troubled(next)));
     return new StacksReading(next, starts(world), now, again, repeats ? SOON : INTERVAL);
   }
 

@@ -34,14 +34,14 @@ public record StopView(
         sorted(report.actorsStopped()),
         sorted(report.actorsAborted()),
         report.exited().stream()
-            .sorted(Comparator.comparing(ProcTermination::proc, MeshName.ORDER))
+            .sorted(Comparator.comparing(ProcTermination::proc))
             .map(exit -> new Exit(exit.proc(), exit.step(), exit.outcome().toString()))
             .toList(),
         report.unresponsive());
   }
 
   private static <T extends MeshName> List<T> sorted(List<T> names) {
-    return names.stream().sorted(MeshName.ORDER).toList();
+    return names.stream().sorted().toList();
   }
 
   /** Returns an error for each host or proc that did not reply. */

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.view;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.topology.RankSet;
@@ -46,7 +48,9 @@ public record UsageByRank(
         usage.ranks().isEmpty() ? Optional.empty() : Optional.of(usage.at()),
         measures,
         RankSet.of(
-            ranks.keySet().stream().filter(rank -> !ranks.get(rank).shared().isEmpty()).toList()),
+            ranks.keySet().stream()
+                .filter(rank -> !requireNonNull(ranks.get(rank)).shared().isEmpty())
+                .toList()),
         Outlier.of(usage).stream()
             .filter(
                 outlier ->

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.view;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.admin.WorldUsage.UsageOutlier;
 import io.rankmesh.topology.RankSet;
@@ -27,7 +29,9 @@ final class UsageText {
             measure ->
                 (measure == Measure.CPU ? "CPU " : "memory ")
                     + value(
-                        measure, usage.aggregates().get(measure).total(), usage.isShared(measure)))
+                        measure,
+                        requireNonNull(usage.aggregates().get(measure)).total(),
+                        usage.isShared(measure)))
         .collect(Collectors.joining(", "));
   }
 

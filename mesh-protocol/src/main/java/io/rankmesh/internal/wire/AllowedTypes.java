@@ -40,8 +40,8 @@ final class AllowedTypes {
         @Override
         protected Boolean computeValue(Class<?> type) {
           return ProtocolMessage.class.isAssignableFrom(type)
-              || MeshSerializable.class.isAssignableFrom(type)
-                  && SealedTypeIntrospector.isOfTheMesh(type);
+              || (MeshSerializable.class.isAssignableFrom(type)
+                  && SealedTypeIntrospector.isOfTheMesh(type));
         }
       };
 
@@ -82,9 +82,9 @@ final class AllowedTypes {
 
   private static boolean isStandard(Class<?> type) {
     return STANDARD.containsKey(type.getTypeName())
-        || type.isEnum()
+        || (type.isEnum()
             && SealedTypeIntrospector.isOfTheMesh(type)
-            && !MeshSerializable.class.isAssignableFrom(type);
+            && !MeshSerializable.class.isAssignableFrom(type));
   }
 
   /** Returns the error for a class without a serializer, with a remedy that suits the class. */

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes the mesh's own messages, and all sealed interfaces, to Jackson.
@@ -43,7 +44,7 @@ final class SealedTypeIntrospector extends NopAnnotationIntrospector {
           "io.rankmesh.internal.protocol");
 
   @Override
-  public TypeResolverBuilder<?> findTypeResolver(
+  public @Nullable TypeResolverBuilder<?> findTypeResolver(
       MapperConfig<?> config, AnnotatedClass annotated, JavaType baseType) {
     return isUnion(annotated)
         ? new StdTypeResolverBuilder()
@@ -54,7 +55,7 @@ final class SealedTypeIntrospector extends NopAnnotationIntrospector {
   }
 
   @Override
-  public List<NamedType> findSubtypes(Annotated annotated) {
+  public @Nullable List<NamedType> findSubtypes(Annotated annotated) {
     if (!isUnion(annotated)) {
       return null;
     }

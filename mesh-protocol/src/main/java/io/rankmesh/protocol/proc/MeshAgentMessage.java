@@ -141,6 +141,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
      * @param text begins with the name of the actor and the reason
      * @param isProcStopping whether the proc had begun to stop, and so starts no actor at all
      */
+    @SuppressWarnings("AvoidCommonTypeNames") // always qualified, and named as in hyperactor
     record Error(Rank rank, String text, boolean isProcStopping) implements GspawnResult {}
   }
 

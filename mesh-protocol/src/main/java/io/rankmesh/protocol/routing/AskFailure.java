@@ -1,6 +1,7 @@
 package io.rankmesh.protocol.routing;
 
 import io.rankmesh.actor.FailureCause;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.protocol.ProtocolMessage;
 
 /**
@@ -22,8 +23,8 @@ public record AskFailure(int rank, FailureCause cause, boolean isReturned)
 
   /** Returns the failure for a reply that cannot be serialized or deserialized. */
   public static AskFailure invalid(int rank, Throwable why) {
-    boolean isExplained = why instanceof IllegalArgumentException && why.getMessage() != null;
-    String error = isExplained ? why.getMessage() : why.toString();
+    String error =
+        why instanceof IllegalArgumentException ? Throwables.message(why) : why.toString();
     return of(
         rank,
         new FailureCause.InvalidReply(error.substring(0, Math.min(error.length(), LONGEST_ERROR))));

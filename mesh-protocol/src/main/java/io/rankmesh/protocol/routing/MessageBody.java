@@ -2,6 +2,7 @@ package io.rankmesh.protocol.routing;
 
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The message in an envelope: an object, or its serialized form. Of a serialized message, only the
@@ -9,10 +10,10 @@ import java.util.function.Function;
  */
 public final class MessageBody {
   private final Class<?> type;
-  private final Payload payload; // null if the message was not serialized
+  private final @Nullable Payload payload; // null if the message was not serialized
   private final Function<Payload, Object> reader;
 
-  private MessageBody(Class<?> type, Payload payload, Function<Payload, Object> reader) {
+  private MessageBody(Class<?> type, @Nullable Payload payload, Function<Payload, Object> reader) {
     this.type = type;
     this.payload = payload;
     this.reader = reader;

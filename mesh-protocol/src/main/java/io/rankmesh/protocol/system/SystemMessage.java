@@ -353,7 +353,7 @@ public sealed interface SystemMessage extends ProtocolMessage
     /** Returns true if the proc has completed, or is alive and has no failed actors. */
     public boolean isHealthy() {
       return health instanceof ProcHealth.Completed
-          || health instanceof ProcHealth.Alive && failedActors.isEmpty();
+          || (health instanceof ProcHealth.Alive && failedActors.isEmpty());
     }
   }
 

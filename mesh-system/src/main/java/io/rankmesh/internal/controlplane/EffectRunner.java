@@ -206,13 +206,13 @@ public final class EffectRunner {
     boolean isOneOfMany =
         event instanceof WorldEvent.Checkpointed
             || event instanceof WorldEvent.CausesChanged
-            || event instanceof WorldEvent.ProcUnreachable silent
-                && silent.proc().rank().value() >= LOGGED
-            || event instanceof WorldEvent.ProcReachable back
-                && back.proc().rank().value() >= LOGGED
-            || event instanceof WorldEvent.ProcJoined joined
-                && joined.proc().rank().value() >= LOGGED
-            || event instanceof WorldEvent.ProcLost lost && lost.proc().rank().value() >= LOGGED;
+            || (event instanceof WorldEvent.ProcUnreachable silent
+                && silent.proc().rank().value() >= LOGGED)
+            || (event instanceof WorldEvent.ProcReachable back
+                && back.proc().rank().value() >= LOGGED)
+            || (event instanceof WorldEvent.ProcJoined joined
+                && joined.proc().rank().value() >= LOGGED)
+            || (event instanceof WorldEvent.ProcLost lost && lost.proc().rank().value() >= LOGGED);
     if (isOneOfMany) {
       context.getLog().debug("{}", event);
     } else {

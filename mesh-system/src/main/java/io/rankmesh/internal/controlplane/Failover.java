@@ -109,8 +109,12 @@ public final class Failover {
   }
 
   private static void refuse(SystemMessage.Call call, RuntimeException cause) {
-    String reason = "it has failed on this request with %s; report this defect with its log";
-    call.replyTo().unsafeUpcast().tell(new Unavailable(reason.formatted(cause)));
+    call.replyTo()
+        .unsafeUpcast()
+        .tell(
+            new Unavailable(
+                "it has failed on this request with %s; report this defect with its log"
+                    .formatted(cause)));
   }
 
   /** Returns what the repetitions of a message share. Some have a new recipient for the reply. */

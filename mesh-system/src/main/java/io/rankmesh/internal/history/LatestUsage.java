@@ -1,5 +1,7 @@
 package io.rankmesh.internal.history;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.admin.WorldUsage.Usage;
 import io.rankmesh.admin.WorldUsage.UsageOutlier;
@@ -116,7 +118,7 @@ final class LatestUsage {
         leaks = new LeakDetector();
       }
       if (sample.values().containsKey(watched)) {
-        leaks.add(now, values.get(watched));
+        leaks.add(now, requireNonNull(values.get(watched)));
       }
     }
 
@@ -142,7 +144,7 @@ final class LatestUsage {
               .formatted(
                   Units.rate(leak.bytes(), leak.millis()),
                   Units.duration(leak.millis()),
-                  Units.bytes(usage.values().get(watched)),
+                  Units.bytes(requireNonNull(usage.values().get(watched))),
                   watched == Measure.HEAP ? "heap" : "memory");
       boolean isAlone = ranks.equals(usage.ranks());
       if (usage.isShared()) {

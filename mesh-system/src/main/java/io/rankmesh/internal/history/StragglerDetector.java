@@ -1,5 +1,7 @@
 package io.rankmesh.internal.history;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.admin.WorldUsage.Usage;
 import io.rankmesh.admin.WorldUsage.UsageOutlier;
@@ -95,7 +97,8 @@ final class StragglerDetector {
     int slowest = Collections.min(means.entrySet(), Map.Entry.comparingByValue()).getKey();
     int rank = ongoing.map(Period::rank).orElse(slowest);
     RankSet ranks = RankSet.of(means.keySet().stream().mapToInt(Integer::intValue));
-    Period window = new Period(ranks, rank, windowFrom, now, means.get(rank), median);
+    Period window =
+        new Period(ranks, rank, windowFrom, now, requireNonNull(means.get(rank)), median);
     return Optional.of(ongoing.map(period -> period.plus(window)).orElse(window));
   }
 

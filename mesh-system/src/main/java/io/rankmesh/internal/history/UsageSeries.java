@@ -1,5 +1,7 @@
 package io.rankmesh.internal.history;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.admin.WorldTimeline.Series;
 import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.admin.WorldUsage.Usage;
@@ -80,7 +82,9 @@ final class UsageSeries {
       Stream<Aggregate> points =
           slice.isEmpty()
               ? aggregates.get(measure).points()
-              : rows.get(measure).points().flatMap(row -> row.aggregate(slice.get()).stream());
+              : requireNonNull(rows.get(measure))
+                  .points()
+                  .flatMap(row -> row.aggregate(slice.get()).stream());
       all.add(new Series(measure, points.map(point -> point.toPoint(clock)).toList()));
     }
     all.removeIf(series -> series.points().isEmpty());

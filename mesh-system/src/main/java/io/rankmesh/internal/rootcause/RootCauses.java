@@ -1,5 +1,7 @@
 package io.rankmesh.internal.rootcause;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
@@ -87,7 +89,7 @@ public final class RootCauses {
           .filter(cause -> mayCause(cause, symptom))
           .findFirst()
           .ifPresentOrElse(
-              cause -> causes.get(cause).add(symptom),
+              cause -> requireNonNull(causes.get(cause)).add(symptom),
               () -> causes.put(symptom, new ArrayList<>()));
     }
     return causes.entrySet().stream()
@@ -141,7 +143,8 @@ public final class RootCauses {
       FailureGroup rare, FailureGroup frequent, Map<String, Integer> byType) {
     return type(rare).equals(type(frequent))
         ? CROWD * rare.ranks().size() <= frequent.ranks().size()
-        : CROWD * byType.get(type(rare)) <= byType.get(type(frequent));
+        : CROWD * requireNonNull(byType.get(type(rare)))
+            <= requireNonNull(byType.get(type(frequent)));
   }
 
   /** Returns the type of the exception. Without one, only identical failures are of one type. */
@@ -158,8 +161,8 @@ public final class RootCauses {
     boolean hasEndedItself =
         group.first().actor().isPresent()
             || group.first().isAboutToExit()
-            || group.first().health() instanceof ProcHealth.Exited exited
-                && exited.exit().outcome() instanceof ProcExit.Outcome.Exited;
+            || (group.first().health() instanceof ProcHealth.Exited exited
+                && exited.exit().outcome() instanceof ProcExit.Outcome.Exited);
     return hasEndedItself && group.first().origin() != ErrorOrigin.OWN;
   }
 

@@ -92,7 +92,7 @@ public final class Child {
    * and would die of them until it has installed its handlers, before it joins.
    */
   public boolean accepts(Signal signal) {
-    return launch.isProgram() || hasJoined && (signal == Signal.USR1 || signal == Signal.USR2);
+    return launch.isProgram() || (hasJoined && (signal == Signal.USR1 || signal == Signal.USR2));
   }
 
   /** Gives up on a running child that has not joined in time. Returns false in any other state. */

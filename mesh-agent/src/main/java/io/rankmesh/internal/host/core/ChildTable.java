@@ -1,5 +1,7 @@
 package io.rankmesh.internal.host.core;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.Inspection.ChildState;
 import io.rankmesh.admin.Inspection.HostProcs;
@@ -92,7 +94,7 @@ public final class ChildTable {
     }
     for (List<Launch> launches : jvms.values()) {
       ProcStarts procs = ProcStarts.of(launches.stream().map(Launch::proc).toList()).get(0);
-      procs.stream().forEach(proc -> children.get(proc.proc()).share(procs));
+      procs.stream().forEach(proc -> requireNonNull(children.get(proc.proc())).share(procs));
     }
     return List.copyOf(jvms.values());
   }
@@ -175,7 +177,7 @@ public final class ChildTable {
   public boolean giveUp(ProcStart proc, ProcExit how) {
     boolean isLate = running(proc).filter(child -> child.giveUp(how)).isPresent();
     if (isLate) {
-      sharing(proc).forEach(each -> children.get(each.proc()).failWith(how));
+      sharing(proc).forEach(each -> requireNonNull(children.get(each.proc())).failWith(how));
     }
     return isLate;
   }
@@ -239,7 +241,8 @@ public final class ChildTable {
             done.add(new StopDone(id, stop.exited()));
           }
         });
-    done.forEach(stop -> stops.remove(stop.stop()).world().ifPresent(this::forgetStarts));
+    done.forEach(
+        stop -> requireNonNull(stops.remove(stop.stop())).world().ifPresent(this::forgetStarts));
     return done;
   }
 
@@ -262,7 +265,9 @@ public final class ChildTable {
 
   /** Returns the procs that the stop still waits for. */
   public List<ProcStart> awaited(long stop) {
-    return stops.get(stop).awaited().stream().map(proc -> children.get(proc).proc()).toList();
+    return requireNonNull(stops.get(stop)).awaited().stream()
+        .map(proc -> requireNonNull(children.get(proc)).proc())
+        .toList();
   }
 
   /** Returns the procs that have not exited, in order. */
@@ -341,7 +346,7 @@ public final class ChildTable {
 
     /** Frees the local rank of a proc that has exited. */
     void exited(ProcId proc) {
-      usedLocalRanks.clear(newest.get(proc).localRank());
+      usedLocalRanks.clear(requireNonNull(newest.get(proc)).localRank());
     }
 
     /** Forgets the starts up to a number, except those that run. Returns whether any is left. */

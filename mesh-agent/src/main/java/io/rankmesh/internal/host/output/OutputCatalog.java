@@ -28,7 +28,8 @@ final class OutputCatalog {
 
   void add(StoredOutput output) {
     WorldId world = output.proc().proc().world();
-    if (worlds.add(world) | stopped.remove(world)) { // hides an earlier world of this name
+    boolean wasStopped = stopped.remove(world);
+    if (worlds.add(world) || wasStopped) { // hides an earlier world of this name
       matching(old -> old.proc().proc().world().equals(world) && old.isClosed())
           .forEach(old -> unlist(old.proc()));
     }
@@ -76,7 +77,8 @@ final class OutputCatalog {
     worlds.remove(world);
     for (ProcStart proc : List.copyOf(forgotten.values())) {
       if (proc.proc().world().equals(world)) {
-        unlist(forgotten.remove(proc.proc()));
+        forgotten.remove(proc.proc());
+        unlist(proc);
       }
     }
   }

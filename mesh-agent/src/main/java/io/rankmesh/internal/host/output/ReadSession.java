@@ -117,7 +117,7 @@ final class ReadSession {
 
   /** Returns whether the reply should not wait for more output. */
   boolean isUrgent() {
-    return reply.isPresent() || isBehind || isFinishing && cursors.isEmpty();
+    return reply.isPresent() || isBehind || (isFinishing && cursors.isEmpty());
   }
 
   boolean hasNews() {

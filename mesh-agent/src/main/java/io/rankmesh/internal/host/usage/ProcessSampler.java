@@ -1,5 +1,6 @@
 package io.rankmesh.internal.host.usage;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.stream.Collectors.toSet;
 
@@ -93,7 +94,7 @@ final class ProcessSampler {
   private Map<WorldId, List<Usage>> collect(List<ProcProcess> procs, Map<Long, TreeUsage> byPid) {
     Map<WorldId, List<Usage>> worlds = new HashMap<>();
     for (ProcProcess process : procs) {
-      Jvm jvm = jvms.get(process.proc());
+      Jvm jvm = requireNonNull(jvms.get(process.proc()));
       boolean isShared = process.ranks().size() > 1;
       Map<Measure, Double> values = new EnumMap<>(jvm.values);
       jvm.values.keySet().retainAll(RETAINED);

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -35,8 +36,7 @@ public final class UsageSampler implements AutoCloseable {
 
   private final ActorSystem<?> system;
   private final ScheduledThreadPoolExecutor thread =
-      new ScheduledThreadPoolExecutor(
-          1, LocalSampler::newThread, new ScheduledThreadPoolExecutor.DiscardPolicy());
+      new ScheduledThreadPoolExecutor(1, LocalSampler::newThread, new DiscardPolicy());
   private Optional<Sample> latest = Optional.empty();
 
   // Accessed only by the thread. Each exists only while the host has such procs.

@@ -28,7 +28,7 @@ final class Credit {
   }
 
   boolean admits(Outgoing message) {
-    return fits(message.destination, limit / SHARES, SHARE_OF_ENVELOPES);
+    return fits(message.destination(), limit / SHARES, SHARE_OF_ENVELOPES);
   }
 
   /**
@@ -36,7 +36,8 @@ final class Credit {
    * share behind, because even equally fast receivers are acknowledged at different times.
    */
   boolean admitsWithOthers(Outgoing message) {
-    return fits(message.destination, 2 * (limit / SHARES) + message.size(), 2 * SHARE_OF_ENVELOPES);
+    return fits(
+        message.destination(), 2 * (limit / SHARES) + message.size(), 2 * SHARE_OF_ENVELOPES);
   }
 
   private boolean fits(Destination destination, long shareOfBytes, int shareOfEnvelopes) {
@@ -46,18 +47,18 @@ final class Credit {
 
   /** Charges the payload of a transfer once, until all of its envelopes are released. */
   void charge(Outgoing message) {
-    used += message.transfer.charged++ == 0 ? message.size() : 0;
+    used += message.transfer().charged++ == 0 ? message.size() : 0;
     add(message, 1);
   }
 
   void release(Outgoing message) {
-    used -= --message.transfer.charged == 0 ? message.size() : 0;
+    used -= --message.transfer().charged == 0 ? message.size() : 0;
     add(message, -1);
   }
 
   private void add(Outgoing message, int sign) {
     envelopes += sign;
-    message.destination.sent += sign;
-    message.destination.sentBytes += sign * message.size();
+    message.destination().sent += sign;
+    message.destination().sentBytes += sign * message.size();
   }
 }

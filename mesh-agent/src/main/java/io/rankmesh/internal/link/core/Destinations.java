@@ -1,11 +1,14 @@
 package io.rankmesh.internal.link.core;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The destinations of one epoch and their numbers. The table grows while its destinations have
@@ -33,12 +36,12 @@ final class Destinations {
    * Returns the destination of a target, and adds it if necessary. Returns null if the table is
    * full.
    */
-  Destination find(Target target) {
+  @Nullable Destination find(Target target) {
     Destination known = byTarget.get(target);
     return known == null ? add(target) : known;
   }
 
-  private Destination add(Target target) {
+  private @Nullable Destination add(Target target) {
     int size = places.size();
     for (int left = size < REUSED_FROM ? 0 : size < TABLE ? PROBES : TABLE; left > 0; left--) {
       hand = (hand + 1) % size;
@@ -63,7 +66,7 @@ final class Destinations {
   }
 
   /** Returns the destination with that number, or null if the number is no longer in use. */
-  Destination of(int number) {
+  @Nullable Destination of(int number) {
     Destination destination = place(number) < places.size() ? places.get(place(number)) : null;
     return destination == null || destination.number != number ? null : destination;
   }
@@ -77,7 +80,7 @@ final class Destinations {
     final Target target;
     final int number;
     final Map<Long, Outgoing> waiting = new LinkedHashMap<>(2); // accepted, by message number
-    Lanes.Transfer latest; // a head names a destination at most once
+    Lanes.@Nullable Transfer latest; // a head names a destination at most once
     boolean isNamed; // whether the other node was told what the number stands for
     int open; // posted messages without an outcome
     long settled; // messages that were delivered to its port, and have an outcome
@@ -90,7 +93,7 @@ final class Destinations {
     }
 
     Outgoing removeOldest() {
-      return waiting.remove(waiting.keySet().iterator().next());
+      return requireNonNull(waiting.remove(waiting.keySet().iterator().next()));
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.link.core;
 
+import static java.util.Objects.requireNonNull;
+
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
@@ -105,12 +107,12 @@ public final class Inbox {
    * @param confirmed number of the last ack that the sender has received
    */
   boolean mustReport(long confirmed) {
-    return hasNewProgress() || reportedIn != Long.MIN_VALUE && reportedIn > confirmed;
+    return hasNewProgress() || (reportedIn != Long.MIN_VALUE && reportedIn > confirmed);
   }
 
   /** Returns whether there is progress that was never reported. */
   boolean hasNewProgress() {
-    return count() != reported || !endReported && isOver();
+    return count() != reported || (!endReported && isOver());
   }
 
   LinkAck.Progress report(long ackNumber) {
@@ -141,7 +143,7 @@ public final class Inbox {
 
   /** Returns whether messages are waiting although their receiver has terminated. */
   private boolean isOver() {
-    return endReported || port.isClosed() && count() < taken;
+    return endReported || (port.isClosed() && count() < taken);
   }
 
   private long count() {
@@ -172,7 +174,7 @@ public final class Inbox {
     }
 
     Inbox of(int number) {
-      return places.get(Destinations.place(number));
+      return requireNonNull(places.get(Destinations.place(number)));
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.link.core;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.internal.link.core.Destinations.Destination;
 import io.rankmesh.internal.link.core.Parcel.Announcement;
 import io.rankmesh.internal.link.core.Parcel.Fragment;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The messages of an epoch that are not completely sent. Packs them into frames, round-robin by
@@ -43,8 +46,8 @@ final class Lanes {
   private final Deque<Lane> turns = new ArrayDeque<>(); // the lanes with queued messages
   private int queued;
   private long lastNumber;
-  private ActorId lastSender;
-  private Headers lastHeaders;
+  private @Nullable ActorId lastSender;
+  private @Nullable Headers lastHeaders;
 
   /** The envelopes that one head describes. */
   static final class Transfer {
@@ -56,7 +59,7 @@ final class Lanes {
     private void add(Outgoing message) {
       envelopes.add(message);
       message.transfer = this;
-      message.destination.latest = this;
+      message.destination().latest = this;
     }
 
     private Outgoing first() {
@@ -64,11 +67,11 @@ final class Lanes {
     }
 
     /** Returns a destination whose name the other node needs, or null. */
-    private Destination unnamed() {
-      while (named < envelopes.size() && envelopes.get(named).destination.isNamed) {
+    private @Nullable Destination unnamed() {
+      while (named < envelopes.size() && envelopes.get(named).destination().isNamed) {
         named++;
       }
-      return named < envelopes.size() ? envelopes.get(named).destination : null;
+      return named < envelopes.size() ? envelopes.get(named).destination() : null;
     }
   }
 
@@ -82,13 +85,17 @@ final class Lanes {
     private final Map<ProcId, Deque<Outgoing>> parked = new LinkedHashMap<>();
 
     // The transfer that has begun, or null.
-    private Transfer transfer;
+    private @Nullable Transfer transfer;
     private boolean isGranted;
     private int array;
     private int offset;
 
     private Lane(String name) {
       this.name = name;
+    }
+
+    private Transfer transfer() {
+      return requireNonNull(transfer);
     }
 
     private boolean awaitsGrant() {
@@ -142,7 +149,7 @@ final class Lanes {
   /** Records that the other node has accepted a frame. */
   void onAccepted(Batch batch) {
     for (Outgoing message : batch.completed) {
-      Lane lane = message.lane;
+      Lane lane = requireNonNull(message.lane);
       message.lane = null;
       if (--lane.unaccepted == 0) {
         byName.remove(lane.name);
@@ -160,7 +167,7 @@ final class Lanes {
     boolean wasWaiting = false;
     for (Lane lane : turns) {
       if (lane.awaitsGrant()) {
-        lane.isGranted = grants.contains(lane.transfer.number);
+        lane.isGranted = grants.contains(lane.transfer().number);
         wasWaiting = true;
       }
     }
@@ -203,8 +210,8 @@ final class Lanes {
       if (lane.transfer == null && !beginTransfer(lane)) {
         return false;
       }
-      Destination unnamed = lane.transfer.unnamed();
-      long bytes = unnamed == null ? headBytes(lane.transfer) : nameBytes(unnamed.target);
+      Destination unnamed = lane.transfer().unnamed();
+      long bytes = unnamed == null ? headBytes(lane.transfer()) : nameBytes(unnamed.target);
       if (bytes > free && !batch.isEmpty()) {
         return true;
       }
@@ -246,7 +253,7 @@ final class Lanes {
     while (envelopes.size() < max
         && !lane.queue.isEmpty()
         && lane.queue.element().content == first.content
-        && lane.queue.element().destination.latest != transfer) {
+        && lane.queue.element().destination().latest != transfer) {
       if (!parkIfBlocked(lane, credit.admitsWithOthers(lane.queue.element()))) {
         transfer.add(lane.queue.remove());
       }
@@ -256,7 +263,7 @@ final class Lanes {
     return true;
   }
 
-  private Outgoing oldestWithCredit(Lane lane) {
+  private @Nullable Outgoing oldestWithCredit(Lane lane) {
     Outgoing oldest = null;
     for (Deque<Outgoing> parked : lane.parked.values()) {
       Outgoing next = parked.element();
@@ -291,16 +298,16 @@ final class Lanes {
   }
 
   private void addHead(Batch batch, Lane lane, long bytes) {
-    Outgoing message = lane.transfer.first();
-    lane.transfer.number = ++lastNumber;
-    Head head = head(lane.transfer);
+    Outgoing message = lane.transfer().first();
+    lane.transfer().number = ++lastNumber;
+    Head head = head(lane.transfer());
     long wireBytes =
         bytes + head.newType().map(type -> type.manifest().length() + NAME_BYTES).orElse(0);
     if (message.isLarge(limits)) {
       batch.add(new Announcement(head, message.size(), message.arrays()), 0, wireBytes);
       batch.ackRequested = true;
     } else {
-      Payload payload = message.content.payload;
+      Payload payload = message.payload();
       batch.add(new Whole(head, payload.bytes(), payload.attachments()), message.size(), wireBytes);
       complete(batch, lane);
     }
@@ -310,8 +317,8 @@ final class Lanes {
     Outgoing message = transfer.first();
     MessageEnvelope envelope = message.envelope();
     List<Integer> destinations = new ArrayList<>(transfer.envelopes.size());
-    transfer.envelopes.forEach(each -> destinations.add(each.destination.number));
-    PayloadType type = PayloadType.of(message.content.payload);
+    transfer.envelopes.forEach(each -> destinations.add(each.destination().number));
+    PayloadType type = PayloadType.of(message.payload());
     boolean isNewType = types.add(type);
     Head head =
         new Head(
@@ -326,7 +333,7 @@ final class Lanes {
     return head;
   }
 
-  private static <T> Optional<T> unlessEqual(T value, T last) {
+  private static <T> Optional<T> unlessEqual(T value, @Nullable T last) {
     return value.equals(last) ? Optional.empty() : Optional.of(value);
   }
 
@@ -341,12 +348,12 @@ final class Lanes {
   }
 
   private void addFragment(Batch batch, Lane lane, long maxLength) {
-    Outgoing message = lane.transfer.first();
+    Outgoing message = lane.transfer().first();
     byte[] array = message.array(lane.array);
     int length = (int) Math.min(maxLength, array.length - lane.offset);
     ByteBuffer bytes = ByteBuffer.wrap(array, lane.offset, length);
     batch.add(
-        new Fragment(lane.transfer.number, array.length, bytes),
+        new Fragment(lane.transfer().number, array.length, bytes),
         length,
         length + Outgoing.OVERHEAD);
     lane.offset += length;
@@ -362,7 +369,7 @@ final class Lanes {
   }
 
   private void complete(Batch batch, Lane lane) {
-    List<Outgoing> envelopes = lane.transfer.envelopes;
+    List<Outgoing> envelopes = lane.transfer().envelopes;
     queued -= envelopes.size();
     envelopes.forEach(message -> message.sent = true);
     batch.completed.addAll(envelopes);

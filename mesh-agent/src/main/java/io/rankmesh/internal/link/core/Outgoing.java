@@ -1,5 +1,7 @@
 package io.rankmesh.internal.link.core;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.link.core.Destinations.Destination;
 import io.rankmesh.protocol.routing.MessageBody;
@@ -10,6 +12,7 @@ import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.topology.ProcId;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /** An envelope on the sender's node, kept until its outcome is known. */
 public final class Outgoing {
@@ -20,12 +23,12 @@ public final class Outgoing {
   private final Listener listener;
   private Target target;
   final Content content;
-  SendMemory.Account account; // from the admission to the outcome
+  SendMemory.@Nullable Account account; // from the admission to the outcome
 
   // The state in the current epoch of a link, which only the sender's thread uses.
-  Lanes.Lane lane; // until the other node has accepted all of the message
-  Destination destination;
-  Lanes.Transfer transfer; // null until it has credit
+  Lanes.@Nullable Lane lane; // until the other node has accepted all of the message
+  @Nullable Destination destination;
+  Lanes.@Nullable Transfer transfer; // null until it has credit
   long position; // in the order of posting
   boolean sent; // whether the other node may have all of the message
   int restarts; // of its transfer, after a seal
@@ -49,7 +52,7 @@ public final class Outgoing {
 
   /** What the envelopes of a cast share. It is counted once, and crosses a link once. */
   static final class Content {
-    final Payload payload; // null if the message is not serialized
+    final @Nullable Payload payload; // null if the message is not serialized
     final long size;
     final AtomicInteger admitted = new AtomicInteger();
     private int headerBytes = -1;
@@ -88,6 +91,19 @@ public final class Outgoing {
 
   public Target target() {
     return target;
+  }
+
+  /** Returns the serialized message, which each message on a link has. */
+  Payload payload() {
+    return requireNonNull(content.payload);
+  }
+
+  Destination destination() {
+    return requireNonNull(destination);
+  }
+
+  Lanes.Transfer transfer() {
+    return requireNonNull(transfer);
   }
 
   /** Sets the incarnation that the message is meant for. Call it before the message is posted. */
@@ -185,10 +201,10 @@ public final class Outgoing {
 
   /** Returns the number of arrays: the bytes of the payload, and each attachment. */
   int arrays() {
-    return 1 + content.payload.attachments().size();
+    return 1 + payload().attachments().size();
   }
 
   byte[] array(int index) {
-    return index == 0 ? content.payload.bytes() : content.payload.attachments().get(index - 1);
+    return index == 0 ? payload().bytes() : payload().attachments().get(index - 1);
   }
 }

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.link.core;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.CannotDeserialize;
 import io.rankmesh.actor.FailureCause.TooLarge;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The messages of an epoch that are accepted but not yet delivered to their ports. A message is
@@ -41,8 +44,8 @@ final class ReceiveBuffer {
   private final Map<String, Deque<Incoming>> lanes = new HashMap<>();
   private long messages;
   private long envelopes;
-  private ActorId sender; // of the last head, as are the headers
-  private Headers headers;
+  private @Nullable ActorId sender; // of the last head, as are the headers
+  private @Nullable Headers headers;
   private boolean hasNewGrant;
 
   /** A message from its head to the delivery of its last envelope. */
@@ -50,22 +53,26 @@ final class ReceiveBuffer {
     private final long number = ++messages;
     private final Head head;
     private final PayloadType type;
-    private final ActorId from = sender;
-    private final Headers itsHeaders = headers;
+    private final @Nullable ActorId from = sender;
+    private final @Nullable Headers itsHeaders = headers;
     private final Inbox first;
     private int delivered; // number of envelopes
-    private Payload payload; // until it is read
-    private CompletableFuture<Read> reading;
+    private @Nullable Payload payload; // until it is read
+    private @Nullable CompletableFuture<Read> reading;
 
     // Of a large message.
     private long size;
-    private Reservation memory;
-    private Reassembly reassembly;
+    private @Nullable Reservation memory;
+    private @Nullable Reassembly reassembly;
 
     Incoming(Head head) {
       this.head = head;
       this.type = types[head.type()];
       this.first = inboxes.of(head.destinations().get(0));
+    }
+
+    boolean isGranted() {
+      return memory != null && memory.isGranted();
     }
 
     void release() {
@@ -76,7 +83,7 @@ final class ReceiveBuffer {
   }
 
   /** The result of reading a payload. The body is null after a failure. */
-  private record Read(MessageBody body, Optional<FailureCause> failure) {
+  private record Read(@Nullable MessageBody body, Optional<FailureCause> failure) {
     static Read of(InboundPort port, Payload payload) {
       try {
         return new Read(port.read(payload), Optional.empty());
@@ -125,10 +132,10 @@ final class ReceiveBuffer {
       inboxes.put(name.destination(), name.target(), node.ports().find(name.target()));
     } else if (parcel instanceof Fragment fragment) {
       Incoming message = partial.get(fragment.message());
-      if (message == null || !message.memory.isGranted()) {
+      if (message == null || !message.isGranted()) {
         throw new IllegalArgumentException("message " + fragment.message() + " was not granted");
       }
-      if (message.reassembly.add(fragment)) {
+      if (requireNonNull(message.reassembly).add(fragment)) {
         partial.remove(message.number);
         assemble(message);
         enqueue(message, now);
@@ -159,7 +166,7 @@ final class ReceiveBuffer {
   }
 
   private void assemble(Incoming message) {
-    Optional<Payload> payload = message.reassembly.payload(message.type);
+    Optional<Payload> payload = requireNonNull(message.reassembly).payload(message.type);
     message.reassembly = null;
     if (payload.isEmpty()) {
       TooLarge why = new TooLarge(message.size, 2 * node.limits().largest());
@@ -208,6 +215,7 @@ final class ReceiveBuffer {
   }
 
   /** Looks the name of a closed port up again. */
+  @SuppressWarnings("ReferenceEquality") // asks whether the lookup has found another port
   private Inbox current(Inbox inbox) {
     InboundPort port = inbox.port.isClosed() ? node.ports().find(inbox.target) : inbox.port;
     return port == inbox.port ? inbox : inboxes.replace(inbox, port);
@@ -216,7 +224,7 @@ final class ReceiveBuffer {
   /** Reads a small payload at once, and starts to read a large one on another thread. */
   private boolean isRead(Incoming message, InboundPort port) {
     if (message.reading == null) {
-      Payload payload = message.payload;
+      Payload payload = requireNonNull(message.payload);
       message.payload = null;
       if (message.memory == null) {
         message.reading = CompletableFuture.completedFuture(Read.of(port, payload));
@@ -230,7 +238,7 @@ final class ReceiveBuffer {
   }
 
   private Optional<FailureCause> hand(Incoming message, Inbox inbox) {
-    Read read = message.reading.join();
+    Read read = requireNonNull(message.reading).join();
     if (read.failure().isPresent()) {
       return read.failure();
     }
@@ -238,7 +246,11 @@ final class ReceiveBuffer {
       inbox.awaitNext();
     }
     return inbox.port.receive(
-        new MessageEnvelope(message.from, inbox.target.port(), read.body(), message.itsHeaders),
+        new MessageEnvelope(
+            requireNonNull(message.from),
+            inbox.target.port(),
+            requireNonNull(read.body()),
+            requireNonNull(message.itsHeaders)),
         inbox);
   }
 
@@ -253,7 +265,7 @@ final class ReceiveBuffer {
     return partial.isEmpty()
         ? List.of()
         : partial.values().stream()
-            .filter(message -> message.memory.isGranted())
+            .filter(message -> message.isGranted())
             .map(message -> message.number)
             .toList();
   }

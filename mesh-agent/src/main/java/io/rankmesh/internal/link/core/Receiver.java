@@ -6,6 +6,7 @@ import io.rankmesh.internal.link.core.Inbox.Inboxes;
 import io.rankmesh.internal.link.core.LinkAck.LeaseState;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The receiving side of a link. Accepts each frame of an epoch once and in order, delivers its
@@ -126,14 +127,14 @@ public final class Receiver {
     }
     unackedSince = unacked == 0 ? now : unackedSince;
     unacked += frame.parcels().size();
-    isAckDue |= unacked >= limits.ackEvery() || !buffer.isEmpty() && !lease.holds(now);
+    isAckDue |= unacked >= limits.ackEvery() || (!buffer.isEmpty() && !lease.holds(now));
   }
 
   /**
    * Delivers the held messages that have become ready. Returns the ack to send now, or null if none
    * is due. Must be called after each frame, and while the receiver {@link #needsPolling}.
    */
-  public LinkAck poll(long now) {
+  public @Nullable LinkAck poll(long now) {
     if (!buffer.isEmpty() && now - frameAt >= limits.delivery()) {
       lease.revoke(); // frees the memory that a silent sender holds
     }
@@ -148,10 +149,10 @@ public final class Receiver {
     return isAckDue
         || rejects.hasNew()
         || buffer.hasNewGrant()
-        || unacked > 0 && now - unackedSince >= limits.ackDelay()
+        || (unacked > 0 && now - unackedSince >= limits.ackDelay())
         || inboxes.hasNewProgress(now - ackedAt < limits.ackDelay())
-        || now - ackedAt >= keepAlive() && isBusy()
-        || now - ackedAt >= limits.probeAfter() && awaitsGoodbye;
+        || (now - ackedAt >= keepAlive() && isBusy())
+        || (now - ackedAt >= limits.probeAfter() && awaitsGoodbye);
   }
 
   private long keepAlive() {
@@ -199,7 +200,7 @@ public final class Receiver {
    * silent for the delivery timeout is probably gone. If it returns, it probes for the acks.
    */
   public boolean needsPolling(long now) {
-    return !buffer.isEmpty() || isBusy() && now - frameAt < limits.delivery();
+    return !buffer.isEmpty() || (isBusy() && now - frameAt < limits.delivery());
   }
 
   /** Returns true while a message waits, or the sender may have missed an outcome. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All messages of an epoch whose handling has not begun, as far as the sender knows. A message is
@@ -65,7 +66,7 @@ final class SendBuffer {
   }
 
   /** Describes the limit that the message would exceed, or returns null if it fits. */
-  private String exceededLimit(Outgoing message) {
+  private @Nullable String exceededLimit(Outgoing message) {
     if (message.destination == null) {
       return "messages to %s destinations on the node are queued, which is the limit"
           .formatted(Destinations.TABLE);
@@ -86,13 +87,13 @@ final class SendBuffer {
   private void put(Outgoing message) {
     message.position = posted++;
     message.transfer = null;
-    message.destination.open++;
+    message.destination().open++;
     lanes.add(message);
     unaccepted++;
   }
 
   /** Returns the content of the next frame, or null if nothing may be sent now. */
-  Batch send(long now) {
+  @Nullable Batch send(long now) {
     Batch batch = window.send(lanes, now);
     if (batch != null) {
       outcomes.frames++;
@@ -117,7 +118,7 @@ final class SendBuffer {
   private void onAccepted(Batch batch) {
     lanes.onAccepted(batch);
     batch.completed.forEach(
-        message -> message.destination.waiting.put(message.transfer.number, message));
+        message -> message.destination().waiting.put(message.transfer().number, message));
     unaccepted -= batch.completed.size();
     waiting += batch.completed.size();
   }
@@ -147,7 +148,7 @@ final class SendBuffer {
   /** Frees what a message has held while it was waiting. */
   private Outgoing release(Outgoing message) {
     waiting--;
-    message.destination.open--;
+    message.destination().open--;
     credit.release(message);
 
     return message;

@@ -74,7 +74,7 @@ public final class SendMemory {
     long own = (isLarge ? account.largeBytes : account.smallBytes).get();
     return used < limit
         || own == 0
-        || own <= limit / SHARES && (isLarge || used - limit < limit / 2);
+        || (own <= limit / SHARES && (isLarge || used - limit < limit / 2));
   }
 
   /** Returns the size of all messages that are counted. */
@@ -119,7 +119,9 @@ public final class SendMemory {
 
   private static final class Pool {
     private final AtomicLong bytes = new AtomicLong();
-    private final Map<byte[], Integer> attachments = new ConcurrentHashMap<>(); // by identity
+
+    @SuppressWarnings("UndefinedEquals") // by identity
+    private final Map<byte[], Integer> attachments = new ConcurrentHashMap<>();
 
     /** Counts a payload from the admission of its first envelope to the outcome of its last. */
     void add(Outgoing.Content content, int sign) {

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.link.core;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.NodeRemoved;
 import io.rankmesh.actor.FailureCause.NodeUnreachable;
@@ -17,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sending side of a link. Each posted message has exactly one outcome: the receiver begins to
@@ -52,7 +55,7 @@ public final class Sender {
   private Optional<ProcLost> loss = Optional.empty(); // why the other node is gone or leaving
   private long epoch;
   private State state = State.IDLE;
-  private FailureCause down;
+  private @Nullable FailureCause down;
   private SendBuffer buffer;
   private boolean isAcknowledged; // in this epoch
   private boolean mayBeLeased; // whether a frame of this epoch may have given a lease
@@ -109,7 +112,7 @@ public final class Sender {
   }
 
   /** Returns the next frame to send, or null if nothing is due or an ack is awaited. */
-  public Frame frame(long now) {
+  public @Nullable Frame frame(long now) {
     if (goodbyeTo != 0) {
       Frame goodbye = Frame.goodbye(self, goodbyeTo, epoch);
       goodbyeTo = 0;
@@ -174,7 +177,7 @@ public final class Sender {
     boolean accepts = ack.accepted() > buffer.window().accepted();
     isEchoDue |= ack.lease() != LeaseState.HELD;
     boolean hasMoved = buffer.settle(ack, now);
-    boolean isHealthy = accepts || isLeased && buffer.window().isEmpty();
+    boolean isHealthy = accepts || (isLeased && buffer.window().isEmpty());
     if (isHealthy && hasMoved) {
       onMoved(now);
     } else if (isHealthy) {
@@ -298,7 +301,7 @@ public final class Sender {
   }
 
   private boolean awaitsAck(long now) {
-    return !buffer.isEmpty() || down != null && now - probedUntil < 0;
+    return !buffer.isEmpty() || (down != null && now - probedUntil < 0);
   }
 
   /** Returns true if no message is left, or none has made progress for the given time. */
@@ -374,7 +377,8 @@ public final class Sender {
    */
   private void closeForNow(FailureCause why, long now) {
     if (state == State.CLOSED) {
-      close(State.CLOSED, down, down, message -> false, now);
+      FailureCause closed = requireNonNull(down);
+      close(State.CLOSED, closed, closed, message -> false, now);
     } else {
       close(State.DOWN, new NodeUnreachable(address), why, message -> false, now);
     }
@@ -409,9 +413,11 @@ public final class Sender {
     for (Outgoing message : all) {
       message.onSealed();
       if (message.isLarge(limits) && message.restarts > MAX_RESTARTS) {
-        String why =
-            "its transfer was interrupted %s times by pauses longer than mesh.link.advanced.lease";
-        outcomes.returnUnfinished(message, new Overflow(why.formatted(message.restarts)));
+        outcomes.returnUnfinished(
+            message,
+            new Overflow(
+                "its transfer was interrupted %s times by pauses longer than mesh.link.advanced.lease"
+                    .formatted(message.restarts)));
       } else {
         buffer.requeue(message);
       }

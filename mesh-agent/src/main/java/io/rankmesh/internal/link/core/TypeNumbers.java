@@ -1,5 +1,7 @@
 package io.rankmesh.internal.link.core;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.internal.link.core.Parcel.PayloadType;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,6 +31,6 @@ final class TypeNumbers {
 
   /** Returns the number of the type that was added last, or of an earlier one. */
   int numberOf(PayloadType type) {
-    return numbers.get(type);
+    return requireNonNull(numbers.get(type));
   }
 }

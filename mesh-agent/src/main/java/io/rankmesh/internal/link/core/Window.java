@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The frames of an epoch that the other node has not accepted, and the limit on those in flight.
@@ -63,7 +64,7 @@ final class Window {
   }
 
   /** Returns the content of the next frame, or null if the window is full or nothing is ready. */
-  Batch send(Lanes lanes, long now) {
+  @Nullable Batch send(Lanes lanes, long now) {
     if (!inFlight.isEmpty() && (used >= size || inFlight.size() >= MAX_FRAMES)) {
       wasFull |= used >= size;
       return null;

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.actor.Status;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.Command.SpawnLocally;
 import io.rankmesh.internal.proc.ProcSetup;
@@ -55,7 +56,7 @@ public record ActorRequests(
                         failure == null
                             ? began(spawn, reference, startedAt)
                             : new GspawnResult.Error(
-                                configuration.rank(), failure.getMessage(), isStopping)));
+                                configuration.rank(), Throwables.message(failure), isStopping)));
   }
 
   private CompletableFuture<ActorRef<Object>> start(Gspawn spawn) {
@@ -147,7 +148,7 @@ public record ActorRequests(
           .whenComplete(
               (reference, failure) -> {
                 if (failure != null) { // otherwise, the ledger contains the actor
-                  ledger.refused(name.value(), origin, failure.getMessage(), setup.now());
+                  ledger.refused(name.value(), origin, Throwables.message(failure), setup.now());
                 }
               });
     }
@@ -168,7 +169,7 @@ public record ActorRequests(
     try {
       type = setup.actorTypes().resolve(typeName);
     } catch (IllegalArgumentException e) {
-      return actors.refused(name, e.getMessage());
+      return actors.refused(name, Throwables.message(e));
     }
     return start(name, origin, type, params, members);
   }
@@ -195,7 +196,7 @@ public record ActorRequests(
     try {
       return codec.decode(params, type.params());
     } catch (IllegalArgumentException e) {
-      throw new StartRefusedException("invalid parameters: " + e.getMessage());
+      throw new StartRefusedException("invalid parameters: " + Throwables.message(e));
     }
   }
 

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.proc.core;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.actor.Status;
 import io.rankmesh.admin.Inspection.ActorInfo;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
@@ -22,6 +24,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The actors of one proc: the state of each running actor, and the last state of each terminated
@@ -134,7 +137,7 @@ public final class ActorLedger {
   }
 
   public void began(ActorId actor, Instant now) {
-    Entry entry = running.get(actor);
+    Entry entry = runningEntry(actor);
     entry.hasBegun = true;
     if (entry.status instanceof Status.Initializing) {
       change(entry, new Status.Running(), now);
@@ -142,12 +145,12 @@ public final class ActorLedger {
   }
 
   public boolean hasBegun(ActorId actor) {
-    return running.get(actor).hasBegun;
+    return runningEntry(actor).hasBegun;
   }
 
   /** Marks an actor as failed because its behaviour was not created in time. */
   public void startTimedOut(ActorId actor, String why, Instant now) {
-    Entry entry = running.get(actor);
+    Entry entry = runningEntry(actor);
     entry.failure = Optional.of(why);
     change(entry, failed(entry), now);
   }
@@ -174,19 +177,19 @@ public final class ActorLedger {
   /** Marks a running actor as interrupted because it did not stop in time. */
   public void interrupted(ActorId actor, Duration stopTimeout, Instant now) {
     if (!isInterrupted(actor)) {
-      change(running.get(actor), new Status.Timeout(stopTimeout), now);
+      change(runningEntry(actor), new Status.Timeout(stopTimeout), now);
     }
   }
 
   public boolean isInterrupted(ActorId actor) {
-    return running.get(actor).status instanceof Status.Timeout;
+    return runningEntry(actor).status instanceof Status.Timeout;
   }
 
   /** Returns why an actor has terminated. An exception after an interrupt is not a failure. */
   public Cause terminationCause(ActorId actor, Optional<Cause> thrown) {
     return isInterrupted(actor)
         ? new Cause.Stopped("interrupted because it did not stop in time")
-        : thrown.orElseGet(() -> new Cause.Stopped(running.get(actor).stopReason));
+        : thrown.orElseGet(() -> new Cause.Stopped(runningEntry(actor).stopReason));
   }
 
   /**
@@ -195,14 +198,14 @@ public final class ActorLedger {
    * @param why the error or, if the actor has not failed, the reason for the stop
    */
   public void terminated(ActorId actor, boolean hasFailed, String why, Instant now) {
-    Entry entry = running.remove(actor);
+    Entry entry = requireNonNull(running.remove(actor));
     if (stopping && !aborted.contains(actor)) {
       stopped.add(actor);
     }
-    boolean isFailure = hasFailed || !entry.hasBegun && !entry.isStopping();
+    boolean isFailure = hasFailed || (!entry.hasBegun && !entry.isStopping());
     entry.failure = entry.failure.or(() -> isFailure ? Optional.of(why) : Optional.empty());
     boolean isOrderly =
-        entry.isStopping() || !isFailure && !(entry.status instanceof Status.Failed);
+        entry.isStopping() || (!isFailure && !(entry.status instanceof Status.Failed));
     ended.put(actor, entry);
     change(entry, isOrderly ? new Status.Stopped() : failed(entry), now);
     forgetOldest();
@@ -347,7 +350,11 @@ public final class ActorLedger {
     entry.changedAt = now;
   }
 
-  private Entry find(String name) {
+  private Entry runningEntry(ActorId actor) {
+    return requireNonNull(running.get(actor));
+  }
+
+  private @Nullable Entry find(String name) {
     ActorId actor = actor(name);
     return running.getOrDefault(actor, ended.get(actor));
   }

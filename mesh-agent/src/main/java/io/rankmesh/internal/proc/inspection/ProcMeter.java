@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import org.jspecify.annotations.Nullable;
 
 /** Measures what the host of a JVM proc cannot see from outside. Thread-safe. */
 public final class ProcMeter implements Extension {
@@ -27,7 +28,7 @@ public final class ProcMeter implements Extension {
   private final ActorSystem<?> system;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(LocalSampler::newThread);
-  private LocalSampler shared; // from the first sample of several procs on
+  private @Nullable LocalSampler shared; // from the first sample of several procs on
 
   private ProcMeter(ActorSystem<?> system) {
     this.system = system;

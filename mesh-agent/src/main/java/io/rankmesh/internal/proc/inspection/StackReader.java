@@ -292,8 +292,8 @@ public final class StackReader {
           ThreadDump.hasFrame(thread, ActorGuard.class.getName())
               || ThreadDump.hasFrame(thread, BlockingTasks.class.getName())
               || ThreadDump.hasFrame(thread, MAIN)
-              || isActor && children.isEmpty() && othersHaveBusyChildren
-              || !isHolder && isOfOtherWorld(thread.getStackTrace());
+              || (isActor && children.isEmpty() && othersHaveBusyChildren)
+              || (!isHolder && isOfOtherWorld(thread.getStackTrace()));
       if (!ranks.isEmpty() && !isOthers && (isHolder || !frames.isEmpty())) {
         boolean isChild = isActor && !children.isEmpty();
         String name = isChild ? String.join(" or ", children.keySet()) : thread.getThreadName();

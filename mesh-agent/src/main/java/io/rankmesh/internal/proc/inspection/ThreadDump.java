@@ -94,7 +94,7 @@ final class ThreadDump {
         actor == null ? "thread " + holder.getThreadName() : actor.source().actor().toString();
     Optional<String> place = UserCode.firstOf(holder.getStackTrace());
     boolean isMonitor = thread.getThreadState() == Thread.State.BLOCKED; // released on return
-    boolean mayBeOlder = place.isEmpty() || actor != null && isYoungerThanWaiters(holder, actor);
+    boolean mayBeOlder = place.isEmpty() || (actor != null && isYoungerThanWaiters(holder, actor));
     String earlier = isMonitor || !mayBeOlder ? "" : ranOn.apply(holder);
     String why;
     if (place.isPresent()) {

@@ -3,6 +3,7 @@ package io.rankmesh.internal.proc.lifecycle;
 import akka.actor.ActorRef;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +25,7 @@ final class ActorErrors {
    * Released when memory has run out. The actor's memory can be garbage-collected only after its
    * failure has been handled, and handling the failure needs memory, too.
    */
-  private static byte[] reserve = new byte[RESERVE_BYTES];
+  private static byte @Nullable [] reserve = new byte[RESERVE_BYTES];
 
   private ActorErrors() {}
 

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Intercepts all messages and signals of a user actor. The guard records which thread runs the
@@ -31,7 +32,7 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   private final ActorThread thread;
   private final BooleanSupplier mayRun;
   private volatile Optional<akka.actor.ActorContext> started = Optional.empty();
-  private Delivery handed; // accessed only by the thread that runs the actor
+  private @Nullable Delivery handed; // accessed only by the thread that runs the actor
   private OptionalLong skippedAt = OptionalLong.empty();
 
   public ActorGuard(ActorId actor, BooleanSupplier mayRun) {
@@ -111,7 +112,7 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
    * Runs the actor's code. {@code what} is the class of the message; null while the actor is
    * starting.
    */
-  private Behavior<M> run(Class<?> what, Supplier<Behavior<M>> code) {
+  private Behavior<M> run(@Nullable Class<?> what, Supplier<Behavior<M>> code) {
     thread.enter(what);
     try {
       return code.get();

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.proc.lifecycle;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
@@ -11,6 +13,7 @@ import io.rankmesh.actor.ActorRuntime;
 import io.rankmesh.actor.FailureCause.LeaseExpired;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.admin.Inspection.ActorChildren;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.Command.StopRequest;
 import io.rankmesh.internal.proc.ProcMode;
@@ -200,7 +203,7 @@ public final class ActorLifecycle {
     try {
       return behavior.get();
     } catch (StartRefusedException e) {
-      refusal.set(Optional.of(e.getMessage()));
+      refusal.set(Optional.of(Throwables.message(e)));
       return Behaviors.stopped();
     }
   }
@@ -233,7 +236,7 @@ public final class ActorLifecycle {
   /** Stops and interrupts an actor whose behaviour was not created in time. */
   public void onStartTimeout(Command.StartTimeout timeout) {
     ActorId actor = timeout.actor();
-    Child child = children.get(actor);
+    Child child = requireNonNull(children.get(actor));
     String doing = child.guard().thread().activity().orElse("waiting for a thread");
     long seconds = setup.settings().startActorTimeout().toSeconds();
     String why = text(actor.name(), "did not start in " + seconds + " s: " + doing);
@@ -264,7 +267,7 @@ public final class ActorLifecycle {
   private Child beginStop(StopActor stop) {
     ActorId actor = stop.actor();
     context.getLog().debug("{}: stopping: {}", actor, stop.reason());
-    Child child = children.get(actor);
+    Child child = requireNonNull(children.get(actor));
     StopRequest request = new StopRequest(stopRequests++, stop);
     child.stops().add(request);
     timers.startSingleTimer(request, new Command.StopTimeout(request), stop.timeout());
@@ -290,7 +293,7 @@ public final class ActorLifecycle {
   public void onStopTimeout(Command.StopTimeout timeout) {
     StopRequest request = timeout.request();
     StopActor stop = request.stop();
-    Child child = children.get(stop.actor());
+    Child child = requireNonNull(children.get(stop.actor()));
     ledger.interrupted(stop.actor(), stop.timeout(), setup.now());
     context.stop(child.ref());
     interrupt(stop.actor());
@@ -300,7 +303,7 @@ public final class ActorLifecycle {
 
   public void onAbortTimeout(Command.AbortTimeout timeout) {
     StopRequest request = timeout.request();
-    children.get(request.stop().actor()).stops().remove(request);
+    requireNonNull(children.get(request.stop().actor())).stops().remove(request);
     replyTimeout(request.stop());
   }
 
@@ -327,7 +330,7 @@ public final class ActorLifecycle {
   }
 
   private void interrupt(ActorId actor) {
-    Child child = children.get(actor);
+    Child child = requireNonNull(children.get(actor));
     String doing =
         child
             .guard()
@@ -371,7 +374,8 @@ public final class ActorLifecycle {
     Cause cause = ledger.terminationCause(actor, failure(signal));
     messaging.closeAll(actor, unexpected(cause));
     messaging.channels().onTerminated(child.channels(), cause);
-    String notStarted = child.refusal().get().orElse("did not start: " + why(cause));
+    String notStarted =
+        requireNonNull(child.refusal().get()).orElse("did not start: " + why(cause));
     String why = hasBegun ? why(cause) : text(actor.name(), notStarted);
     boolean isExpected = unexpected(cause).isEmpty();
     lastTerminated = Optional.of(new TerminatedActor(actor.name() + " " + cause, isExpected));

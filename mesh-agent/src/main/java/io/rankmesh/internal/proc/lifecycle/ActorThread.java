@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records which thread runs code of an actor, and since when, so that the code can be reported and
@@ -32,12 +33,12 @@ public final class ActorThread {
 
   private final ActorId actor;
   private final AtomicReference<Thread> inside = new AtomicReference<>();
-  private Class<?> handling; // written before and read after "inside"
+  private @Nullable Class<?> handling; // written before and read after "inside"
   private long since;
   private long threadId;
 
   private static final class Entered {
-    private ActorThread last;
+    private @Nullable ActorThread last;
   }
 
   /**
@@ -134,7 +135,7 @@ public final class ActorThread {
   }
 
   /** Returns the thread that runs the actor's code, or null if there is none to interrupt. */
-  private Thread running() {
+  private @Nullable Thread running() {
     Thread thread = inside.get();
     return thread == INTERRUPTING || thread == INTERRUPTED ? null : thread;
   }
@@ -144,7 +145,7 @@ public final class ActorThread {
     enter(null);
   }
 
-  void enter(Class<?> message) {
+  void enter(@Nullable Class<?> message) {
     handling = message;
     since = System.nanoTime();
     ENTERED.get().last = this;

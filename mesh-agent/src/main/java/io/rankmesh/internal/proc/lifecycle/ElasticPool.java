@@ -120,13 +120,10 @@ final class ElasticPool extends ThreadPoolExecutor {
   private boolean adapt() {
     boolean anyRuns = getCorePoolSize() > size.width();
     int held = 0;
+    workers.removeIf(each -> !each.thread.isAlive());
     for (Worker each : workers) {
-      if (!each.thread.isAlive()) {
-        workers.remove(each);
-      } else {
-        anyRuns |= each.hasRun();
-        held += each.isHeld() ? 1 : 0;
-      }
+      anyRuns |= each.hasRun();
+      held += each.isHeld() ? 1 : 0;
     }
     // Queued tasks may block more threads. Adding twice as many threads lets the pool keep up with
     // hundreds of blocking tasks.

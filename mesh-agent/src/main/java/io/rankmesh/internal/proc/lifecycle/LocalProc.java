@@ -86,6 +86,7 @@ public final class LocalProc {
     return request(created -> new NewClient(returned, created));
   }
 
+  @SuppressWarnings("UndefinedEquals") // futures are compared by identity
   private <T> CompletionStage<T> request(Function<CompletableFuture<T>, Command> command) {
     CompletableFuture<T> reply = new CompletableFuture<>();
     pending.add(reply);

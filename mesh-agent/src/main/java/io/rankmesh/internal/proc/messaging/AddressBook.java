@@ -411,7 +411,7 @@ public final class AddressBook {
       return;
     }
     boolean isElsewhere =
-        why instanceof NoSuchName missing && missing.name().contains(to)
+        (why instanceof NoSuchName missing && missing.name().contains(to))
             || why instanceof FailureCause.StaleIncarnation
             || why instanceof FailureCause.NodeRemoved
             || why instanceof ProcLost;

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The route of one channel to one member. It stays with one incarnation of its proc. Thread-safe.
@@ -88,7 +89,7 @@ final class ChannelPeer {
     located.updateAndGet(known -> whyGone(known).isPresent() ? known : Located.back(why));
   }
 
-  private static Optional<FailureCause> whyGone(Located located) {
+  private static Optional<FailureCause> whyGone(@Nullable Located located) {
     return located != null && located.route() instanceof Route.Back back
         ? Optional.of(back.why())
         : Optional.empty();

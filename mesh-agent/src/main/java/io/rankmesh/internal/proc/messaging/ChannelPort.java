@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +28,8 @@ final class ChannelPort extends Port {
 
   private final Queue<Arrival> waiting = new ArrayDeque<>(); // guarded by "this"
   private final CompletableFuture<Done> whenClosed = new CompletableFuture<>();
-  private volatile Receiver<?> receiver; // null until no message waits, and after the close
+  private volatile @Nullable Receiver<?>
+      receiver; // null until no message waits, and after the close
   private volatile Optional<FailureCause> closed = Optional.empty();
 
   private record Receiver<M>(Class<M> messages, Consumer<M> consumer) {
@@ -50,7 +52,7 @@ final class ChannelPort extends Port {
     }
   }
 
-  private synchronized Arrival nextOrOpen(Receiver<?> opened) {
+  private synchronized @Nullable Arrival nextOrOpen(Receiver<?> opened) {
     if (waiting.isEmpty() && closed.isEmpty()) {
       receiver = opened;
     }

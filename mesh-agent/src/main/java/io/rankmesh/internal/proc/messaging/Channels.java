@@ -87,8 +87,12 @@ public final class Channels {
   private synchronized void onSpawnTimeout(Member member, Duration timeout) {
     MemberChannels channels = expected.remove(member);
     if (channels != null) {
-      String cause = "was not spawned within %d ms (mesh.link.delivery-timeout)";
-      channels.close(new ChannelClosed(member.actor(), cause.formatted(timeout.toMillis()), true));
+      channels.close(
+          new ChannelClosed(
+              member.actor(),
+              "was not spawned within %d ms (mesh.link.delivery-timeout)"
+                  .formatted(timeout.toMillis()),
+              true));
     }
   }
 

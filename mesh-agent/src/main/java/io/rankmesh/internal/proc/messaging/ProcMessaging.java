@@ -45,6 +45,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Messaging by name within a proc: the ports of its actors and clients, their listeners for
@@ -73,7 +74,7 @@ public final class ProcMessaging implements LinkedProc {
   private final Channels channels;
   private volatile Optional<ProcLost> plannedStop = Optional.empty();
   private volatile boolean awaitsSpawns;
-  private Target lastTarget; // written by any thread
+  private @Nullable Target lastTarget; // written by any thread
 
   public ProcMessaging(
       ActorSystem<?> system,

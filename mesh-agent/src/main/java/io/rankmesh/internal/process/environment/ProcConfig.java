@@ -1,5 +1,7 @@
 package io.rankmesh.internal.process.environment;
 
+import static java.util.Objects.requireNonNull;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
@@ -40,14 +42,14 @@ public final class ProcConfig implements AutoCloseable {
   private record SettingsFile(Path path, Closeable lock) {
     /** After the system has deleted the directory, another user can create one with its name. */
     boolean exists() throws IOException {
-      return PrivateDirectory.isPrivate(path.getParent()) && Files.exists(path);
+      return PrivateDirectory.isPrivate(requireNonNull(path.getParent())) && Files.exists(path);
     }
 
     void delete() throws IOException {
-      if (PrivateDirectory.isPrivate(path.getParent())) {
+      if (PrivateDirectory.isPrivate(requireNonNull(path.getParent()))) {
         Files.deleteIfExists(path);
         Files.deleteIfExists(path.resolveSibling("lock"));
-        Files.deleteIfExists(path.getParent());
+        Files.deleteIfExists(requireNonNull(path.getParent()));
       }
       lock.close();
     }
@@ -131,7 +133,8 @@ public final class ProcConfig implements AutoCloseable {
       ConfigValue value = section.get(key);
       if (value instanceof ConfigObject inner && defaults.get(key) instanceof ConfigObject its) {
         rest = rest.withValue(key, withoutDefaults(inner, its));
-      } else if (defaults.get(key).equals(value)
+      } else if (value != null
+          && value.equals(defaults.get(key))
           && "reference.conf".equals(value.origin().resource())) {
         rest = rest.withoutKey(key);
       }

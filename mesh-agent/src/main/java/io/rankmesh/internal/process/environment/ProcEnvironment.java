@@ -1,5 +1,7 @@
 package io.rankmesh.internal.process.environment;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
@@ -99,7 +101,8 @@ public record ProcEnvironment(
         new ProcEnvironment(proc, start, host, shape, localRank, isPlanned);
     Map<String, String> expected = environment.variables();
     for (String name : List.of(WORLD_ID, RANK, WORLD_SIZE)) { // these are derived from the others
-      read(variables, name, expected.get(name), text -> text, expected.get(name)::equals);
+      String value = requireNonNull(expected.get(name));
+      read(variables, name, value, text -> text, value::equals);
     }
     return environment;
   }

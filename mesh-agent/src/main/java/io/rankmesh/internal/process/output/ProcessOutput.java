@@ -106,7 +106,7 @@ public final class ProcessOutput {
 
   private void store(Stream stream, byte[] bytes) throws InterruptedException {
     spool.append(stream, bytes);
-    if (echo.isPresent() || awaited.isPresent() && !printed.isDone()) {
+    if (echo.isPresent() || (awaited.isPresent() && !printed.isDone())) {
       decoders.computeIfAbsent(stream, this::newDecoder).accept(bytes);
     }
   }

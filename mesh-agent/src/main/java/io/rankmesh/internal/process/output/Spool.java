@@ -93,7 +93,7 @@ public final class Spool {
     }
   }
 
-  private void put(Stream stream, byte[] bytes, int from, int length) {
+  private synchronized void put(Stream stream, byte[] bytes, int from, int length) {
     int needed = newest.position() + HEADER_BYTES + length;
     if (needed > newest.capacity()) {
       newest = ByteBuffer.allocate(Math.min(2 * needed, BLOCK_BYTES)).put(newest.flip());

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.process.python;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rankmesh.internal.os.ProcessState;
@@ -88,7 +90,7 @@ record PySpy(Path program) {
   private static Optional<Path> ifProtected(Path file) {
     try {
       List<Object> owners = List.of(ROOT, Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
-      Path named = file.getParent().toRealPath().resolve(file.getFileName());
+      Path named = requireNonNull(file.getParent()).toRealPath().resolve(file.getFileName());
       Path real = named.toRealPath();
       for (Path start : List.of(named, real)) {
         for (Path path = start; path != null; path = path.getParent()) {

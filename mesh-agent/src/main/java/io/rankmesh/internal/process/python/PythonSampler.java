@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.rankmesh.admin.WorldStacks.Activity;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.internal.process.python.PySpy.Unavailable;
 import java.time.Duration;
@@ -126,7 +127,7 @@ public final class PythonSampler {
   private synchronized List<Activity> result(Activity.Program program) {
     return samples.size() > 0
         ? samples.activities(program)
-        : List.of(program.withoutStack(failure.getMessage()));
+        : List.of(program.withoutStack(Throwables.message(failure)));
   }
 
   private void schedule(long delayMs) {

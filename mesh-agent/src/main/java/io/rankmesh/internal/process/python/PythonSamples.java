@@ -63,13 +63,13 @@ final class PythonSamples {
   List<Activity> activities(Activity.Program program) {
     List<List<String>> stacks = samples.stream().map(one -> one.main().shownFrames()).toList();
     List<String> frames =
-        Collections.max(stacks, Comparator.comparing(one -> Collections.frequency(stacks, one)));
+        Collections.max(stacks, Comparator.comparingInt(one -> Collections.frequency(stacks, one)));
     List<Sample> there =
         samples.stream().filter(one -> one.main().shownFrames().equals(frames)).toList();
     List<String> doings = there.stream().map(Sample::doing).toList();
     Sample typical =
         Collections.max(
-            there, Comparator.comparing(one -> Collections.frequency(doings, one.doing())));
+            there, Comparator.comparingInt(one -> Collections.frequency(doings, one.doing())));
     PythonThread main = typical.main();
     String place = main.usersFrame().orElse(main.frames().get(0)).toString();
     Activity described =

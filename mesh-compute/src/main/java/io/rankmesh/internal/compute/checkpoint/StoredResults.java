@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,8 +40,8 @@ public final class StoredResults {
 
   private final Path directory;
   private final MessageDigest sha256;
-  private List<Reader> readers; // from the first item on
-  private DataOutputStream out; // from the first new result on
+  private @Nullable List<Reader> readers; // from the first item on
+  private @Nullable DataOutputStream out; // from the first new result on
   private boolean isClosed;
 
   private static final class Reader {
@@ -48,7 +49,7 @@ public final class StoredResults {
     private long remaining;
     private long index = -1;
     private long digest;
-    private byte[] result;
+    private byte[] result = {};
 
     Reader(Path file) throws IOException {
       this.remaining = Files.size(file);
@@ -61,7 +62,7 @@ public final class StoredResults {
       while (index < item) {
         if (!readRecord()) {
           index = Long.MAX_VALUE;
-          result = null;
+          result = new byte[0];
           in.close();
         }
       }

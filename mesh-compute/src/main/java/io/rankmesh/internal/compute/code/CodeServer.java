@@ -44,7 +44,9 @@ public final class CodeServer implements Extension {
   private final Map<StateKey, Initializer> initializers =
       Collections.synchronizedMap(new WeakHashMap<>());
 
+  @SuppressWarnings("UndefinedEquals") // futures are compared by identity
   private final Map<CompletableFuture<?>, Prepared> running = new ConcurrentHashMap<>();
+
   private final Map<Path, Long> mapsByDirectory = new HashMap<>();
   private int version;
 

@@ -13,12 +13,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A call of a function on a rank, or a batch of tasks. Thread-safe. */
 public final class RankScope implements TaskContext, AutoCloseable {
   private final Site site;
   private final ReceivedVariables variables;
-  private volatile RankStore store; // from the first use of a RankLocal
+  private volatile @Nullable RankStore store; // from the first use of a RankLocal
   private boolean isClosed;
 
   /** A context that has a scope. */

@@ -1,17 +1,19 @@
 package io.rankmesh.internal.compute.code;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.topology.ProcId;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +34,7 @@ final class RankStore {
 
   private static final class Slot {
     private final Lock creation = new ReentrantLock();
-    private volatile Object value;
+    private volatile @Nullable Object value;
   }
 
   RankStore(ProcId proc) {
@@ -46,8 +48,7 @@ final class RankStore {
       slot.creation.lockInterruptibly();
       try {
         if (slot.value == null) {
-          slot.value =
-              Objects.requireNonNull(initializer.call(), "the initializer has returned null");
+          slot.value = requireNonNull(initializer.call(), "the initializer has returned null");
           newestFirst.push(slot);
         }
       } finally {
@@ -88,13 +89,14 @@ final class RankStore {
 
   /** The call that has just ended was probably interrupted, which must not disturb the closing. */
   private void close(Slot slot) {
+    Object value = requireNonNull(slot.value);
     boolean wasInterrupted = Thread.interrupted();
     try {
-      if (slot.value instanceof AutoCloseable resource) {
+      if (value instanceof AutoCloseable resource) {
         resource.close();
       }
     } catch (Exception e) {
-      LOG.warn("{}: cannot close the {} of a RankLocal", proc, slot.value.getClass().getName(), e);
+      LOG.warn("{}: cannot close the {} of a RankLocal", proc, value.getClass().getName(), e);
     } finally {
       if (wasInterrupted) {
         Thread.currentThread().interrupt();

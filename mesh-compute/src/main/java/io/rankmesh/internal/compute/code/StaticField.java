@@ -17,6 +17,7 @@ public record StaticField(Class<?> owner, String name) implements Serializable {
   }
 
   /** Returns the field of a class that has this very value, if any. */
+  @SuppressWarnings("ReferenceEquality") // an equal value in another field is another constant
   public static Optional<StaticField> holding(Object value, Class<?> owner) {
     for (Field field : owner.getDeclaredFields()) {
       int modifiers = field.getModifiers();

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.compute.collective;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.Done;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.actor.ActorRuntime.PeerProgress;
@@ -400,7 +402,7 @@ public final class Endpoint {
     return call.isCollective()
         ? new PeerWait.Collective(
             name + group,
-            entered.get(group),
+            requireNonNull(entered.get(group)),
             call.toString(),
             RankSet.of(call.group().members().baseRanks()),
             age)

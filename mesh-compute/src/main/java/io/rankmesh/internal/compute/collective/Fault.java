@@ -1,5 +1,7 @@
 package io.rankmesh.internal.compute.collective;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.CannotDeserialize;
 import io.rankmesh.actor.FailureCause.Overflow;
@@ -21,7 +23,7 @@ public record Fault(int rank, boolean isLoss, String text, Optional<Thrown> thro
     implements MeshSerializable {
   public static Fault threw(ProcId proc, Throwable exception) {
     boolean isOfState = exception instanceof RankScope.InitializerException;
-    Thrown thrown = Thrown.of(isOfState ? exception.getCause() : exception);
+    Thrown thrown = Thrown.of(isOfState ? requireNonNull(exception.getCause()) : exception);
     String what = isOfState ? " could not create its RankLocal: " : " threw ";
     return new Fault(
         proc.rank().value(), false, proc + what + thrown.summary(), Optional.of(thrown));

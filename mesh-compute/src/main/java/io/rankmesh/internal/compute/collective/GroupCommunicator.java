@@ -245,7 +245,7 @@ public class GroupCommunicator implements Communicator {
   }
 
   /** A collective that ends halfway, for whatever reason, would leave the others waiting. */
-  @SuppressWarnings("unchecked") // all members pass the same type
+  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // all members pass a T
   private <T> T collective(String text, Function<Collective, Object> algorithm) {
     requireOwner();
     Collective collective = new Collective(endpoint, new Call(group, text, Packet.COLLECTIVE));

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.compute.collective;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.internal.compute.collective.Packet.Content;
 import io.rankmesh.internal.compute.collective.Packet.Stream;
 import java.util.ArrayDeque;
@@ -39,7 +41,7 @@ final class Mailbox {
 
   /** Removes the first packet of a stream that {@link #has} one. */
   Content take(Stream stream) {
-    Queue<Arrival> queue = streams.get(stream);
+    Queue<Arrival> queue = requireNonNull(streams.get(stream));
     Content first = queue.remove().content();
     if (queue.isEmpty()) {
       streams.remove(stream);

@@ -257,7 +257,7 @@ public final class Matching {
   }
 
   void end(Wait wait) {
-    waits.removeIf(other -> other == wait);
+    waits.removeIf(other -> other.id() == wait.id());
   }
 
   /** Returns whether a wait is satisfied. Records a fault if its peers can no longer satisfy it. */

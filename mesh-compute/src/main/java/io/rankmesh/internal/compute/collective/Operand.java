@@ -55,6 +55,7 @@ record Operand(Primitive type, Object array, Object data) {
         : Stream.of(data);
   }
 
+  @SuppressWarnings("ReferenceEquality") // asks whether the operand is a copy
   static Operand ofArray(Object array, Op op) {
     Operand operand = of(array, op);
     if (operand.array != array) {

@@ -128,7 +128,7 @@ final class Ring {
     if (transfer.peer() == NOBODY) {
       return 0;
     }
-    long length = bounds[transfer.block() + 1] - bounds[transfer.block()];
+    long length = (long) bounds[transfer.block() + 1] - bounds[transfer.block()];
     return (int) ((length + segment - 1) / segment);
   }
 

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.compute.collective;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.compute.RemoteException;
 import java.util.ArrayList;
@@ -66,6 +68,6 @@ record Thrown(List<Link> chain) implements MeshSerializable {
       cause.setStackTrace(
           link.frames().stream().map(Frame::toElement).toArray(StackTraceElement[]::new));
     }
-    return cause;
+    return requireNonNull(cause);
   }
 }

@@ -19,6 +19,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Also writes some classes that are not {@link Serializable}, but are plain values. */
 final class GraphOutput extends ObjectOutputStream {
@@ -30,7 +31,7 @@ final class GraphOutput extends ObjectOutputStream {
           List<String> fields = new ArrayList<>();
           for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
             ClassLoader loader = owner.getClassLoader();
-            if (loader != null && loader != ClassLoader.getPlatformClassLoader()) {
+            if (loader != null && !loader.equals(ClassLoader.getPlatformClassLoader())) {
               String suffix = owner == type ? "" : " of " + owner.getName();
               for (ObjectStreamField field : ObjectStreamClass.lookupAny(owner).getFields()) {
                 fields.add(field.getType().getTypeName() + " " + field.getName() + suffix);
@@ -45,7 +46,7 @@ final class GraphOutput extends ObjectOutputStream {
   private final Set<String> capturingClasses = new HashSet<>();
 
   /** An optional of any kind; its value is null if it is empty. */
-  private record SerializedOptional(Class<?> type, Object value) implements Serializable {
+  private record SerializedOptional(Class<?> type, @Nullable Object value) implements Serializable {
     private Object readResolve() {
       if (type == OptionalInt.class) {
         return value == null ? OptionalInt.empty() : OptionalInt.of((int) value);
@@ -100,7 +101,8 @@ final class GraphOutput extends ObjectOutputStream {
     } else if (value instanceof OptionalDouble some) {
       return new SerializedOptional(
           OptionalDouble.class, some.isEmpty() ? null : some.getAsDouble());
-    } else if (value instanceof Path path && path.getFileSystem() == FileSystems.getDefault()) {
+    } else if (value instanceof Path path
+        && path.getFileSystem().equals(FileSystems.getDefault())) {
       return new SerializedPath(path.toString());
     }
     throw new NotSerializableException(refusal(value.getClass()));

@@ -26,6 +26,7 @@ import io.rankmesh.compute.RankException;
 import io.rankmesh.internal.compute.collective.Fault;
 import io.rankmesh.internal.compute.job.JobMember.Outcome;
 import io.rankmesh.internal.compute.job.JobMember.Report;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
@@ -36,7 +37,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 
 /**
@@ -287,8 +287,7 @@ public final class Job {
   }
 
   private static CannotContinue cannotContinue(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return new CannotContinue(cause.getMessage());
+    return new CannotContinue(Throwables.message(failure));
   }
 
   /** A check that began before the last member was back has missed the losses since then. */
@@ -359,7 +358,7 @@ public final class Job {
       return onCannotContinue("world " + ranks.id() + " was stopped");
     }
     return recovers || !state.hasFault()
-        ? onCannotContinue(meshFailure.join().getMessage())
+        ? onCannotContinue(Throwables.message(meshFailure.join()))
         : fail(state.fault().toException());
   }
 
@@ -411,7 +410,7 @@ public final class Job {
           RankFailure.ofActor(
               member, thrown, Instant.EPOCH, "", 0)); // the control plane adds the rest
     }
-    return WorldProblems.of(new WorldCause.JobFailed(failure.getMessage()));
+    return WorldProblems.of(new WorldCause.JobFailed(Throwables.message(failure)));
   }
 
   private Behavior<Command> onPostStop() {

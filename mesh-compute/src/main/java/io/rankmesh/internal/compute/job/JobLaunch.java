@@ -84,7 +84,7 @@ public final class JobLaunch {
     isAnyStoppedOnRequest(name)
         .thenAccept(
             isPlanned -> {
-              if (isPlanned || retries > 0 && ranks.restartsLostRanks()) {
+              if (isPlanned || (retries > 0 && ranks.restartsLostRanks())) {
                 LATER.execute(() -> spawnWhenRunning(isPlanned ? retries : retries - 1));
               } else {
                 results.completeExceptionally(failure);

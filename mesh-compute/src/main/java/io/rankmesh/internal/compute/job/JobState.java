@@ -221,7 +221,7 @@ public final class JobState {
       case RUNNING -> fault.isPresent() ? Phase.ABORTING : haveAllEnded ? Phase.SUCCEEDED : phase;
       case ABORTING -> {
         boolean isCauseKnown = hasLostMember || hasStoppedMember || !fault().isLoss();
-        yield isGraceOver || haveAllEnded && isCauseKnown ? afterAbort() : phase;
+        yield isGraceOver || (haveAllEnded && isCauseKnown) ? afterAbort() : phase;
       }
       case RECOVERING -> canResume ? Phase.RUNNING : phase;
       case SUCCEEDED, FAILED -> phase;

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.compute.task;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -38,7 +40,7 @@ final class Outages {
   }
 
   String cause(int worker) {
-    return outages.get(worker).cause();
+    return requireNonNull(outages.get(worker)).cause();
   }
 
   boolean isNoRankLeft() {
@@ -47,7 +49,7 @@ final class Outages {
 
   /** Returns whether the end of the map may depend on whether the rank of a worker can return. */
   boolean dependsOn(int worker) {
-    return outages.size() == workers && !outages.get(worker).isHopeless();
+    return outages.size() == workers && !requireNonNull(outages.get(worker)).isHopeless();
   }
 
   /** Records that a rank can't return. That takes effect when its worker has been asked again. */

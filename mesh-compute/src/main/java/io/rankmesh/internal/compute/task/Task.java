@@ -1,6 +1,7 @@
 package io.rankmesh.internal.compute.task;
 
 import io.rankmesh.compute.TaskResult;
+import org.jspecify.annotations.Nullable;
 
 /** An item of a map, from its serialization to its result. Used by one thread at a time. */
 final class Task {
@@ -9,7 +10,7 @@ final class Task {
   final long index;
   final long digest; // of the item, if the map stores its results
   byte[] item; // until it has a result
-  TaskResult<byte[]> result; // null until it is finished
+  @Nullable TaskResult<byte[]> result; // null until it is finished
   boolean isStored;
 
   /** Whether the result is the failure of the whole map, and so the last one. */

@@ -20,13 +20,13 @@ import io.rankmesh.compute.Compute.TaskProgress;
 import io.rankmesh.internal.client.UnfinishedWork;
 import io.rankmesh.internal.compute.code.CodeServer;
 import io.rankmesh.internal.compute.task.TaskWorker.Report;
+import io.rankmesh.internal.error.Throwables;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
@@ -164,7 +164,7 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
     private <T> void then(CompletionStage<T> future, BiConsumer<T, Optional<Throwable>> next) {
       future.whenComplete(
           (value, failure) -> {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            Throwable cause = Throwables.unwrap(failure);
             onStage.invoke(() -> next.accept(value, Optional.ofNullable(cause)));
           });
     }
@@ -255,7 +255,7 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
 
     private void onUnsent(int worker, Throwable cause) {
       if (cause instanceof MeshException) { // the caller's ActorSystem is terminating
-        abort(cause.getMessage());
+        abort(Throwables.message(cause));
       } else if (scheduler.hasItems(worker)) {
         scheduler.onUnsent(worker, describe(cause));
       } else {
@@ -360,6 +360,6 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
   }
 
   private static String describe(Throwable failure) {
-    return failure instanceof MeshException ? failure.getMessage() : failure.toString();
+    return failure instanceof MeshException ? Throwables.message(failure) : failure.toString();
   }
 }

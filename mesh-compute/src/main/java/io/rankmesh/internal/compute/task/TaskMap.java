@@ -1,5 +1,7 @@
 package io.rankmesh.internal.compute.task;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.NotUsed;
 import akka.japi.pf.PFBuilder;
 import akka.stream.ActorAttributes;
@@ -16,6 +18,7 @@ import io.rankmesh.compute.Compute.TaskProgress;
 import io.rankmesh.compute.TaskResult;
 import io.rankmesh.internal.compute.checkpoint.StoredResults;
 import io.rankmesh.internal.compute.code.CodeServer.Prepared;
+import io.rankmesh.internal.error.Throwables;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,6 +34,7 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A map as a stream of two asynchronous parts. The first reads and serializes the items, and finds
@@ -88,7 +92,7 @@ public record TaskMap<T, R>(
     }
     try {
       return new TaskResult.Value<>(
-          (R) function.codec().deserialize(task.result.orThrow(), Object.class));
+          (R) function.codec().deserialize(requireNonNull(task.result).orThrow(), Object.class));
     } catch (IllegalArgumentException e) {
       if (task.isStored) {
         throw new CheckpointException(
@@ -197,7 +201,7 @@ public record TaskMap<T, R>(
     private final TaskMap<?, ?> map;
     private final Stream<?> items;
     private final Function<Task, V> value;
-    private SinkQueueWithCancel<List<Task>> queue; // null until the run starts
+    private @Nullable SinkQueueWithCancel<List<Task>> queue; // null until the run starts
     private Iterator<Task> chunk = Collections.emptyIterator();
     private boolean hasEnded;
     private volatile boolean isClosed;
@@ -225,7 +229,7 @@ public record TaskMap<T, R>(
       if (isClosed) {
         throw new CancellationException(map.ranks + ": the map was closed");
       }
-      return queue;
+      return requireNonNull(queue);
     }
 
     @Override
@@ -261,7 +265,10 @@ public record TaskMap<T, R>(
         throw isClosed
             ? new CancellationException(map.ranks + ": the map was closed")
             : new MeshException(
-                map.ranks + ": the map can't continue: " + e.getCause().getMessage(), e.getCause());
+                map.ranks
+                    + ": the map can't continue: "
+                    + Throwables.message(requireNonNull(e.getCause())),
+                e.getCause());
       }
     }
 
@@ -276,7 +283,7 @@ public record TaskMap<T, R>(
     }
 
     @Override
-    public Spliterator<V> trySplit() {
+    public @Nullable Spliterator<V> trySplit() {
       return null;
     }
 

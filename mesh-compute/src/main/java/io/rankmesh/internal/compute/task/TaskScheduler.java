@@ -93,7 +93,7 @@ final class TaskScheduler {
 
   boolean hasRoom() {
     return held < 2 * workers.size()
-        || held < 4L * MAX_BATCH * workers.size() && heldBytes < WINDOW_BYTES;
+        || (held < 4L * MAX_BATCH * workers.size() && heldBytes < WINDOW_BYTES);
   }
 
   /** Adds the next item, which may have a result already. */
@@ -198,7 +198,7 @@ final class TaskScheduler {
   private boolean mayRunBesideOthers(Task task) {
     return workers.stream()
         .map(worker -> worker.items.peek())
-        .allMatch(other -> other == null || !isLastAttempt(task) && !isLastAttempt(other));
+        .allMatch(other -> other == null || (!isLastAttempt(task) && !isLastAttempt(other)));
   }
 
   private static boolean isLastAttempt(Task task) {
@@ -206,7 +206,7 @@ final class TaskScheduler {
   }
 
   private static boolean mayJoin(Task task, Deque<Task> batch) {
-    return batch.isEmpty() || !task.runsAlone && !batch.element().runsAlone;
+    return batch.isEmpty() || (!task.runsAlone && !batch.element().runsAlone);
   }
 
   /** Records that a worker that was down may be running now. */
@@ -259,10 +259,12 @@ final class TaskScheduler {
         hasLastAttempts |= isLastAttempt(task);
         retryAlone(task);
       } else {
-        String what = "item %d has lost its rank %d times, and may be the cause";
         finish(
             task,
-            failure(what.formatted(task.index, MAX_ATTEMPTS), Fault.lost(worker.proc, cause)));
+            failure(
+                "item %d has lost its rank %d times, and may be the cause"
+                    .formatted(task.index, MAX_ATTEMPTS),
+                Fault.lost(worker.proc, cause)));
       }
     }
   }

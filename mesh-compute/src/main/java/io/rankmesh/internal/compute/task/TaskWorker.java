@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the tasks of a {@link TaskFarm} on one rank, one at a time. */
 final class TaskWorker {
@@ -64,7 +65,7 @@ final class TaskWorker {
   private final TimerScheduler<Command> timers;
   private final SpawnContext spawn;
   private final RankScope.Site site;
-  private volatile RankScope.Received function; // from the first task on
+  private volatile RankScope.@Nullable Received function; // from the first task on
   private TaskBatch batch = new TaskBatch(List.of());
   private Optional<Run> request = Optional.empty();
   private Optional<Report> reply = Optional.empty(); // to that request
@@ -145,7 +146,7 @@ final class TaskWorker {
   @SuppressWarnings("unchecked") // the function gets only the items of its map
   private Outcome call(RankScope scope, byte[] item) {
     try {
-      var task = (TaskFunction<Object, ?>) function.code();
+      var task = (TaskFunction<Object, ?>) requireNonNull(function).code();
       Object result = task.apply(scope, site.codec().deserialize(item, Object.class));
       requireNonNull(result, "the function has returned null; return an Optional");
       return new JobMember.Returned(site.codec().serialize(result));

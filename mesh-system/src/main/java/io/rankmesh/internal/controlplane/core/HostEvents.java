@@ -141,7 +141,7 @@ public record HostEvents(
     routing.detachedLost(node);
     for (WorldId world : state.remainsOn(node)) {
       hold(world, true);
-      state.remains(world, state.remains().get(world).without(node));
+      state.remains(world, state.remainsOf(world).without(node));
     }
     shutdowns.nodeGone(node);
   }

@@ -253,7 +253,7 @@ public record Supervision(
    */
   private boolean isFailure(WorldState world, ProcSlot slot, ProcHealth health) {
     return !world.isStopping()
-        || !world.status().isUp() && !world.failures().isEmpty() && isOwnFailure(slot, health);
+        || (!world.status().isUp() && !world.failures().isEmpty() && isOwnFailure(slot, health));
   }
 
   /** Handles a start that has ended unasked. A removed node has failed when it became silent. */

@@ -161,6 +161,6 @@ record WorldRecords(MeshState state) {
   /** Joins are not stored, but the status implies those of the ranks that no change concerns. */
   private static boolean hadJoined(WorldState world, int rank) {
     boolean isChanging = world.goal().of(rank).isPresent();
-    return world.status() instanceof WorldStatus.Live || world.status().isUp() && !isChanging;
+    return world.status() instanceof WorldStatus.Live || (world.status().isUp() && !isChanging);
   }
 }

@@ -116,10 +116,10 @@ public record ChangeTracker(MeshState state) {
     return isNew
         && (slot.state() instanceof Running
             || slot.state() instanceof Completed
-            || slot.state() instanceof Ended ended
+            || (slot.state() instanceof Ended ended
                 && ended.hadJoined()
                 && ended.health().hasExited()
-                && world.hasIndependentRanks());
+                && world.hasIndependentRanks()));
   }
 
   // Failures

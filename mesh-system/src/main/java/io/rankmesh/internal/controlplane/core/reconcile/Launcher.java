@@ -142,7 +142,7 @@ public record Launcher(MeshState state) {
     return start > state.newestStartOfStopped(world.id())
         && world.hasRank(rank)
         && world.ranks().get(rank).stream()
-            .allMatch(slot -> start > slot.start() || start == slot.start() && slot.hasProcess());
+            .allMatch(slot -> start > slot.start() || (start == slot.start() && slot.hasProcess()));
   }
 
   // Repetitions

@@ -283,7 +283,7 @@ public final class Shutdowns {
         .filter(shutdown -> shutdown.awaitedHosts().contains(node))
         .forEach(shutdown -> stopOnHost(host, shutdown));
     for (WorldId world : state.remainsOn(node)) {
-      Duration gracePeriod = state.remains().get(world).gracePeriod();
+      Duration gracePeriod = state.remainsOf(world).gracePeriod();
       state.emit(
           new Effect.StopWorldOnHost(host, world, state.newestStartOfStopped(world), gracePeriod));
     }
@@ -308,7 +308,7 @@ public final class Shutdowns {
     ClusterNode node = request.host().clusterNode();
     for (WorldId world : state.remainsOn(node)) {
       if (result.ignored().isEmpty() && request.covers(world, state.newestStartOfStopped(world))) {
-        state.remains(world, state.remains().get(world).without(node));
+        state.remains(world, state.remainsOf(world).without(node));
       }
     }
     progressAll(

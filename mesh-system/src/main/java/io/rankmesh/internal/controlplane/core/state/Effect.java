@@ -46,7 +46,7 @@ public sealed interface Effect {
     /** Returns whether it stops the procs of a world that has this newest start number. */
     default boolean covers(WorldId world, long newestStart) {
       return !(this instanceof StopWorldOnHost stop)
-          || stop.world().equals(world) && stop.newestStart() >= newestStart;
+          || (stop.world().equals(world) && stop.newestStart() >= newestStart);
     }
   }
 

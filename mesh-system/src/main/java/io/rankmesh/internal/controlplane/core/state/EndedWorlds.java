@@ -28,7 +28,7 @@ public final class EndedWorlds {
                 .toList();
     byName.remove(last.world());
     byName.put(last.world(), new EndedWorld(withProcs(last, ended), event));
-    while (byName.size() > EndedWorld.MAX_KEPT || byName.size() > 1 && procs() > MAX_PROCS) {
+    while (byName.size() > EndedWorld.MAX_KEPT || (byName.size() > 1 && procs() > MAX_PROCS)) {
       byName.remove(byName.keySet().iterator().next());
     }
   }

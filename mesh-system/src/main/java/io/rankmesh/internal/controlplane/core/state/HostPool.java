@@ -1,5 +1,7 @@
 package io.rankmesh.internal.controlplane.core.state;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
@@ -172,13 +174,13 @@ public final class HostPool {
 
   /** Returns the worlds that use this incarnation of the host, ordered by name. */
   List<WorldId> worldsOn(HostNode host) {
-    return contains(host) ? List.copyOf(byNode.get(host.node()).worlds) : List.of();
+    return contains(host) ? List.copyOf(requireNonNull(byNode.get(host.node())).worlds) : List.of();
   }
 
   /** Sets whether a world uses the host. Does nothing if a newer host runs on the node. */
   void used(HostNode host, WorldId world, boolean isUsed) {
     if (contains(host)) {
-      Entry entry = byNode.get(host.node());
+      Entry entry = requireNonNull(byNode.get(host.node()));
       boolean isSpare = spare.remove(entry);
       boolean hasChanged = isUsed ? entry.worlds.add(world) : entry.worlds.remove(world);
       if (isSpare) {

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.controlplane.core.state;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.internal.controlplane.core.state.RankState.Transition;
 import io.rankmesh.internal.protocol.WorldRecord.Remains;
 import io.rankmesh.protocol.Epoch;
@@ -184,7 +186,7 @@ public final class MeshState {
 
   /** Wakes the worlds that need hosts. */
   public void hostUsable() {
-    needHosts.forEach(id -> worlds.get(id).queue().retryPlacement());
+    needHosts.forEach(id -> requireNonNull(worlds.get(id)).queue().retryPlacement());
   }
 
   /** Wakes the worlds that may have planned with this host. */
@@ -295,6 +297,10 @@ public final class MeshState {
 
   public Map<WorldId, Remains> remains() {
     return Collections.unmodifiableMap(remains);
+  }
+
+  public Remains remainsOf(WorldId world) {
+    return requireNonNull(remains.get(world));
   }
 
   /** Sets what is left of a stopped world. It is forgotten when no proc can be running. */

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.controlplane.core.state;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.topology.RankSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,8 +16,8 @@ final class RankIndex<K> {
   /** Updates the key of a rank. A rank without a key is in no group. */
   void update(int rank, Optional<K> before, Optional<K> after) {
     if (!before.equals(after)) {
-      before.ifPresent(key -> groups.get(key).remove(rank));
-      before.filter(key -> groups.get(key).isEmpty()).ifPresent(groups::remove);
+      before.ifPresent(key -> requireNonNull(groups.get(key)).remove(rank));
+      before.filter(key -> requireNonNull(groups.get(key)).isEmpty()).ifPresent(groups::remove);
       after.ifPresent(key -> groups.computeIfAbsent(key, k -> new RankRuns()).add(rank));
     }
   }

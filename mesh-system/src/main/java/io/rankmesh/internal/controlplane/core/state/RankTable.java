@@ -1,5 +1,7 @@
 package io.rankmesh.internal.controlplane.core.state;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.controlplane.core.state.RankState.Ended;
 import io.rankmesh.internal.controlplane.core.state.RankState.Lost;
@@ -128,7 +130,7 @@ public final class RankTable {
    * @throws IllegalStateException if {@link RankState#TRANSITIONS} does not permit it
    */
   public void transition(ProcSlot slot, RankState next) {
-    transition(slots.get(slot.rank()), slot.start(), slot.host(), next);
+    transition(requireNonNull(slots.get(slot.rank())), slot.start(), slot.host(), next);
   }
 
   /** Begins a new start of a rank that has no process. */
@@ -149,7 +151,7 @@ public final class RankTable {
       mesh.onTransition().accept(transition);
     }
     boolean isLoss =
-        next instanceof Lost || next instanceof Pending && world.goal().isRecovering(slot.rank());
+        next instanceof Lost || (next instanceof Pending && world.goal().isRecovering(slot.rank()));
     put(
         new ProcSlot(
             slot.proc(), slot.hostRank(), start, host, isLoss ? start : slot.lostStart(), next));

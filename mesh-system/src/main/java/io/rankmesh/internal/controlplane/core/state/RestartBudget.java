@@ -3,9 +3,9 @@ package io.rankmesh.internal.controlplane.core.state;
 import io.rankmesh.internal.protocol.WorldRecord.Death;
 import io.rankmesh.protocol.system.WorldRequest.Recovery.Respawn;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,7 +17,7 @@ public final class RestartBudget {
   /** Limits the size of the record. A takeover forgets older losses. */
   private static final int MAX_STORED = 500;
 
-  private final Deque<Death> stored = new LinkedList<>();
+  private final Deque<Death> stored = new ArrayDeque<>();
 
   /** By rank; the ranks of a world that restarts jointly share one list. */
   private final Map<Integer, List<Death>> deaths = new TreeMap<>();

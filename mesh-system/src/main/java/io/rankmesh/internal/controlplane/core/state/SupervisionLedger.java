@@ -1,5 +1,7 @@
 package io.rankmesh.internal.controlplane.core.state;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
@@ -107,8 +109,8 @@ public final class SupervisionLedger {
   /** Stops supervising a proc that was stopped for a restart. */
   public void remove(ProcId proc) {
     if (entry(proc).isPresent()) {
-      WorldEntry world = worlds.get(proc.world());
-      byNode.remove(world.procs.remove(proc).join().member(), proc);
+      WorldEntry world = requireNonNull(worlds.get(proc.world()));
+      byNode.remove(requireNonNull(world.procs.remove(proc)).join().member(), proc);
       world.unhealthy.remove(proc);
     }
   }

@@ -1,11 +1,14 @@
 package io.rankmesh.internal.controlplane.core.state;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.internal.protocol.RankGoal;
 import io.rankmesh.protocol.host.HostNode;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -20,7 +23,7 @@ import java.util.stream.Stream;
 public final class WorldHosts {
   private final MeshState mesh;
   private final WorldState world;
-  private final SortedMap<Integer, HostNode> byRank = new TreeMap<>();
+  private final NavigableMap<Integer, HostNode> byRank = new TreeMap<>();
   private final Map<String, Integer> byNode = new HashMap<>();
 
   /** All host ranks that have room or a reservation, and some that have become full since. */
@@ -134,7 +137,7 @@ public final class WorldHosts {
 
   /** Releases a host without ranks, unless it was started for this world. */
   public void removeIfEmpty(HostNode host) {
-    if (host.dedicated().isEmpty() && load(byNode.get(host.node())) == 0) {
+    if (host.dedicated().isEmpty() && load(requireNonNull(byNode.get(host.node()))) == 0) {
       remove(host);
     }
   }

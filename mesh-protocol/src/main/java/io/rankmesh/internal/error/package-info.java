@@ -1,0 +1,2 @@
+/** Reads the exceptions of futures and libraries. */
+package io.rankmesh.internal.error;
