@@ -7,11 +7,9 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.IntFunction;
-import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 
 /**
@@ -178,34 +176,6 @@ public record ValueMesh<T>(@JsonValue List<Run<T>> runs) {
     /** Returns an overlay with a value for one rank. */
     public static <T> ValueOverlay<T> of(int rank, T value) {
       return new ValueOverlay<>(List.of(new Run<>(rank, rank + 1, value)));
-    }
-
-    /** Returns an overlay with these values by rank. */
-    public static <T> ValueOverlay<T> of(SortedMap<Integer, ? extends T> values) {
-      List<Run<T>> runs = new ArrayList<>(values.size());
-      values.forEach((rank, value) -> runs.add(new Run<>(rank, rank + 1, value)));
-      return new ValueOverlay<>(runs);
-    }
-
-    /** Returns an overlay with the same value for all of these distinct ranks. */
-    public static <T> ValueOverlay<T> filled(IntStream ranks, T value) {
-      return new ValueOverlay<>(
-          ranks.sorted().mapToObj(rank -> new Run<>(rank, rank + 1, value)).toList());
-    }
-
-    /** Returns the number of ranks that have a value. */
-    public int size() {
-      return runs.stream().mapToInt(run -> run.end() - run.start()).sum();
-    }
-
-    /** Returns the ranks that have a value, in ascending order. */
-    public IntStream ranks() {
-      return runs.stream().flatMapToInt(Run::ranks);
-    }
-
-    /** Passes each value and its rank to {@code action}, in rank order. */
-    public void forEach(ObjIntConsumer<? super T> action) {
-      runs.forEach(run -> run.ranks().forEach(rank -> action.accept(run.value(), rank)));
     }
 
     public boolean isEmpty() {

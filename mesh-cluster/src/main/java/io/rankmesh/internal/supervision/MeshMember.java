@@ -14,8 +14,4 @@ record MeshMember(ActorId actor, Instant startedAt, long incarnation) {
   ProcId proc() {
     return actor.owner();
   }
-
-  int rank() {
-    return proc().rank().value();
-  }
 }

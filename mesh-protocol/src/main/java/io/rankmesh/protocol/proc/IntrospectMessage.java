@@ -82,11 +82,8 @@ public sealed interface IntrospectMessage extends ProcMessage {
     /** A live or terminated actor. */
     record ActorNode(ActorInfo info) implements IntrospectReply {}
 
-    /** No proc or actor with this name is known here. The error code is {@code not_found}. */
-    record NotFound(MeshName name, String message) implements IntrospectReply {
-      /** The machine-readable error code. */
-      public static final String CODE = "not_found";
-    }
+    /** No proc or actor with this name is known here. */
+    record NotFound(MeshName name, String message) implements IntrospectReply {}
   }
 
   /**
