@@ -14,6 +14,7 @@ import io.rankmesh.LocalMesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.internal.client.UnfinishedWork;
+import io.rankmesh.testing.Waiting;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -83,10 +84,45 @@ class QuietRunTest {
       Compute.on(world).execute(rank -> new CountDownLatch(1).await());
     }
 
+    assertThat(warningsOfUnfinishedWork()).hasSize(1);
+  }
+
+  @Test
+  @DisplayName("a mesh may be closed as soon as a job has finished or a map is closed")
+  void doesNotWarnOfWorkThatHasJustEnded() {
+    try (LocalMesh local = LocalMesh.start()) {
+      World world = get(local.mesh().createWorld(WorldSpec.named("w").withShape("slot=1")));
+      UnfinishedWork work = UnfinishedWork.get(local.system());
+      CompletableFuture<Done> job = new CompletableFuture<>();
+      work.add(job, "the job");
+      job.thenRun(work::warn); // runs ahead of the stages that were added earlier
+      job.complete(Done.getInstance());
+
+      CountDownLatch isBusy = new CountDownLatch(1);
+      CountDownLatch released = new CountDownLatch(1);
+      Stream<Integer> results =
+          Compute.on(world)
+              .withProgressListener( // keeps the map from noticing that it is closed
+                  progress -> {
+                    isBusy.countDown();
+                    Waiting.await(released);
+                  })
+              .map(Stream.generate(() -> 1), (rank, item) -> item);
+      CompletableFuture.supplyAsync(results::count, task -> new Thread(task).start());
+      Waiting.await(isBusy);
+      results.close();
+      work.warn();
+      released.countDown();
+    }
+
+    assertThat(warningsOfUnfinishedWork()).isEmpty();
+  }
+
+  private List<ILoggingEvent> warningsOfUnfinishedWork() {
     log.stop();
-    assertThat(List.copyOf(log.list))
-        .filteredOn(event -> event.getLoggerName().equals(UnfinishedWork.class.getName()))
-        .hasSize(1);
+    return List.copyOf(log.list).stream()
+        .filter(event -> event.getLoggerName().equals(UnfinishedWork.class.getName()))
+        .toList();
   }
 
   private static int blocked(int item) throws InterruptedException {

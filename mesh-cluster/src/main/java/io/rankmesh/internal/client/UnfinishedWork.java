@@ -43,6 +43,8 @@ public final class UnfinishedWork implements Extension {
 
   /** Logs each warning once. */
   public void warn() {
+    // Work that has just completed may have woken its caller before it was removed.
+    warnings.keySet().removeIf(work -> work.toCompletableFuture().isDone());
     warnings
         .keySet()
         .forEach(work -> Optional.ofNullable(warnings.remove(work)).ifPresent(LOG::warn));

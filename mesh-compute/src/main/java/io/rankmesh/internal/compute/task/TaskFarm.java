@@ -51,14 +51,21 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
   private final FlowShape<Task, Task> shape = FlowShape.of(in, out);
   private final TaskMap<?, ?> map;
   private final OptionalLong total;
+  private final CompletableFuture<Done> ended;
 
   private record BackoffElapsed(int worker, boolean needsSpawn) {}
 
   private record ProgressDue() {}
 
-  TaskFarm(TaskMap<?, ?> map, OptionalLong total) {
+  /**
+   * Creates the stage of one run.
+   *
+   * @param ended completed by the stage, or by a caller that cancels it; the workers then stop
+   */
+  TaskFarm(TaskMap<?, ?> map, OptionalLong total, CompletableFuture<Done> ended) {
     this.map = map;
     this.total = total;
+    this.ended = ended;
   }
 
   @Override
@@ -81,10 +88,6 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
         new TaskScheduler(
             ranks.slice().baseRanks().mapToObj(ranks.id()::proc).toList(), map.isOrdered());
     private final AsyncCallback<Runnable> onStage = createAsyncCallback(this::continueWith);
-
-    /** The workers stop when it completes. */
-    private final CompletableFuture<Done> ended = new CompletableFuture<>();
-
     private Optional<CompletableFuture<Done>> awaitedRank = Optional.empty();
     private Optional<Task> last = Optional.empty(); // the failure that follows the window
     private TaskProgress reported = scheduler.progress(total);

@@ -2,6 +2,7 @@ package io.rankmesh.internal.compute.task;
 
 import static java.util.Objects.requireNonNull;
 
+import akka.Done;
 import akka.NotUsed;
 import akka.japi.pf.PFBuilder;
 import akka.stream.ActorAttributes;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Spliterator;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -110,6 +112,7 @@ public record TaskMap<T, R>(
   private static final class Run {
     private final TaskMap<?, ?> map;
     private final Optional<StoredResults> stored;
+    private final CompletableFuture<Done> ended = new CompletableFuture<>();
     private long items;
 
     Run(TaskMap<?, ?> map) {
@@ -156,13 +159,13 @@ public record TaskMap<T, R>(
     }
 
     Flow<Task, List<Task>, NotUsed> compute(OptionalLong total) {
-      return Flow.fromGraph(new TaskFarm(map, total))
+      return Flow.fromGraph(new TaskFarm(map, total, ended))
           .addAttributes(Attributes.inputBuffer(16, 16))
           .via(chunks())
           .map(this::store)
           .watchTermination(
-              (unused, ended) -> {
-                ended.whenComplete((done, failure) -> stored.ifPresent(StoredResults::close));
+              (unused, terminated) -> {
+                terminated.whenComplete((done, failure) -> stored.ifPresent(StoredResults::close));
                 return unused;
               })
           .addAttributes(BLOCKING)
@@ -201,6 +204,7 @@ public record TaskMap<T, R>(
     private final TaskMap<?, ?> map;
     private final Stream<?> items;
     private final Function<Task, V> value;
+    private final Run run;
     private @Nullable SinkQueueWithCancel<List<Task>> queue; // null until the run starts
     private Iterator<Task> chunk = Collections.emptyIterator();
     private boolean hasEnded;
@@ -209,6 +213,7 @@ public record TaskMap<T, R>(
     <R> Results(TaskMap<?, R> map, Stream<?> items, Function<TaskResult<R>, V> unwrap) {
       this.map = map;
       this.items = items;
+      this.run = new Run(map);
       this.value = task -> unwrap.apply(map.result(task));
     }
 
@@ -217,7 +222,6 @@ public record TaskMap<T, R>(
         Spliterator<?> input = items.spliterator();
         OptionalLong total =
             LongStream.of(input.getExactSizeIfKnown()).filter(size -> size >= 0).findAny();
-        Run run = new Run(map);
         queue =
             StreamConverters.fromJavaStream(() -> StreamSupport.stream(input, false).map(run::read))
                 .via(run.failureAsElement())
@@ -279,6 +283,7 @@ public record TaskMap<T, R>(
       isClosed = true; // first, because cancelling wakes a caller that waits for a chunk
       if (queue != null) {
         queue.cancel();
+        run.ended.complete(Done.getInstance()); // the farm learns of the cancellation only later
       }
     }
 
