@@ -8,7 +8,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
@@ -18,6 +17,7 @@ import io.rankmesh.internal.compute.code.RankScope;
 import io.rankmesh.internal.compute.collective.Fault;
 import io.rankmesh.internal.compute.job.JobMember;
 import io.rankmesh.internal.compute.job.JobMember.Outcome;
+import io.rankmesh.internal.time.Timers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +62,7 @@ final class TaskWorker {
       implements MeshSerializable {}
 
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final SpawnContext spawn;
   private final RankScope.Site site;
   private volatile RankScope.@Nullable Received function; // from the first task on
@@ -71,10 +71,7 @@ final class TaskWorker {
   private Optional<Report> reply = Optional.empty(); // to that request
 
   private TaskWorker(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
-      SpawnContext spawn,
-      Params params) {
+      ActorContext<Command> context, Timers<Command> timers, SpawnContext spawn, Params params) {
     this.context = context;
     this.timers = timers;
     this.spawn = spawn;
@@ -87,8 +84,7 @@ final class TaskWorker {
   private static Behavior<Command> create(SpawnContext spawn, Params params) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
-                timers -> new TaskWorker(context, timers, spawn, params).behavior()));
+            Timers.withTimers(timers -> new TaskWorker(context, timers, spawn, params).behavior()));
   }
 
   private Behavior<Command> behavior() {
