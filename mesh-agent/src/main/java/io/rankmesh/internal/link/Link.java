@@ -282,6 +282,7 @@ public final class Link {
     }
 
     private Behavior<Command> onStopped() {
+      links.forget(link, sender.epoch(), 0); // after a failure, the next message starts a new link
       sender.terminate(new SenderTerminated(), AwakeClock.nanos());
       link.terminate();
       return Behaviors.same();

@@ -207,7 +207,7 @@ public final class Links implements Extension {
         links.computeIfPresent(
             link.peer,
             (key, known) -> {
-              if (System.nanoTime() - known.usedAt < unusedNanos) {
+              if (known != link || System.nanoTime() - known.usedAt < unusedNanos) {
                 return known;
               }
               lastForgottenEpoch.accumulateAndGet(epoch, Math::max);

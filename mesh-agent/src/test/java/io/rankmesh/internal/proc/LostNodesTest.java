@@ -16,8 +16,12 @@ import io.rankmesh.actor.FailureCause.TimedOut;
 import io.rankmesh.actor.FailureCause.Unknown;
 import io.rankmesh.admin.MeshLinks.LinkStats;
 import io.rankmesh.internal.link.NodeLost;
+import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
+import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.system.SystemMessage.ReportUnreachable;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.PortId;
@@ -142,12 +146,7 @@ class LostNodesTest {
   void theLinkToALostProcIsDiscarded() {
     connect(TestNode.SHORT_LEASE);
     sendToStuck(3);
-    ActorRef<Object> link =
-        Adapter.toTyped(
-            Waiting.get(
-                Adapter.toClassic(here.kit.system())
-                    .actorSelection("/system/mesh-links-*")
-                    .resolveOne(Waiting.LIMIT)));
+    ActorRef<Object> link = linkSender();
     ProcLost why = new ProcLost(far.id, "was killed");
 
     here.links.procLost(new NodeLost(there.address(), there.uid(), why, true));
@@ -156,6 +155,36 @@ class LostNodesTest {
     near.returned.expectTerminated(link);
     assertThat(here.report().links()).isEmpty();
     here.awaitRest();
+  }
+
+  @Test
+  @DisplayName("a link whose actor has failed is replaced")
+  void aFailedLinkIsReplaced() {
+    connect();
+    ActorRef<Object> link = linkSender();
+    Router router = Router.get(here.kit.system());
+    PortId missing = far.actor("missing").inbox();
+    var envelope = MessageEnvelope.of(Router.CLIENT, missing, router.serialize(1));
+    Outgoing.Listener defective =
+        returned -> {
+          throw new IllegalStateException("told to");
+        };
+
+    here.links
+        .to(there.address())
+        .post(List.of(new Outgoing(envelope, new Target(missing, 1), defective)));
+    near.returned.expectTerminated(link);
+
+    Waiting.get(client.deliver(port, 2));
+    numbers.expectMessage(2);
+  }
+
+  private ActorRef<Object> linkSender() {
+    return Adapter.toTyped(
+        Waiting.get(
+            Adapter.toClassic(here.kit.system())
+                .actorSelection("/system/mesh-links-*")
+                .resolveOne(Waiting.LIMIT)));
   }
 
   @Test
