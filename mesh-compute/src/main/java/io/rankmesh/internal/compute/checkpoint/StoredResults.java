@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class StoredResults {
   private static final Logger LOG = LoggerFactory.getLogger(StoredResults.class);
   private static final String PREFIX = "map-results-";
-  private static final int HEADER_BYTES = 2 * Long.BYTES + Integer.BYTES;
+  private static final int HEADER_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES;
   private static final int BUFFER_BYTES = 64 << 10;
 
   private final Path directory;
@@ -77,7 +77,7 @@ public final class StoredResults {
       digest = in.readLong();
       int length = in.readInt();
       remaining -= length;
-      if (length < 0 || remaining < 0) {
+      if (in.readInt() != ~length || length < 0 || remaining < 0) {
         return false;
       }
       result = new byte[length];
@@ -180,6 +180,7 @@ public final class StoredResults {
         .putLong(index)
         .putLong(digest)
         .putInt(result.length)
+        .putInt(~result.length) // a damaged length must show before it is allocated
         .array();
   }
 
