@@ -240,11 +240,13 @@ public final class MeshSupervisor {
     return Behaviors.same();
   }
 
-  /** Returns whether all failures are planned stops of procs, and the owner has been told. */
+  /** Returns whether the owner has been told of the failures, and tolerates or has planned them. */
   private boolean isExpected() {
-    return failureListener.isPresent()
-        && mesh.failures().stream()
+    boolean arePlanned =
+        mesh.failures().stream()
             .allMatch(one -> one.proc().filter(ProcHealth::isStoppedOnRequest).isPresent());
+    return failureListener.isPresent()
+        && (arePlanned || settings.ownership().policy() == FailurePolicy.FAIL_RANK);
   }
 
   private void report(List<MemberFailure> failures) {

@@ -24,6 +24,7 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -136,6 +137,21 @@ class UnhandledFailuresTest {
             KIT.system(),
             () -> {
               mesh.tell(Events.lost(1, new ProcHealth.Restarting()));
+              return null;
+            });
+  }
+
+  @Test
+  @DisplayName("AM-7: the loss of the last member is no error for a listener that continues")
+  void theLastFailureIsNoErrorForAListenerThatContinues() {
+    mesh.superviseWithListeners(Ownership.continueOnFailure());
+    mesh.stopped.complete(Done.getInstance());
+
+    LoggingTestKit.info("so mesh train.a has failed")
+        .expect(
+            KIT.system(),
+            () -> {
+              IntStream.range(0, 3).forEach(mesh::lose);
               return null;
             });
   }
