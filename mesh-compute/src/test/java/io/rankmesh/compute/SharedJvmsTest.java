@@ -66,9 +66,12 @@ class SharedJvmsTest {
                             .containsOnlyOnce("I am ")
                             .contains("I am " + rank)));
 
-    assertThat(get(mesh.mesh().admin().stacks(SliceName.parse("one[slot=1..3]"))).activities())
-        .extracting(activity -> activity.ranks())
-        .containsExactly(RankSet.range(1, 3));
+    untilAsserted( // the thread of a function outlasts its result
+        () ->
+            assertThat(
+                    get(mesh.mesh().admin().stacks(SliceName.parse("one[slot=1..3]"))).activities())
+                .extracting(activity -> activity.ranks())
+                .containsExactly(RankSet.range(1, 3)));
     untilAsserted(
         () ->
             assertThat(get(mesh.mesh().admin().usage(world.id(), Optional.empty())).ranks())
