@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 public final class ConsumerProject {
   /** Artery's warning when a peer stops its TCP actors before they have closed a connection. */
   static final String RESET_BY_EXITING_PEER =
-      "Upstream failed, cause: StreamTcpException: The connection closed with error: Connection reset";
+      "Upstream failed, cause: StreamTcpException: The connection closed with error";
 
   private static final String VERSION = System.getProperty("mesh.version");
   private static final String SOURCES = "integration-tests/src/test/java/io/rankmesh/it/consumer";
