@@ -99,10 +99,10 @@ record Operand(Primitive type, Object array, Object data) {
   /** Rows of different lengths are told apart by a hash. */
   private static String dimensions(Object data) {
     String outer = "[" + Array.getLength(data) + "]";
-    List<String> inner =
-        data instanceof Object[] parts
-            ? Stream.of(parts).map(Operand::dimensions).toList()
-            : List.of();
+    if (!(data instanceof Object[] parts)) {
+      return outer;
+    }
+    List<String> inner = Stream.of(parts).map(Operand::dimensions).toList();
     return outer
         + (inner.stream().distinct().count() > 1
             ? "[jagged %08x]".formatted(inner.hashCode())
