@@ -94,6 +94,25 @@ class CollectivesTest {
         });
   }
 
+  /** In the long array, only two blocks have more than the 16 segments of a ring's window. */
+  @ParameterizedTest
+  @ValueSource(ints = {1000, 5 * 16 * Collective.SMALL_BYTES / Long.BYTES + 2})
+  void aRankMayOverwriteItsArrayAsSoonAsTheCallReturns(int length) {
+    on(
+        5,
+        rank -> {
+          long[] array = data(rank.index(), length);
+          long[] reduced = rank.allReduce(array, Op.SUM).clone();
+          Arrays.fill(array, rank.index());
+          long[] received = rank.broadcast(rank.index() == 2 ? reduced : array, 2).clone();
+          assertEqual(reduced, sum(5, length));
+          Arrays.fill(reduced, -1);
+          Arrays.fill(array, -1);
+
+          assertEqual(received, sum(5, length));
+        });
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {32, 77, 130})
   void combinesInRankOrderInLargeGroups(int size, TestMesh mesh) {

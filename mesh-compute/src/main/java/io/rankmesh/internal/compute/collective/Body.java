@@ -1,19 +1,24 @@
 package io.rankmesh.internal.compute.collective;
 
 import io.rankmesh.internal.compute.graph.Primitive;
+import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
  * The content of a packet before it is written, so that an array is copied only once.
  *
  * @param size number of bytes that {@code writer} puts into a buffer
+ * @param shared the array that it writes, if a rank in the same JVM may receive that itself
  */
-record Body(long size, Consumer<ByteBuffer> writer) {
-  static final Body EMPTY = new Body(0, out -> {});
-
+record Body(long size, Consumer<ByteBuffer> writer, Optional<Object> shared) {
   /** The longest array that all JVMs can allocate is a little below 2 GiB. */
   private static final long LARGEST = 2047L << 20;
+
+  Body(long size, Consumer<ByteBuffer> writer) {
+    this(size, writer, Optional.empty());
+  }
 
   /** Returns the remaining bytes of a buffer, whose position does not change. */
   static Body of(ByteBuffer bytes) {
@@ -23,6 +28,12 @@ record Body(long size, Consumer<ByteBuffer> writer) {
   /** Returns {@code count} elements of an array. */
   static Body of(Primitive type, Object array, int from, int count) {
     return new Body((long) count * type.bytes(), out -> type.pack(array, from, count, out));
+  }
+
+  /** Returns all elements of an array that the user has never seen, and the sender won't change. */
+  static Body shared(Primitive type, Object array) {
+    Body elements = of(type, array, 0, Array.getLength(array));
+    return new Body(elements.size, elements.writer, Optional.of(array));
   }
 
   Body followedBy(Body next) {

@@ -40,7 +40,7 @@ public final class Collective {
 
   /** How the exchange sends and combines a partial result; it passes lower ranks first. */
   private record Fold<S>(
-      Function<S, Body> write, Function<ByteBuffer, S> read, BinaryOperator<S> combine) {}
+      Function<S, Body> write, Function<Content, S> read, BinaryOperator<S> combine) {}
 
   Collective(Endpoint endpoint, Call call) {
     this.endpoint = endpoint;
@@ -99,12 +99,12 @@ public final class Collective {
     return result;
   }
 
-  private ByteBuffer receiveChecked(int index) {
+  private Content receiveChecked(int index) {
     Content content = endpoint.receive(call, index);
     if (!content.call().equals(call.text())) {
       throw mismatch(index, content.call(), group.index(), call.text());
     }
-    return content.body();
+    return content;
   }
 
   /** Blames the first of two members. */
@@ -126,7 +126,8 @@ public final class Collective {
   /** Returns the bytes of the first rank that has any. */
   private ByteBuffer firstOf(ByteBuffer own) {
     return exchange(
-        own, new Fold<>(Body::of, in -> in, (left, right) -> left.hasRemaining() ? left : right));
+        own,
+        new Fold<>(Body::of, Content::body, (left, right) -> left.hasRemaining() ? left : right));
   }
 
   /** Large data is scattered and then gathered in a ring, after van de Geijn. */
@@ -189,17 +190,16 @@ public final class Collective {
       new Ring(endpoint, call, type, array, bounds).reduceScatter(op);
       return false;
     }
+    // The user's array is never shared, and an array that is shared is never changed.
     Fold<Object> fold =
         new Fold<>(
-            partial -> Body.of(type, partial, 0, length),
-            in -> {
-              Object partial = type.newArray(length);
-              type.unpack(in, partial, 0, length);
-              return partial;
-            },
+            partial ->
+                Body.shared(type, partial == array ? Ranges.copy(array, 0, length) : partial),
+            content -> content.elements(type),
             (left, right) -> {
-              type.combine(op, left, 0, right, length);
-              return left;
+              Object partial = left == array ? array : Ranges.copy(left, 0, length);
+              type.combine(op, partial, right, length);
+              return partial;
             });
     System.arraycopy(exchange(array, fold), 0, array, 0, length);
     return true;
@@ -225,7 +225,7 @@ public final class Collective {
     BinaryOperator<ByteBuffer> combine =
         (left, right) ->
             Encoded.of(operator.apply(read(left), read(right)), endpoint.codec()).body().toBuffer();
-    return read(exchange(own.toBuffer(), new Fold<>(Body::of, in -> in, combine)));
+    return read(exchange(own.toBuffer(), new Fold<>(Body::of, Content::body, combine)));
   }
 
   /** Values that are too large for the exchange travel around a ring. */
@@ -285,7 +285,8 @@ public final class Collective {
         out -> parts.forEach(part -> out.putInt(part.remaining()).put(part.duplicate())));
   }
 
-  private static List<ByteBuffer> separate(ByteBuffer in) {
+  private static List<ByteBuffer> separate(Content content) {
+    ByteBuffer in = content.body();
     List<ByteBuffer> parts = new ArrayList<>();
     while (in.hasRemaining()) {
       int length = in.getInt();

@@ -2,13 +2,18 @@ package io.rankmesh.internal.compute.collective;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rankmesh.internal.compute.graph.Primitive;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /**
- * A message between two {@linkplain Endpoint endpoints}, in its serialized form. It shares no
- * memory with the sender's data, so a rank in the same JVM can receive the object itself.
+ * A message between two {@linkplain Endpoint endpoints}. It shares no memory with the user's data,
+ * so a rank in the same JVM can receive the object itself.
+ *
+ * @param bytes the header, and then the body unless that is shared
+ * @param shared a {@linkplain Body#shared body} that is written only if the packet leaves the JVM
  */
-public record Packet(byte[] bytes) {
+public record Packet(byte[] bytes, Optional<Body> shared) {
   /** The tag of the messages of collectives. Those of users are not negative. */
   public static final int COLLECTIVE = -1;
 
@@ -28,8 +33,31 @@ public record Packet(byte[] bytes) {
    *
    * @param number position in its {@link Sequence}, from 0
    * @param call the collective that its sender is in, if the receiver is to check it; else empty
+   * @param shared the sender's own array, in place of the body
    */
-  record Content(Stream stream, int number, String call, ByteBuffer body) {}
+  record Content(Stream stream, int number, String call, ByteBuffer body, Optional<Object> shared) {
+    /** Returns the elements as an array, which may be the sender's. */
+    Object elements(Primitive type) {
+      return shared.orElseGet(
+          () -> {
+            int count = body.remaining() / type.bytes();
+            Object array = type.newArray(count);
+            copyTo(type, array, 0, count);
+            return array;
+          });
+    }
+
+    void copyTo(Primitive type, Object array, int from, int count) {
+      shared.ifPresentOrElse(
+          elements -> System.arraycopy(elements, 0, array, from, count),
+          () -> type.unpack(body.duplicate(), array, from, count));
+    }
+
+    /** Returns the elements for another rank. */
+    Body toBody(Primitive type) {
+      return shared.map(elements -> Body.shared(type, elements)).orElseGet(() -> Body.of(body));
+    }
+  }
 
   /** The packets to one rank that are sent one after the other, and are therefore numbered. */
   record Sequence(String group, boolean isCollective) {
@@ -49,7 +77,15 @@ public record Packet(byte[] bytes) {
               out.putInt(group.length).put(group);
               out.putInt(text.length).put(text);
             });
-    return new Packet(header.followedBy(body).toBuffer().array());
+    return body.shared().isPresent()
+        ? new Packet(header.toBuffer().array(), Optional.of(body))
+        : new Packet(header.followedBy(body).toBuffer().array(), Optional.empty());
+  }
+
+  byte[] serialize() {
+    return shared
+        .map(body -> Body.of(ByteBuffer.wrap(bytes)).followedBy(body).toBuffer().array())
+        .orElse(bytes);
   }
 
   Content read() {
@@ -59,7 +95,8 @@ public record Packet(byte[] bytes) {
     int number = in.getInt();
     String group = text(in);
     String call = text(in);
-    return new Content(new Stream(source, group, tag), number, call, in.slice());
+    return new Content(
+        new Stream(source, group, tag), number, call, in.slice(), shared.flatMap(Body::shared));
   }
 
   private String text(ByteBuffer in) {

@@ -1,8 +1,9 @@
 package io.rankmesh.internal.compute.collective;
 
 import akka.serialization.JSerializer;
+import java.util.Optional;
 
-/** Passes the bytes of a {@link Packet} to the link and back, without a copy. */
+/** Passes the bytes of a {@link Packet} to the link and back. Copies only a shared body. */
 final class PacketSerializer extends JSerializer {
   /** Part of the wire format. */
   private static final int ID = 7370623;
@@ -19,11 +20,11 @@ final class PacketSerializer extends JSerializer {
 
   @Override
   public byte[] toBinary(Object packet) {
-    return ((Packet) packet).bytes();
+    return ((Packet) packet).serialize();
   }
 
   @Override
   public Object fromBinaryJava(byte[] bytes, Class<?> manifest) {
-    return new Packet(bytes);
+    return new Packet(bytes, Optional.empty());
   }
 }

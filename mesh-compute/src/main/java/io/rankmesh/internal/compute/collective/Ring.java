@@ -1,8 +1,10 @@
 package io.rankmesh.internal.compute.collective;
 
 import io.rankmesh.compute.Op;
+import io.rankmesh.internal.compute.collective.Packet.Content;
 import io.rankmesh.internal.compute.graph.Primitive;
-import java.nio.ByteBuffer;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 
 /**
  * The algorithms for a large array, which is divided into one block for each rank. A reduce-scatter
@@ -11,7 +13,8 @@ import java.nio.ByteBuffer;
  * Clusters of Workstations", 2009).
  *
  * <p>Blocks are pipelined in segments, so that sending overlaps with combining. Segments that
- * arrive early wait in the mailbox, and take less memory than the array.
+ * arrive early wait in the mailbox, and take less memory than the array. Ranks of one JVM pass a
+ * segment on without a copy.
  */
 final class Ring {
   /** Number of segments that a rank sends before it receives the first. */
@@ -38,105 +41,131 @@ final class Ring {
     this.segment = Collective.SMALL_BYTES / type.bytes();
   }
 
-  /** A block that is sent to a rank or received from it. */
-  private record Transfer(int peer, int block) {
-    static final Transfer NONE = new Transfer(NOBODY, NOBODY);
-  }
+  /** A part of a block, which is sent as one packet. */
+  private record Segment(int from, int count) {}
 
-  /** Consumes {@code count} received elements that belong at {@code from}. */
-  private interface Sink {
-    void accept(ByteBuffer in, int from, int count);
-  }
-
-  /** Leaves the reduced block i on rank i. */
+  /**
+   * Leaves the reduced block i on rank i. A partial result belongs to the rank that receives it.
+   */
   void reduceScatter(Op op) {
-    Object operand = type.newArray(segment);
-    Sink combine =
-        (in, from, count) -> {
-          type.unpack(in, operand, 0, count);
-          type.combine(op, array, from, operand, count);
-        };
-    for (int step = 1; step < group.size(); step++) {
-      transfer(toNext(-step), fromPrevious(-step - 1), combine);
-    }
+    Object own = type.newArray(segment);
+    circulate(
+        -1,
+        (step, part) -> {
+          Object partial = step == 0 ? copy(part) : receive(group.shifted(-1)).elements(type);
+          if (step > 0) {
+            System.arraycopy(array, part.from(), own, 0, part.count());
+            type.combine(op, partial, own, part.count());
+          }
+          if (step < group.size() - 1) {
+            send(group.shifted(1), Body.shared(type, partial));
+          } else {
+            System.arraycopy(partial, 0, array, part.from(), part.count());
+          }
+        });
   }
 
   /** Copies block i from rank i to all ranks. */
   void allGather() {
-    for (int step = 0; step < group.size() - 1; step++) {
-      transfer(toNext(-step), fromPrevious(-step - 1), this::store);
-    }
+    allGatherExcept(NOBODY);
+  }
+
+  /** Copies block i from rank i to all ranks but one, which has the whole array. */
+  private void allGatherExcept(int root) {
+    circulate(
+        0,
+        (step, part) -> {
+          boolean passesOn = step < group.size() - 1 && group.shifted(1) != root;
+          if (step > 0 && group.index() != root) {
+            Content received = store(group.shifted(-1), part);
+            if (passesOn) {
+              send(group.shifted(1), received.toBody(type));
+            }
+          } else if (passesOn) {
+            send(group.shifted(1), Body.shared(type, copy(part)));
+          }
+        });
   }
 
   /** Copies block i from rank i to the root. */
   void gather(int root) {
     if (group.index() != root) {
-      transfer(new Transfer(root, group.index()), Transfer.NONE, this::store);
+      sendBlock(root, group.index());
       return;
     }
     for (int other : group.others()) {
-      transfer(Transfer.NONE, new Transfer(other, other), this::store);
+      storeBlock(other, other);
     }
   }
 
   /** Scatters the root's blocks, and then gathers them on all ranks except the root. */
   void broadcast(int root) {
-    boolean isRoot = group.index() == root;
-    if (isRoot) {
+    if (group.index() == root) {
       for (int other : group.others()) {
-        transfer(new Transfer(other, other), Transfer.NONE, this::store);
+        sendBlock(other, other);
       }
     } else {
-      transfer(Transfer.NONE, new Transfer(root, group.index()), this::store);
+      storeBlock(root, group.index());
     }
-    for (int step = 0; step < group.size() - 1; step++) {
-      transfer(
-          group.shifted(1) == root ? Transfer.NONE : toNext(-step),
-          isRoot ? Transfer.NONE : fromPrevious(-step - 1),
-          this::store);
-    }
+    allGatherExcept(root);
   }
 
-  private Transfer toNext(int distanceOfBlock) {
-    return new Transfer(group.shifted(1), group.shifted(distanceOfBlock));
-  }
-
-  private Transfer fromPrevious(int distanceOfBlock) {
-    return new Transfer(group.shifted(-1), group.shifted(distanceOfBlock));
-  }
-
-  private void store(ByteBuffer in, int from, int count) {
-    type.unpack(in, array, from, count);
-  }
-
-  private void transfer(Transfer out, Transfer in, Sink sink) {
-    int sends = segments(out);
-    int receives = segments(in);
-    for (int i = 0; i < Math.max(sends, receives + WINDOW); i++) {
-      if (i < sends) {
-        Body body = Body.of(type, array, start(out, i), count(out, i));
-        endpoint.send(call, out.peer(), false, body);
-      }
-      int due = i - WINDOW;
-      if (due >= 0 && due < receives) {
-        sink.accept(endpoint.receive(call, in.peer()).body(), start(in, due), count(in, due));
+  /**
+   * Visits the segments as they pass this rank. A window of each block travels around the whole
+   * ring before the next, while it is in the processor's cache.
+   *
+   * @param distance from the own block to that of step 0; each step has the block before the last
+   */
+  private void circulate(int distance, BiConsumer<Integer, Segment> visit) {
+    int longest = IntStream.range(0, group.size()).map(this::segments).max().orElseThrow();
+    for (int first = 0; first < longest && group.size() > 1; first += WINDOW) {
+      for (int step = 0; step < group.size(); step++) {
+        int block = group.shifted(distance - step);
+        for (int i = first; i < Math.min(first + WINDOW, segments(block)); i++) {
+          visit.accept(step, segment(block, i));
+        }
       }
     }
   }
 
-  private int segments(Transfer transfer) {
-    if (transfer.peer() == NOBODY) {
-      return 0;
+  private void sendBlock(int peer, int block) {
+    for (int i = 0; i < segments(block); i++) {
+      Segment part = segment(block, i);
+      send(peer, Body.of(type, array, part.from(), part.count()));
     }
-    long length = (long) bounds[transfer.block() + 1] - bounds[transfer.block()];
+  }
+
+  private void storeBlock(int peer, int block) {
+    for (int i = 0; i < segments(block); i++) {
+      store(peer, segment(block, i));
+    }
+  }
+
+  private Content store(int peer, Segment part) {
+    Content received = receive(peer);
+    received.copyTo(type, array, part.from(), part.count());
+    return received;
+  }
+
+  private Object copy(Segment part) {
+    return Ranges.copy(array, part.from(), part.from() + part.count());
+  }
+
+  private void send(int peer, Body body) {
+    endpoint.send(call, peer, false, body);
+  }
+
+  private Content receive(int peer) {
+    return endpoint.receive(call, peer);
+  }
+
+  private int segments(int block) {
+    long length = (long) bounds[block + 1] - bounds[block];
     return (int) ((length + segment - 1) / segment);
   }
 
-  private int start(Transfer transfer, int index) {
-    return bounds[transfer.block()] + index * segment;
-  }
-
-  private int count(Transfer transfer, int index) {
-    return Math.min(segment, bounds[transfer.block() + 1] - start(transfer, index));
+  private Segment segment(int block, int index) {
+    int from = bounds[block] + index * segment;
+    return new Segment(from, Math.min(segment, bounds[block + 1] - from));
   }
 }

@@ -20,6 +20,9 @@ public enum Primitive {
 
   private static final Primitive[] ALL = values();
 
+  /** Longer sums have their own loop, because one that has run on scalars is never vectorized. */
+  private static final int LONG_LOOP = 256;
+
   private final Class<?> type;
   private final Class<?> box;
   private final int bytes;
@@ -115,68 +118,81 @@ public enum Primitive {
     return view.order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  /** Sets {@code left[from + i] = op(left[from + i], right[i])} for i below {@code count}. */
-  public void combine(Op op, Object left, int from, Object right, int count) {
+  /**
+   * Sets {@code left[i] = op(left[i], right[i])} for i below {@code count}. With an offset into one
+   * of the arrays, the JIT compiler would not vectorize the loops.
+   */
+  public void combine(Op op, Object left, Object right, int count) {
     switch (this) {
-      case BOOLEAN -> combine(op, (boolean[]) left, from, (boolean[]) right, count);
-      case BYTE -> combine(op, (byte[]) left, from, (byte[]) right, count);
-      case CHAR -> combine(op, (char[]) left, from, (char[]) right, count);
-      case SHORT -> combine(op, (short[]) left, from, (short[]) right, count);
-      case INT -> combine(op, (int[]) left, from, (int[]) right, count);
-      case LONG -> combine(op, (long[]) left, from, (long[]) right, count);
-      case FLOAT -> combine(op, (float[]) left, from, (float[]) right, count);
-      case DOUBLE -> combine(op, (double[]) left, from, (double[]) right, count);
+      case BOOLEAN -> combine(op, (boolean[]) left, (boolean[]) right, count);
+      case BYTE -> combine(op, (byte[]) left, (byte[]) right, count);
+      case CHAR -> combine(op, (char[]) left, (char[]) right, count);
+      case SHORT -> combine(op, (short[]) left, (short[]) right, count);
+      case INT -> combine(op, (int[]) left, (int[]) right, count);
+      case LONG -> combine(op, (long[]) left, (long[]) right, count);
+      case FLOAT -> combine(op, (float[]) left, (float[]) right, count);
+      case DOUBLE -> combine(op, (double[]) left, (double[]) right, count);
     }
   }
 
-  private static void combine(Op op, boolean[] left, int from, boolean[] right, int count) {
+  private static void combine(Op op, boolean[] left, boolean[] right, int count) {
     for (int i = 0; i < count; i++) {
-      left[from + i] = apply(op, left[from + i] ? 1 : 0, right[i] ? 1 : 0) != 0;
+      left[i] = apply(op, left[i] ? 1 : 0, right[i] ? 1 : 0) != 0;
     }
   }
 
-  private static void combine(Op op, byte[] left, int from, byte[] right, int count) {
+  private static void combine(Op op, byte[] left, byte[] right, int count) {
     for (int i = 0; i < count; i++) {
-      left[from + i] = (byte) apply(op, left[from + i], right[i]);
+      left[i] = (byte) apply(op, left[i], right[i]);
     }
   }
 
-  private static void combine(Op op, char[] left, int from, char[] right, int count) {
+  private static void combine(Op op, char[] left, char[] right, int count) {
     for (int i = 0; i < count; i++) {
-      left[from + i] = (char) apply(op, left[from + i], right[i]);
+      left[i] = (char) apply(op, left[i], right[i]);
     }
   }
 
-  private static void combine(Op op, short[] left, int from, short[] right, int count) {
+  private static void combine(Op op, short[] left, short[] right, int count) {
     for (int i = 0; i < count; i++) {
-      left[from + i] = (short) apply(op, left[from + i], right[i]);
+      left[i] = (short) apply(op, left[i], right[i]);
     }
   }
 
-  private static void combine(Op op, int[] left, int from, int[] right, int count) {
+  private static void combine(Op op, int[] left, int[] right, int count) {
     for (int i = 0; i < count; i++) {
-      left[from + i] = (int) apply(op, left[from + i], right[i]);
+      left[i] = (int) apply(op, left[i], right[i]);
     }
   }
 
-  private static void combine(Op op, long[] left, int from, long[] right, int count) {
+  private static void combine(Op op, long[] left, long[] right, int count) {
     for (int i = 0; i < count; i++) {
-      left[from + i] = apply(op, left[from + i], right[i]);
+      left[i] = apply(op, left[i], right[i]);
     }
   }
 
   /** A double holds the sum or product of two floats closely enough to round to the same float. */
-  private static void combine(Op op, float[] left, int from, float[] right, int count) {
-    for (int i = 0; i < count; i++) {
-      float own = left[from + i];
-      left[from + i] = op == Op.SUM ? own + right[i] : (float) apply(op, own, right[i]);
+  private static void combine(Op op, float[] left, float[] right, int count) {
+    if (op == Op.SUM && count >= LONG_LOOP) {
+      for (int i = 0; i < count; i++) {
+        left[i] += right[i];
+      }
+    } else {
+      for (int i = 0; i < count; i++) {
+        left[i] = (float) apply(op, left[i], right[i]);
+      }
     }
   }
 
-  private static void combine(Op op, double[] left, int from, double[] right, int count) {
-    for (int i = 0; i < count; i++) {
-      double own = left[from + i];
-      left[from + i] = op == Op.SUM ? own + right[i] : apply(op, own, right[i]);
+  private static void combine(Op op, double[] left, double[] right, int count) {
+    if (op == Op.SUM && count >= LONG_LOOP) {
+      for (int i = 0; i < count; i++) {
+        left[i] += right[i];
+      }
+    } else {
+      for (int i = 0; i < count; i++) {
+        left[i] = apply(op, left[i], right[i]);
+      }
     }
   }
 

@@ -43,7 +43,9 @@ class MatchingTest {
   private void arrive(int rank, int source) {
     ranks
         .get(rank)
-        .onArrived(new Content(new Stream(source, "", 0), 0, "", ByteBuffer.allocate(0)));
+        .onArrived(
+            new Content(
+                new Stream(source, "", 0), 0, "", ByteBuffer.allocate(0), Optional.empty()));
   }
 
   private void probe(int rank, Wait wait) {
@@ -146,7 +148,7 @@ class MatchingTest {
   void dropsPacketsAfterAGap() {
     Stream stream = new Stream(1, "", 0);
 
-    ranks.get(0).onArrived(new Content(stream, 1, "", ByteBuffer.allocate(0)));
+    ranks.get(0).onArrived(new Content(stream, 1, "", ByteBuffer.allocate(0), Optional.empty()));
 
     assertThat(ranks.get(0).mailbox().has(stream)).isFalse();
   }
