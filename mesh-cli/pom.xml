@@ -21,6 +21,18 @@
     <dependency>
       <groupId>io.rankmesh</groupId>
       <artifactId>mesh-http</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- Adds Protobuf to the text formats. The route serves only text. -->
+          <groupId>io.prometheus</groupId>
+          <artifactId>prometheus-metrics-exposition-formats</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <!-- The distribution is an application, so it contains what the libraries expect. -->
     <dependency>

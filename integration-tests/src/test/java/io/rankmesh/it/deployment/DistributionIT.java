@@ -2,6 +2,8 @@ package io.rankmesh.it.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.rankmesh.it.program.Distribution;
 import io.rankmesh.it.program.Program;
 import java.io.IOException;
@@ -66,6 +68,15 @@ class DistributionIT {
       assertThat(lib.filter(Files::isRegularFile).map(jar -> home.relativize(jar).toString()))
           .containsExactlyInAnyOrder(classPath.split(" "));
     }
+  }
+
+  /** The tests get these libraries from mesh-cli, and so without those that it excludes. */
+  @Test
+  void writesMetricsWithoutTheProtobufFormat() {
+    PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    registry.counter("casts").increment();
+
+    assertThat(registry.scrape()).contains("casts_total 1.0");
   }
 
   /** Finding a module fails if its jar declares a service provider that it does not contain. */
