@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The unpacked {@code mesh-VERSION.tar.gz}. */
 class DistributionIT {
   private static final String VERSION = System.getProperty("mesh.version");
+  private static final Pattern LICENCE_ROW = Pattern.compile("(\\S+)\\* .* (\\S+)");
 
   @TempDir static Path directory;
   private static Path home;
@@ -56,6 +59,27 @@ class DistributionIT {
                 assertThat(published.get(jar.getFileName()))
                     .anySatisfy(
                         original -> assertThat(Files.mismatch(jar, original)).isEqualTo(-1)));
+  }
+
+  @Test
+  void everyThirdPartyJarHasALicence() throws IOException {
+    List<String> prefixes = new ArrayList<>();
+    for (String line : Files.readAllLines(home.resolve("licenses/INDEX.txt"))) {
+      Matcher row = LICENCE_ROW.matcher(line);
+      if (row.matches()) {
+        prefixes.add(row.group(1));
+        assertThat(home.resolve(row.group(2))).isNotEmptyFile();
+      }
+    }
+
+    assertThat(
+            jars(home).stream()
+                .filter(jar -> !isOurs(jar))
+                .map(jar -> jar.getFileName().toString()))
+        .isNotEmpty()
+        .filteredOn(jar -> prefixes.stream().noneMatch(jar::startsWith))
+        .as("jars without a row in mesh-cli/src/main/distribution/licenses/INDEX.txt")
+        .isEmpty();
   }
 
   @Test
