@@ -128,7 +128,8 @@ public final class WorldSpec {
   }
 
   /**
-   * Shares JVMs like {@link #withSharedJvms(String...)}, but only among so many consecutive ranks.
+   * Like {@link #withSharedJvms(String...)}, but each JVM runs at most {@code procsPerJvm}
+   * consecutive ranks.
    *
    * @param procsPerJvm at least 1
    */

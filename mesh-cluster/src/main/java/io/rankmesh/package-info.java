@@ -1,6 +1,16 @@
 /**
  * The API for applications.
  *
+ * <p>This example starts two ranks, and asks the actor of {@link io.rankmesh.actor} on each:
+ *
+ * <pre>{@code
+ * WorldSpec spec = WorldSpec.named("hello").withShape("slot=2").withProcsPerHost(2);
+ * World world = mesh.createWorld(spec).join();
+ * ActorMesh<Greet> greeters = world.spawn("greeter", GREETER, new Params("Hello")).join();
+ * Gathered<String> replies = greeters.ask(String.class, Greet::new).gather().join();
+ * world.stop().join();
+ * }</pre>
+ *
  * <p>{@link io.rankmesh.Mesh} is the entry point: {@code connect} for a standalone program, {@code
  * get} for a node of an Akka cluster, {@code attach} for an ActorSystem outside the cluster. {@link
  * io.rankmesh.LocalMesh} runs a complete mesh in one JVM.

@@ -62,8 +62,8 @@ public final class Compute {
    *
    * <p>A job keeps its last two {@linkplain RankContext#checkpoint checkpoints} there, and takes
    * the directory over from any earlier one. All ranks must see it under the same absolute path. If
-   * the job loses a rank and the world {@linkplain WorldSpec#withRespawn() restarts it}, or a rank
-   * is restarted or moved on request, the function is called again on all ranks.
+   * the job loses a rank and the world {@linkplain io.rankmesh.WorldSpec#withRespawn() restarts
+   * it}, or a rank is restarted or moved on request, the function is called again on all ranks.
    *
    * <p>A {@linkplain #map map} stores its results there, on this node. A later run yields them
    * without computing them, and fails with {@link CheckpointException} at the first item that has
@@ -107,8 +107,8 @@ public final class Compute {
    * communicates nor reacts to the interrupt runs until it returns or its rank is restarted.
    *
    * @return the result of each rank. Fails with {@link RankException} if a rank throws or is lost,
-   *     or if the calls of the ranks do not match, and with {@link MeshException} if the job can't
-   *     be started or the world is stopped.
+   *     or if the calls of the ranks do not match, and with {@link io.rankmesh.MeshException} if
+   *     the job can't be started or the world is stopped.
    * @throws IllegalArgumentException if the function or a captured value can't be serialized; names
    *     its type
    * @throws IllegalStateException if {@code mesh.host.accept-code} does not allow code on this node

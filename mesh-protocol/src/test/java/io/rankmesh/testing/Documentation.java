@@ -30,8 +30,19 @@ public final class Documentation {
 
   /** Asserts that each Java block of a page is part of one of the files, apart from indentation. */
   public static void assertJavaIsPartOf(String page, Path... sources) {
+    assertArePartOf(blocks(page, "java"), sources);
+  }
+
+  /** Like {@link #assertJavaIsPartOf}, for the examples in the Javadoc of a file. */
+  public static void assertJavadocIsPartOf(Path file, Path... sources) {
+    String text = read(file).replaceAll("(?m)^ *\\*", "");
+    Pattern example = Pattern.compile("<pre>\\{@code\n(.*?)}</pre>", Pattern.DOTALL);
+    assertArePartOf(example.matcher(text).results().map(hit -> hit.group(1)).toList(), sources);
+  }
+
+  private static void assertArePartOf(List<String> blocks, Path... sources) {
     List<String> tested = Stream.of(sources).map(source -> unindented(read(source))).toList();
-    assertThat(blocks(page, "java"))
+    assertThat(blocks)
         .isNotEmpty()
         .allSatisfy(
             block ->

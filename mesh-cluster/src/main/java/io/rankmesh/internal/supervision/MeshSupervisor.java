@@ -240,7 +240,7 @@ public final class MeshSupervisor {
     return Behaviors.same();
   }
 
-  /** Returns whether the owner has been told of the failures, and tolerates or has planned them. */
+  /** Returns whether the owner listens for the failures, and tolerates or has planned them. */
   private boolean isExpected() {
     boolean arePlanned =
         mesh.failures().stream()
