@@ -49,6 +49,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
+    <assembly.attach>false</assembly.attach>
 
     <!-- Tests: CONTRIBUTING.md, "Build and test". -->
     <skipTests>false</skipTests>
@@ -467,11 +468,10 @@
 
   <profiles>
     <profile>
-      <!-- Adds what Maven Central requires: `mvn deploy -Prelease -DskipTests`. -->
+      <!-- Adds sources, Javadoc, signatures and the distribution, for scripts/release. -->
       <id>release</id>
       <properties>
-        <!-- Modules without a public API document all their packages, because Central requires Javadoc. -->
-        <mesh.javadoc.excluded>io.rankmesh.internal.*:io.rankmesh.agent:io.rankmesh.system</mesh.javadoc.excluded>
+        <assembly.attach>true</assembly.attach>
       </properties>
       <build>
         <plugins>
@@ -493,7 +493,13 @@
             <version>3.12.0</version>
             <configuration>
               <doclint>all,-missing</doclint>
-              <excludePackageNames>${mesh.javadoc.excluded}</excludePackageNames>
+              <failOnWarnings>true</failOnWarnings>
+              <!-- Uses the class path, because the jars of Akka are no valid modules. -->
+              <legacyMode>true</legacyMode>
+              <excludePackageNames>io.rankmesh.internal.*</excludePackageNames>
+              <!-- These links would be derived from the project's URL, where no Javadoc is. -->
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
             </configuration>
             <executions>
               <execution>

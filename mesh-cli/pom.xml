@@ -231,7 +231,6 @@
               </descriptors>
               <finalName>mesh-${project.version}</finalName>
               <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
             </configuration>
           </execution>
         </executions>
