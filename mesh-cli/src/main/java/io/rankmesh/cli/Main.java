@@ -1,7 +1,5 @@
 package io.rankmesh.cli;
 
-import static java.util.Objects.requireNonNull;
-
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.cli.application.ApplicationLoader;
 import io.rankmesh.cli.inspect.LinksCommand;
@@ -36,18 +34,11 @@ import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Entry point of the {@code mesh} command. */
 @Command(
-    name = "mesh",
-    description = "Ranked worlds of processes for Akka.",
-    scope = ScopeType.INHERIT,
-    abbreviateSynopsis = true,
-    mixinStandardHelpOptions = true,
-    versionProvider = Main.Versions.class,
     subcommands = {
       NewCommand.class,
       RunCommand.class,
@@ -67,14 +58,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
       DemoCommand.class,
       WarmUpCommand.class,
       CommandLine.HelpCommand.class
-    },
-    exitCodeListHeading = "%nExit codes:%n",
-    exitCodeList = {
-      "0:The command succeeded.",
-      "1:The command failed; stderr has the cause.",
-      "2:The command line is invalid."
     })
-public final class Main {
+public final class Main extends RootCommand {
   /** The commands, in the order in which the help lists them. */
   private static final List<Group> GROUPS =
       List.of(
@@ -83,6 +68,9 @@ public final class Main {
           new Group("Manage worlds and ranks", "world", "rank", "shutdown"),
           new Group("Inspect a mesh", "top", "ps", "stacks", "logs", "watch", "links"),
           new Group("Other commands", "completion", "version", "help"));
+
+  /** The commands that describe or run other commands. */
+  private static final List<String> NEED_OTHERS = List.of("help", "top", "warm-up");
 
   @Spec private CommandSpec spec;
 
@@ -110,17 +98,32 @@ public final class Main {
 
   /** Returns the command with its subcommands. */
   static CommandLine line() {
-    CommandLine line = Arguments.register(new CommandLine(new Main()));
+    return configure(new CommandLine(new Main()));
+  }
+
+  /** Omits the other subcommands if it can, because picocli takes half a second to inspect them. */
+  private static CommandLine lineFor(String name) {
+    for (Class<?> command : Main.class.getAnnotation(Command.class).subcommands()) {
+      if (command.getAnnotation(Command.class).name().equals(name) && !NEED_OTHERS.contains(name)) {
+        return configure(new CommandLine(new RootCommand()).addSubcommand(command));
+      }
+    }
+    return line();
+  }
+
+  private static CommandLine configure(CommandLine line) {
+    Arguments.register(line);
     line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
     line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Main::commands);
     line.setExpandAtFiles(false); // @file may be an argument of the user's program
-    requireNonNull(line.getSubcommands().get("run"))
-        .setStopAtPositional(true); // the program's own options follow
+    if (line.getSubcommands().containsKey("run")) { // the program's own options follow
+      line.getSubcommands().get("run").setStopAtPositional(true);
+    }
     return line;
   }
 
   static int run(String... args) {
-    CommandLine line = line();
+    CommandLine line = args.length == 0 ? line() : lineFor(args[0]);
     line.setParameterExceptionHandler((invalid, arguments) -> explain(invalid));
     line.setExecutionExceptionHandler(
         (failure, command, parsed) -> {

@@ -78,6 +78,15 @@ class MainTest {
     assertThat(text(err)).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"run", "host", "world", "ps"})
+  void aCommandHasTheSameHelpWithoutTheOthers(String command) {
+    Main.run(command, "--help");
+
+    assertThat(text(out))
+        .isEqualToIgnoringWhitespace(Main.line().getSubcommands().get(command).getUsageMessage());
+  }
+
   private static void assertHasHelp(CommandLine command) {
     assertThat(command.getUsageMessage()).contains("Usage: mesh", "--help");
     command.getSubcommands().values().forEach(MainTest::assertHasHelp);
