@@ -1,6 +1,7 @@
 package io.rankmesh.examples.wordcount;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,12 +66,15 @@ final class WordCounts {
   }
 
   Map<String, Long> byWord() {
-    return Map.copyOf(counts);
+    return Collections.unmodifiableMap(counts);
   }
 
   /** Returns the most frequent words. Words with equal counts are sorted by their bytes. */
   List<Map.Entry<String, Long>> top(int number) {
+    long[] ascending = counts.values().stream().mapToLong(count -> count).sorted().toArray();
+    long least = number < ascending.length ? ascending[ascending.length - 1 - number] : 0;
     return counts.entrySet().stream()
+        .filter(word -> word.getValue() >= least)
         .sorted(
             Map.Entry.<String, Long>comparingByValue()
                 .reversed()
