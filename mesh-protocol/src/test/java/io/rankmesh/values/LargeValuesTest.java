@@ -111,6 +111,13 @@ class LargeValuesTest {
   }
 
   @Test
+  void aConsumedPayloadGivesItsBytesToTheValue() {
+    Payload payload = CODEC.encode(new Sample(new byte[MB], null, "a"));
+
+    assertThat(CODEC.consume(payload, Sample.class).bytes()).isSameAs(payload.attachments().get(0));
+  }
+
+  @Test
   void aPayloadInAUsersRecordIsNotCopied() {
     Payload inner = CODEC.encode(new byte[MB]);
 

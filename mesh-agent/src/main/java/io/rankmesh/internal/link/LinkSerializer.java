@@ -264,7 +264,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
               in.bytes(),
               (flags & HAS_ATTACHMENTS) != 0 ? in.list(in::bytes) : List.of());
       case ANNOUNCEMENT -> new Announcement(readHead(flags, in), in.number(), in.integer());
-      case FRAGMENT -> new Fragment(in.number(), in.integer(), ByteBuffer.wrap(in.bytes()));
+      case FRAGMENT -> new Fragment(in.number(), in.integer(), in.slice());
       default -> new Name(in.integer(), readTarget(in));
     };
   }

@@ -114,6 +114,19 @@ record WireBuffer(ByteBuffer buffer) {
     return value;
   }
 
+  /**
+   * Reads bytes like {@link #bytes()}, without a copy if possible. Artery reuses only its direct
+   * buffers; over TCP, each frame arrives in an array of its own.
+   */
+  ByteBuffer slice() {
+    if (buffer.isDirect()) {
+      return ByteBuffer.wrap(bytes());
+    }
+    int count = count();
+    int start = buffer.position();
+    return buffer.position(start + count).slice(start, count);
+  }
+
   String text() {
     return new String(bytes(), UTF_8);
   }

@@ -41,7 +41,7 @@ public abstract class Port implements InboundPort {
 
   @Override
   public MessageBody read(Payload payload) {
-    return MessageBody.of(router.codec.decode(payload, Object.class));
+    return MessageBody.of(router.codec.consume(payload, Object.class));
   }
 
   @Override

@@ -249,6 +249,23 @@ class LinkSerializerTest {
     assertSame(message, serializer.fromBinary(buffer, manifest));
   }
 
+  @Test
+  void aFragmentIsCopiedOnlyOutOfABufferThatArteryReuses() throws NotSerializableException {
+    Parcel fragment = new Fragment(1, 50, ByteBuffer.wrap(bytes(50)));
+    LinkMessage sent =
+        new FrameMessage(new Frame(1, 2, 1, 0, 0, 1, 1, false, List.of(fragment)), "");
+    String manifest = serializer.manifest(sent);
+    byte[] wire = serializer.toBinary(sent);
+    ByteBuffer pooled = ByteBuffer.allocateDirect(wire.length).put(wire).flip();
+
+    FrameMessage fromPool = (FrameMessage) serializer.fromBinary(pooled, manifest);
+    pooled.clear().put(new byte[wire.length]);
+    FrameMessage fromArray = (FrameMessage) serializer.fromBinary(ByteBuffer.wrap(wire), manifest);
+
+    assertSame(sent, fromPool);
+    assertThat(((Fragment) fromArray.frame().parcels().get(0)).bytes().array()).isSameAs(wire);
+  }
+
   private static void assertSame(LinkMessage expected, Object actual) {
     if (expected instanceof AckMessage) {
       assertThat(actual).isEqualTo(expected);

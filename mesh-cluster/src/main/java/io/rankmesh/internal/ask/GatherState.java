@@ -72,7 +72,7 @@ final class GatherState<R> {
     }
     R value;
     try {
-      value = codec.decode(reply, type);
+      value = codec.consume(reply, type);
     } catch (IllegalArgumentException | OutOfMemoryError e) {
       onFailure(AskFailure.invalid(rank, e));
       return;

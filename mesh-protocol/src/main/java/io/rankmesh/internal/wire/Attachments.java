@@ -30,8 +30,12 @@ final class Attachments {
   /** In bytes. The envelopes of a cast to many nodes share a nested payload of this size. */
   private static final int SMALLEST_NESTED = 1024;
 
-  /** The attachments of the payload that is being read, and the arrays that have been copied. */
-  private record Offer(List<byte[]> attachments, Set<byte[]> copied) {}
+  /**
+   * The attachments of the payload that is being read, and the arrays that have been copied.
+   *
+   * @param isShared whether the payload may be read again
+   */
+  private record Offer(List<byte[]> attachments, Set<byte[]> copied, boolean isShared) {}
 
   private Attachments() {}
 
@@ -56,7 +60,7 @@ final class Attachments {
   }
 
   /** Reads a payload with a reader that finds its attachments. */
-  static Object read(Payload payload, ObjectReader reader) throws IOException {
+  static Object read(Payload payload, ObjectReader reader, boolean isShared) throws IOException {
     if (payload.attachments().isEmpty()) {
       return reader.readValue(payload.bytes());
     }
@@ -64,7 +68,7 @@ final class Attachments {
     Set<byte[]> copied = Collections.newSetFromMap(new IdentityHashMap<>());
     try {
       return reader
-          .withAttribute(Offer.class, new Offer(attachments, copied))
+          .withAttribute(Offer.class, new Offer(attachments, copied, isShared))
           .readValue(payload.bytes());
     } finally { // Jackson caches deserializers with the attributes of the reader that built them
       attachments.clear();
@@ -75,6 +79,14 @@ final class Attachments {
   /** Returns whether the current token refers to an attachment. */
   static boolean isAttached(JsonParser in) {
     return in.hasToken(JsonToken.VALUE_NUMBER_INT);
+  }
+
+  /** Reads binary data that becomes part of the value. */
+  static byte[] readToKeep(JsonParser in, DeserializationContext context) throws IOException {
+    byte[] data = readToCopy(in, context);
+    return isAttached(in) && ((Offer) context.getAttribute(Offer.class)).isShared()
+        ? data.clone()
+        : data;
   }
 
   /** Reads binary data that the caller will copy. Never modify an attachment. */

@@ -119,7 +119,7 @@ public final class MeshSerializer extends SerializerWithStringManifest {
       if (!types.isBound(type)) {
         throw AllowedTypes.refusal(type);
       }
-      return read(new Payload(ID, manifest, bytes));
+      return read(new Payload(ID, manifest, bytes), /* isShared= */ false);
     } catch (IOException | IllegalArgumentException | LinkageError e) {
       NotSerializableException refusal =
           new NotSerializableException("cannot read a " + manifest + ": " + e.getMessage());
@@ -138,9 +138,9 @@ public final class MeshSerializer extends SerializerWithStringManifest {
         });
   }
 
-  Object read(Payload payload) throws IOException {
+  Object read(Payload payload, boolean isShared) throws IOException {
     ObjectReader reader = reader(payload.manifest());
-    return registry.withTransportInformation(() -> Attachments.read(payload, reader));
+    return registry.withTransportInformation(() -> Attachments.read(payload, reader, isShared));
   }
 
   private ObjectReader reader(String manifest) {

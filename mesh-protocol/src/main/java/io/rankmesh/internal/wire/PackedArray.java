@@ -15,7 +15,7 @@ import java.nio.ByteOrder;
 
 /**
  * The form of a primitive array: the bits of its elements, little-endian as in the memory of common
- * processors. A large array is copied once when it is written, and once when it is read.
+ * processors. A large array is copied once when it is written, and at most once when it is read.
  *
  * <p>A byte[] is binary data. Any other array is an object with one property, whose name is the
  * JVM's letter for the element type, so that the bits are never read as another type.
@@ -103,10 +103,10 @@ enum PackedArray {
           written,
           type.getTypeName());
     }
-    byte[] data = Attachments.readToCopy(in, context);
     if (this == BYTES) {
-      return Attachments.isAttached(in) ? data.clone() : data;
+      return Attachments.readToKeep(in, context);
     }
+    byte[] data = Attachments.readToCopy(in, context);
     if (data.length % elementBytes != 0 || in.nextToken() != JsonToken.END_OBJECT) {
       return context.reportInputMismatch(type, "malformed %s", written);
     }

@@ -71,12 +71,24 @@ public final class PayloadCodec {
    * @throws IllegalArgumentException if the bytes cannot be read, contain another type, or do not
    *     fit into the heap
    */
-  @SuppressWarnings("unchecked") // long.class is a Class<Long>
   public <T> T decode(Payload payload, Class<T> type) {
+    return decode(payload, type, /* isShared= */ true);
+  }
+
+  /**
+   * Decodes a payload that nobody uses afterwards. Its large byte arrays become part of the value
+   * without a copy.
+   */
+  public <T> T consume(Payload payload, Class<T> type) {
+    return decode(payload, type, /* isShared= */ false);
+  }
+
+  @SuppressWarnings("unchecked") // long.class is a Class<Long>
+  private <T> T decode(Payload payload, Class<T> type, boolean isShared) {
     Class<?> expected = type.isPrimitive() ? MethodType.methodType(type).wrap().returnType() : type;
     Object value;
     try {
-      value = read(payload);
+      value = read(payload, isShared);
     } catch (Exception | LinkageError | OutOfMemoryError | StackOverflowError e) {
       String name = expected == Object.class ? payload.toString() : expected.getTypeName();
       throw new IllegalArgumentException(
@@ -92,12 +104,12 @@ public final class PayloadCodec {
     return (T) value;
   }
 
-  private Object read(Payload payload) throws IOException {
+  private Object read(Payload payload, boolean isShared) throws IOException {
     if (payload.serializerId() != MeshSerializer.ID) {
       mesh.types().checkForeign(payload);
       return mesh.registry().read(payload);
     }
-    return mesh.read(payload);
+    return mesh.read(payload, isShared);
   }
 
   /** Names the field that does not fit the receiver's class, if that is the cause. */
