@@ -5,6 +5,7 @@ import akka.actor.typed.ActorSystem;
 import akka.serialization.SerializationExtension;
 import akka.serialization.SerializerWithStringManifest;
 import akka.serialization.jackson.JacksonObjectMapperProvider;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
@@ -58,7 +59,10 @@ public final class MeshSerializer extends SerializerWithStringManifest {
   }
 
   private static ObjectMapper mapper(JacksonObjectMapperProvider provider, String binding) {
-    ObjectMapper mapper = provider.getOrCreate(binding, Optional.of(new CBORFactory()));
+    // Interning the keys of a large map would double the time to read it.
+    CBORFactory cbor =
+        CBORFactory.builder().disable(JsonFactory.Feature.INTERN_FIELD_NAMES).build();
+    ObjectMapper mapper = provider.getOrCreate(binding, Optional.of(cbor));
     // mesh.max-message-size limits values. Jackson's limits would only fail at the receiver.
     StreamReadConstraints anyLength =
         StreamReadConstraints.builder()
