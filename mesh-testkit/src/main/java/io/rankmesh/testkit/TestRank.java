@@ -144,8 +144,8 @@ public final class TestRank {
 
     @Override
     public Runnable reportProgress(Supplier<PeerProgress> progress) {
-      Supplier<PeerProgress> report =
-          () -> progress.get(); // distinct, even if a supplier is added twice
+      // A new object, because the same supplier may be added twice.
+      Supplier<PeerProgress> report = () -> progress.get();
       reports.add(report);
       return () -> reports.remove(report);
     }

@@ -238,11 +238,11 @@ public final class Gather<R> implements Losses.Listener {
     schedule(timing.lateReports(), () -> enqueue(() -> state.failOutstanding(cause)));
   }
 
-  /** The check uses the time at which it was enqueued, because later replies wait behind it. */
   private Deadlines deadlines() {
     return requireNonNull(deadlines);
   }
 
+  /** The check uses the time at which it was enqueued, because later replies wait behind it. */
   private void checkDeadlinesAfter(long nanos) {
     schedule(
         Duration.ofNanos(nanos),

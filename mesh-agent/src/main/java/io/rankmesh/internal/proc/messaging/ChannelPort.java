@@ -28,8 +28,10 @@ final class ChannelPort extends Port {
 
   private final Queue<Arrival> waiting = new ArrayDeque<>(); // guarded by "this"
   private final CompletableFuture<Done> whenClosed = new CompletableFuture<>();
-  private volatile @Nullable Receiver<?>
-      receiver; // null until no message waits, and after the close
+
+  /** Is null until no message waits, and after the close. */
+  private volatile @Nullable Receiver<?> receiver;
+
   private volatile Optional<FailureCause> closed = Optional.empty();
 
   private record Receiver<M>(Class<M> messages, Consumer<M> consumer) {
