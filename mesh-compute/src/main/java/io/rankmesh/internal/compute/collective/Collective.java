@@ -193,15 +193,14 @@ public final class Collective {
     // The user's array is never shared, and an array that is shared is never changed.
     Fold<Object> fold =
         new Fold<>(
-            partial ->
-                Body.shared(type, partial == array ? Ranges.copy(array, 0, length) : partial),
+            partial -> Body.shared(type, partial),
             content -> content.elements(type),
             (left, right) -> {
-              Object partial = left == array ? array : Ranges.copy(left, 0, length);
+              Object partial = Ranges.copy(left, 0, length);
               type.combine(op, partial, right, length);
               return partial;
             });
-    System.arraycopy(exchange(array, fold), 0, array, 0, length);
+    System.arraycopy(exchange(Ranges.copy(array, 0, length), fold), 0, array, 0, length);
     return true;
   }
 
