@@ -26,12 +26,24 @@ import org.slf4j.LoggerFactory;
  * A complete mesh in this JVM. Runs the control plane, a client, and one or more hosts on free
  * ports of the loopback address. Tests use {@code TestMesh} from mesh-testkit, which adds fault
  * injection.
+ *
+ * <p>The mesh is a cluster of its own, with its state in memory. It ignores the addresses, seed
+ * nodes, number of control plane nodes and store in its settings.
  */
 public final class LocalMesh implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalMesh.class);
 
   private static final long CLOSE_TIMEOUT_S = 30;
   private static final int MAX_HOSTS_ON_DEMAND = 64;
+
+  /** Overrides what application.conf may say about the application's real cluster. */
+  private static final Config OWN_CLUSTER =
+      ConfigFactory.parseString(
+          """
+          akka.remote.artery.bind { hostname = "", port = "" }
+          mesh.control-plane-nodes = 1
+          mesh.store.directory = off
+          """);
 
   /** The first node runs the control plane and a host; each other node runs a host. */
   private final List<ActorSystem<Void>> nodes = new CopyOnWriteArrayList<>();
@@ -44,7 +56,7 @@ public final class LocalMesh implements AutoCloseable {
   private boolean isClosed; // guarded by this
 
   private LocalMesh(int port, Config settings, MeshSetup setup, UnaryOperator<NodeConfig> options) {
-    this.settings = settings;
+    this.settings = OWN_CLUSTER.withFallback(settings);
     this.setup = setup;
     this.options = options;
     this.mesh = addNode(port, MeshRoles.SYSTEM, MeshRoles.HOST);
@@ -108,8 +120,8 @@ public final class LocalMesh implements AutoCloseable {
     ClassLoader ofThread = thread.getContextClassLoader();
     thread.setContextClassLoader(classLoader); // finds the application's settings and actor types
     try {
-      Config config =
-          options.apply(NodeConfig.withRoles(roles).withAddress("127.0.0.1", port)).over(settings);
+      NodeConfig own = NodeConfig.withRoles(roles).withAddress("127.0.0.1", port);
+      Config config = options.apply(own.withSeeds(List.of())).over(settings);
       ActorSystem<Void> node =
           ActorSystem.create(
               Behaviors.empty(),

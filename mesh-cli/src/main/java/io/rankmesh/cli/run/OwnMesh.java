@@ -82,7 +82,7 @@ final class OwnMesh implements RunMesh {
                   port.number(),
                   settings,
                   MeshSetup.withActorTypes(),
-                  node -> tls.applyTo(node).withSeeds(List.of())));
+                  tls::applyTo));
     } catch (RuntimeException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new MeshException("can't start a mesh at " + address() + ": " + cause.getMessage());
