@@ -108,8 +108,8 @@ function indexAt({at}, cursor) {
  */
 export function chart(measure, all, lines, {isLast, isEvidence, failures, isShared}) {
   const {name, unit, format, floor, isBytes, isOfJvm} = MEASURES[measure];
-  const isOfHosts = isShared && isOfJvm;
-  const own = (isOfHosts ? [] : lines)
+  const isPerJvm = isShared && isOfJvm;
+  const own = (isPerJvm ? [] : lines)
     .map(({rank, series}, style) => ({rank, style, series: series[measure]}))
     .filter(({series}) => series?.at.length > 0);
   const points = {show: (plot) => plot.data[0].length === 1, size: 6};
@@ -150,7 +150,7 @@ export function chart(measure, all, lines, {isLast, isEvidence, failures, isShar
     },
     legend(cursor) {
       const i = indexAt(all, cursor);
-      const hasRanks = all.max[i] > all.min[i] && !isOfHosts;
+      const hasRanks = all.max[i] > all.min[i] && !isPerJvm;
       const end = (side) =>
         format(all[side][i]) + (hasRanks ? ` (rank ${all[side + 'Rank'][i]})` : '');
       return [
@@ -159,7 +159,7 @@ export function chart(measure, all, lines, {isLast, isEvidence, failures, isShar
           {class: 'title'},
           el('strong', {}, name),
           ' ',
-          el('small', {}, isOfHosts ? unit + ', per host' : unit),
+          el('small', {}, isPerJvm ? unit + ', per JVM' : unit),
         ),
         own.map(({rank, style, series}) => {
           const hasEnded = series.at.at(-1) < all.at[Math.max(0, i - LAG)];
