@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Starts and ends faults. */
 public final class FaultInjector {
@@ -28,6 +29,7 @@ public final class FaultInjector {
   private final Path run;
   private final FactLog log;
   private final Map<Fault, Long> stopped = new HashMap<>();
+  private final Set<Machine> paused = EnumSet.noneOf(Machine.class);
 
   FaultInjector(
       Netlab netlab, Fleet fleet, RunProcesses marked, Disks disks, Path run, FactLog log) {
@@ -70,6 +72,7 @@ public final class FaultInjector {
       netlab.run("crash", crash.machine().toString());
     } else if (fault instanceof Fault.PauseMachine pause) {
       netlab.run("pause", pause.machine().toString());
+      paused.add(pause.machine());
     } else if (fault instanceof Fault.Split split) {
       netlab.run("split", names(split.hurts()) + "|" + names(others(split)));
     } else if (fault instanceof Fault.Firewall firewall) {
@@ -97,7 +100,10 @@ public final class FaultInjector {
     if (fault instanceof Fault.PauseNode && stopped.containsKey(fault)) {
       log.add(new Fact.Resumed(stopped.get(fault)));
     }
-    Optional.ofNullable(stopped.remove(fault)).ifPresent(pid -> signal("CONT", pid));
+    // A paused machine runs no process. A rank that ran there without its guard would keep running.
+    Optional.ofNullable(stopped.remove(fault))
+        .filter(pid -> paused.stream().flatMap(this::processesOf).noneMatch(pid::equals))
+        .ifPresent(pid -> signal("CONT", pid));
     if (fault instanceof Fault.PauseMachine pause) {
       resume(pause.machine());
     } else if (fault instanceof Fault.OneWay cut) {
@@ -135,14 +141,17 @@ public final class FaultInjector {
 
   /** Records the processes before and after the signal, because netlab takes time to start. */
   private void resume(Machine machine) {
-    List<Fact.Resumed> resumed =
-        marked.members().stream()
-            .filter(member -> machine.toString().equals(member.environment().get("NETLAB_HOST")))
-            .map(member -> new Fact.Resumed(member.pid()))
-            .toList();
+    paused.remove(machine);
+    List<Fact.Resumed> resumed = processesOf(machine).map(Fact.Resumed::new).toList();
     resumed.forEach(log::add);
     netlab.run("resume", machine.toString());
     resumed.forEach(log::add);
+  }
+
+  private Stream<Long> processesOf(Machine machine) {
+    return marked.members().stream()
+        .filter(member -> machine.toString().equals(member.environment().get("NETLAB_HOST")))
+        .map(RunProcesses.Member::pid);
   }
 
   private interface Deed {
