@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.chaos.fact.Fact;
 import io.rankmesh.chaos.fact.Fact.Milestone;
 import io.rankmesh.chaos.workload.Training;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -255,10 +256,10 @@ class CheckerTest {
   void acceptsAReplacedIncarnationOnlyForAMomentAfterItsOwnPause() {
     String paused = "ring[2]~103.p";
     facts.life(paused, 1, 0, 20).life("ring[2]~104.q", 2, 30, 100).beats(paused, 60, 61.5);
-    facts.at(60, new Fact.Resumed(99));
+    facts.at(60, new Fact.Resumed(99, 0));
     assertThat(broken()).as("another process").containsExactly(Guarantee.ONE_LIFE_AT_A_TIME);
 
-    facts.at(60, new Fact.Resumed(103));
+    facts.at(60, new Fact.Resumed(103, 0));
     assertThat(broken()).isEmpty();
     assertThat(facts.verdict().counts().longestOverlap()).hasSeconds(1);
 
@@ -267,8 +268,23 @@ class CheckerTest {
   }
 
   @Test
+  void acceptsAReplacedIncarnationWhileItsMachineIsBeingResumed() {
+    String paused = "ring[2]~103.p";
+    facts.life(paused, 1, 0, 20).life("ring[2]~104.q", 2, 30, 100).beats(paused, 63, 64);
+    facts.at(66, new Fact.Resumed(103, Duration.ofSeconds(6).toNanos()));
+    assertThat(broken()).isEmpty();
+
+    facts.beats(paused, 58, 59);
+    assertThat(broken()).as("before the signal").containsExactly(Guarantee.ONE_LIFE_AT_A_TIME);
+  }
+
+  @Test
   void detectsAControlPlaneThatActsAfterItsSuccessorUnlessItHasJustResumed() {
-    facts.decided(11, 1, 10).decided(12, 2, 20).at(30, new Fact.Resumed(11)).decided(11, 1, 30.1);
+    facts
+        .decided(11, 1, 10)
+        .decided(12, 2, 20)
+        .at(30, new Fact.Resumed(11, 0))
+        .decided(11, 1, 30.1);
     assertThat(broken()).isEmpty();
 
     facts.decided(11, 1, 35);

@@ -42,10 +42,12 @@ public sealed interface Fact {
   record Decided(long epoch, String text) implements Fact {}
 
   /**
-   * A process resumes from a pause in which nothing could stop it: it is the JVM of a node, or its
-   * guard was paused, too.
+   * A process has resumed from a pause in which nothing could stop it: it is the JVM of a node, or
+   * its guard was paused, too.
+   *
+   * @param signalNanos how long sending the signal took. The process resumed within that time.
    */
-  record Resumed(long pid) implements Fact {}
+  record Resumed(long pid, long signalNanos) implements Fact {}
 
   /** The control plane has published an event of a world. */
   record WorldTold(String world, String event, String text) implements Fact {}

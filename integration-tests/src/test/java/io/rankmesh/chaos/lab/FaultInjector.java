@@ -97,13 +97,14 @@ public final class FaultInjector {
 
   /** Ends the fault. Has no effect if the fault has already ended by itself. */
   public void end(Fault fault) {
-    if (fault instanceof Fault.PauseNode && stopped.containsKey(fault)) {
-      log.add(new Fact.Resumed(stopped.get(fault)));
-    }
     // A paused machine runs no process. A rank that ran there without its guard would keep running.
     Optional.ofNullable(stopped.remove(fault))
         .filter(pid -> paused.stream().flatMap(this::processesOf).noneMatch(pid::equals))
-        .ifPresent(pid -> signal("CONT", pid));
+        .ifPresent(
+            pid ->
+                resume(
+                    fault instanceof Fault.PauseNode ? List.of(pid) : List.of(),
+                    () -> signal("CONT", pid)));
     if (fault instanceof Fault.PauseMachine pause) {
       resume(pause.machine());
     } else if (fault instanceof Fault.OneWay cut) {
@@ -139,13 +140,16 @@ public final class FaultInjector {
     }
   }
 
-  /** Records the processes before and after the signal, because netlab takes time to start. */
   private void resume(Machine machine) {
     paused.remove(machine);
-    List<Fact.Resumed> resumed = processesOf(machine).map(Fact.Resumed::new).toList();
-    resumed.forEach(log::add);
-    netlab.run("resume", machine.toString());
-    resumed.forEach(log::add);
+    resume(processesOf(machine).toList(), () -> netlab.run("resume", machine.toString()));
+  }
+
+  /** Sends the signal, and records it for the processes that no guard could kill in their pause. */
+  private void resume(List<Long> unguarded, Runnable signal) {
+    long start = System.nanoTime();
+    signal.run();
+    unguarded.forEach(pid -> log.add(new Fact.Resumed(pid, System.nanoTime() - start)));
   }
 
   private Stream<Long> processesOf(Machine machine) {
