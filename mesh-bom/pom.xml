@@ -30,8 +30,8 @@
   </scm>
 
   <properties>
-    <jackson.version>2.22.4</jackson.version>
-    <lz4.version>1.14.1</lz4.version>
+    <jackson.version>2.23.1</jackson.version>
+    <lz4.version>1.16.0</lz4.version>
   </properties>
 
   <dependencyManagement>
@@ -119,7 +119,7 @@
         <plugin> <!-- Formats nothing here, but `mvn spotless:apply` looks for it in each module. -->
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
         </plugin>
       </plugins>
     </pluginManagement>

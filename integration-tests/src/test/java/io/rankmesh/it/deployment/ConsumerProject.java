@@ -203,7 +203,7 @@ public final class ConsumerProject {
         "settings.xml",
         "-Dmaven.repo.local=" + LOCAL_REPOSITORY,
         "package",
-        "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy-dependencies");
+        "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies");
     try (Stream<Path> jars = Files.list(directory.resolve("target/dependency"))) {
       return jars.map(jar -> jar.getFileName().toString()).toList();
     }

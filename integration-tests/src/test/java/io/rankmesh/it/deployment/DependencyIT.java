@@ -85,7 +85,7 @@ class DependencyIT {
   }
 
   @ParameterizedTest(name = "Pekko {0} for Scala {1}")
-  @CsvSource({"1.7.0, 2.13", "1.1.3, 3"})
+  @CsvSource({"1.7.1, 2.13", "1.1.3, 3"})
   void runsOnPekko(String pekko, String scala) throws Exception {
     buildEdition();
     String logback = dependency("ch.qos.logback", "logback-classic", "1.5.18");

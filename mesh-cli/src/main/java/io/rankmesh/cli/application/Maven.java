@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /** Compiles Maven projects. */
 final class Maven extends BuildTool {
   private static final String CLASS_PATH_GOAL =
-      "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath";
+      "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath";
 
   Maven() {
     super("Maven", "mvn");
