@@ -81,7 +81,7 @@ public final class MeshHttp implements AutoCloseable {
               .toCompletableFuture()
               .join();
       MeshHttp http = new MeshHttp(system, route, binding);
-      LOG.info("HTTP server: log in at {}#token=$(cat {})", http.page(), route.tokenFile());
+      LOG.info("HTTP server: log in at {} with the token in {}", http.page(), route.tokenFile());
       return http;
     } catch (CompletionException e) {
       route.close();

@@ -55,8 +55,7 @@ class NodeIT {
     try (Program system = Program.mesh("system", "--port", "0", "--http", "0")) {
       String line = system.stdout().awaitLine("serving HTTP at ");
       URI worlds = URI.create(line.replaceFirst(".* ", "") + "/api/v1/worlds");
-      String login = system.stdout().awaitLine("to log in");
-      Path file = Path.of(login.replaceFirst(".*/#token=\\$\\(cat (.*)\\)", "$1"));
+      Path file = Path.of(system.stdout().awaitLine("token is in ").replaceFirst(".* is in ", ""));
       String token = Files.readString(file).strip();
       HttpRequest request =
           HttpRequest.newBuilder(worlds)

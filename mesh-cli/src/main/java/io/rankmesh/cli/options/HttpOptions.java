@@ -54,11 +54,11 @@ public final class HttpOptions {
     MeshHttp server = MeshHttp.start(mesh);
     String login =
         isTerminal.getAsBoolean()
-            ? server.loginUrl().toString()
-            : server.loginUrl().resolve("/") + "#token=$(cat " + server.tokenFile() + ")";
+            ? "paste this URL into a browser: " + server.loginUrl()
+            : "enter that token at " + server.loginUrl().resolve("/");
     lines.accept("serving HTTP at " + server.address());
     lines.accept("the HTTP token is in " + server.tokenFile());
-    lines.accept("to log in, paste this URL into a browser: " + login);
+    lines.accept("to log in, " + login);
     return Optional.of(server);
   }
 }
