@@ -71,7 +71,9 @@ public final class Application {
   }
 
   /** Has its own Akka serializer. */
-  record Ticket(String text) {}
+  record Ticket(String text) {
+    static final Ticket WITHOUT_MANIFEST = new Ticket("no manifest");
+  }
 
   /** Writes tickets, and stacks of one string. */
   public static final class OwnSerializer extends SerializerWithStringManifest {
@@ -82,6 +84,9 @@ public final class Application {
 
     @Override
     public String manifest(Object value) {
+      if (value.equals(Ticket.WITHOUT_MANIFEST)) {
+        return null;
+      }
       return value instanceof Ticket ? "ticket$" : "stack";
     }
 

@@ -113,6 +113,13 @@ class PayloadCodecTest {
   }
 
   @Test
+  void aValueWithoutAManifestIsRefused() {
+    assertThatThrownBy(() -> codec.encode(Application.Ticket.WITHOUT_MANIFEST))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageEndingWith("Ticket: the serializer's manifest is null");
+  }
+
+  @Test
   void aNullIsRefused() {
     assertThatThrownBy(() -> codec.encode(null))
         .isInstanceOf(NullPointerException.class)

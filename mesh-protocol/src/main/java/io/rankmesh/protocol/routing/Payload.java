@@ -1,5 +1,7 @@
 package io.rankmesh.protocol.routing;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.List;
  */
 public record Payload(int serializerId, String manifest, byte[] bytes, List<byte[]> attachments) {
   public Payload {
+    requireNonNull(manifest, "the serializer's manifest is null");
     attachments = List.copyOf(attachments);
   }
 
