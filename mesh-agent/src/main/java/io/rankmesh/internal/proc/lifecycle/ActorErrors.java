@@ -1,6 +1,7 @@
 package io.rankmesh.internal.proc.lifecycle;
 
 import akka.actor.ActorRef;
+import io.rankmesh.internal.error.Throwables;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -51,20 +52,11 @@ final class ActorErrors {
     if (failure instanceof OutOfMemoryError) {
       releaseReserve();
     }
-    if (!isReadable(failure)) {
+    if (!Throwables.isReadable(failure)) {
       throw new ActorFailure(failure);
     }
     if (failure instanceof Error error) {
       throw new ActorFailure(error);
-    }
-  }
-
-  private static boolean isReadable(Throwable failure) {
-    try {
-      UserCode.trace(failure);
-      return true;
-    } catch (RuntimeException | Error e) {
-      return false;
     }
   }
 

@@ -81,7 +81,7 @@ public final class UserCode {
   }
 
   /** Returns the stack trace as a logger writes it, with the messages of all causes. */
-  static String trace(Throwable failure) {
+  private static String trace(Throwable failure) {
     StringWriter text = new StringWriter();
     failure.printStackTrace(new PrintWriter(text));
     return text.toString();
