@@ -3,6 +3,7 @@ package io.rankmesh.actor;
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import akka.Done;
 import akka.actor.typed.Behavior;
@@ -13,6 +14,7 @@ import io.rankmesh.World;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.actor.Ports.Channel;
+import io.rankmesh.testing.Defect;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.TestMesh;
 import io.rankmesh.topology.ActorId;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rank 0 sends. It shares its node with rank 1, and reaches ranks 2 and 3 over a link. */
@@ -225,11 +228,39 @@ class ChannelTest {
     get(members.stop());
   }
 
+  @ParameterizedTest
+  @EnumSource(Defect.class)
+  void aReceiverThatThrowsDoesNotAffectItsLink(Defect defect) {
+    spawn(world);
+    context(2).ports().channel("c", String.class, text -> defect.raise());
+
+    assertThat(get(open(0, "c").deliver(2, "text"))).isEqualTo(Done.getInstance());
+  }
+
+  @Test
+  void aContinuationThatThrowsDoesNotAffectItsLink() {
+    spawn(world);
+    Channel<String> channel = open(0, "c");
+    channel.deliver(2, "first").thenRun(Defect.UNREADABLE::raise);
+    CompletableFuture<Done> second = channel.deliver(2, "second");
+
+    open(2, "c");
+
+    assertThat(get(second)).isEqualTo(Done.getInstance());
+  }
+
   @Test
   void aMessageToARankOutsideTheWorldIsReturned() {
     spawn(world.at(0));
 
     assertThat(reason(open(0, "c").deliver(4, "text"))).isEqualTo("proc w[4] does not exist");
+  }
+
+  @Test
+  void aChannelNeedsAName() {
+    spawn(world.at(0));
+
+    assertThatNullPointerException().isThrownBy(() -> open(0, null)).withMessage("name");
   }
 
   @Test

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import akka.Done;
 import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.link.UndeliveredLog;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.SendMemory;
@@ -143,7 +144,7 @@ public final class Cast {
       try {
         handler.accept(message);
       } catch (Throwable e) { // Kotlin and Scala also throw checked exceptions and their own errors
-        log.add(message + "; its handler has failed: " + e);
+        log.add(message + "; its handler has failed: " + Throwables.readable(e));
       }
     };
   }

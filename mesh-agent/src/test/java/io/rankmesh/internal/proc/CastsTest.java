@@ -2,6 +2,7 @@ package io.rankmesh.internal.proc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.javadsl.Behaviors;
@@ -10,9 +11,11 @@ import io.rankmesh.actor.FailureCause.CannotDeserialize;
 import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.FailureCause.StaleIncarnation;
 import io.rankmesh.actor.Ports;
+import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.admin.MeshLinks.LinkStats;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.proc.CastWorld.Heard;
+import io.rankmesh.testing.Defect;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Slice;
@@ -31,6 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Casts to members on two healthy nodes. */
@@ -171,6 +175,20 @@ class CastsTest {
         .containsEntry(2, new StaleIncarnation(world.procs.get(2).incarnation))
         .containsEntry(4, new NoSuchName(world.id.proc(4)));
     assertThat(reasons.get(3)).isInstanceOf(CannotDeserialize.class);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Defect.class)
+  void aReturnHandlerThatThrowsDoesNotAffectItsLink(Defect defect) {
+    TestCaster caster = new TestCaster(here, returned -> defect.raise());
+
+    assertThatThrownBy(() -> Waiting.get(caster.deliver(world.of(1, 3), 7)))
+        .isInstanceOfSatisfying(
+            UndeliverableException.class,
+            e ->
+                assertThat(e.returned())
+                    .hasSize(2)
+                    .allMatch(it -> it.cause() instanceof NoSuchName));
   }
 
   @ParameterizedTest

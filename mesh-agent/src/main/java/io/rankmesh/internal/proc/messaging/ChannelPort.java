@@ -3,6 +3,7 @@ package io.rankmesh.internal.proc.messaging;
 import akka.Done;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.ChannelClosed;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.messaging.Port;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.topology.ActorId;
@@ -94,7 +95,8 @@ final class ChannelPort extends Port {
       try {
         current.accept(message);
       } catch (Throwable e) { // must harm neither the link nor the sender
-        LOG.error("{}: the receiver of the channel {} has failed", actor, name, e);
+        LOG.error(
+            "{}: the receiver of the channel {} has failed", actor, name, Throwables.readable(e));
       }
       incoming.confirm();
     }

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.proc.messaging;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.Ports.Channel;
 import io.rankmesh.internal.link.core.ChannelId;
@@ -52,6 +54,7 @@ public final class MemberChannels {
 
   /** Opens a channel, which is already closed if the actor has terminated. */
   <M> Channel<M> open(String name, Class<M> messages, Consumer<M> receiver) {
+    requireNonNull(name, "name");
     synchronized (this) {
       if (!opened.add(name)) {
         throw new IllegalStateException(
