@@ -11,6 +11,7 @@ import io.rankmesh.internal.client.Losses;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldWatch;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.messaging.ReplyRefs;
 import io.rankmesh.internal.messaging.Router;
@@ -312,8 +313,8 @@ public final class Gather<R> implements Losses.Listener {
       if (state.isComplete()) {
         settled.complete(state.unexplained());
       }
-    } catch (RuntimeException | Error e) {
-      settled.completeExceptionally(e);
+    } catch (Throwable e) { // Kotlin and Scala also throw checked exceptions
+      settled.completeExceptionally(Throwables.readable(e));
     }
   }
 }

@@ -3,6 +3,7 @@ package io.rankmesh.internal.ask;
 import static io.rankmesh.internal.client.Events.KILLED;
 import static io.rankmesh.internal.client.Events.rank;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
@@ -21,6 +22,7 @@ import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.messaging.Route;
 import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.testing.Defect;
 import io.rankmesh.testing.Waiting;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +39,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class GatherTest {
   @AutoClose("shutdownTestKit")
@@ -50,12 +54,14 @@ class GatherTest {
       new CompletableFuture<>();
   private final Set<Integer> replied = ConcurrentHashMap.newKeySet();
   private final Set<Integer> timestamped = ConcurrentHashMap.newKeySet();
+  private Runnable callersCode = () -> {};
   private final ReplySink<String, Gathered<String>> sink =
       new ReplySink<>() {
         private final ReplySink<String, Gathered<String>> answers = ReplySink.gather(2);
 
         @Override
         public void onReply(int position, Reply<String> answer) {
+          callersCode.run();
           answers.onReply(position, answer);
           replied.add(position);
         }
@@ -277,6 +283,19 @@ class GatherTest {
     passTimeUntilSettled();
 
     assertThat(failures()).containsExactly("train[0].echo[0]: no proc runs on this rank");
+  }
+
+  @ParameterizedTest
+  @EnumSource(Defect.class)
+  void aGatherFailsWithWhatItsSinkThrows(Defect defect) {
+    callersCode = defect::raise;
+    CompletableFuture<?> result = settled.copy();
+    gather();
+
+    answer(0);
+
+    passTimeUntilSettled();
+    assertThatThrownBy(() -> Waiting.get(result)).hasStackTraceContaining(defect.text());
   }
 
   private void gather() {
