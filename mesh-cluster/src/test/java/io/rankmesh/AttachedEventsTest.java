@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.testing.Defect;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** World events received by an application outside the cluster. */
 class AttachedEventsTest {
@@ -79,19 +82,15 @@ class AttachedEventsTest {
     assertThat(changesUntilStopped(events)).containsExactly(new WorldEvent.Stopped(world.id()));
   }
 
-  @Test
+  @ParameterizedTest
+  @EnumSource(Defect.class)
   @DisplayName(
       "an exception thrown by the consumer terminates the subscription with that exception")
-  void endsWithTheExceptionOfTheConsumer() {
+  void endsWithTheExceptionOfTheConsumer(Defect defect) {
     CompletableFuture<EventSubscription> subscription =
-        attach(outside.client("remote"))
-            .events(
-                SnapshotFilter.all(),
-                event -> {
-                  throw new IllegalStateException("enough");
-                });
+        attach(outside.client("remote")).events(SnapshotFilter.all(), event -> defect.raise());
 
-    assertThatThrownBy(() -> get(subscription)).hasMessage("enough");
+    assertThatThrownBy(() -> get(subscription)).hasStackTraceContaining(defect.text());
   }
 
   @Test

@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.client.WorldSubscription.Update;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.internal.time.WallClock;
 import java.time.Duration;
@@ -110,8 +111,8 @@ public final class EventStream {
     try {
       update.events().forEach(consumer);
       return Behaviors.same();
-    } catch (RuntimeException e) {
-      return fail(e);
+    } catch (Throwable e) {
+      return fail(Throwables.readable(e));
     }
   }
 
