@@ -257,8 +257,12 @@ public final class MeshSupervisor {
   private <T> void call(Optional<Consumer<T>> listener, T event) {
     try {
       listener.ifPresent(its -> its.accept(event));
-    } catch (RuntimeException e) {
-      log.error("{}: a listener threw an exception for {}", settings.mesh(), event, e);
+    } catch (Throwable e) {
+      log.error(
+          "{}: a listener threw an exception for {}",
+          settings.mesh(),
+          event,
+          Throwables.readable(e));
     }
   }
 

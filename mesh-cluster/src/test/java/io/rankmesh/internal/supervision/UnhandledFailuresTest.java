@@ -18,6 +18,7 @@ import io.rankmesh.Ownership;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.Events;
+import io.rankmesh.testing.Defect;
 import io.rankmesh.testing.Waiting;
 import java.util.List;
 import java.util.Queue;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.event.Level;
 
 /** Failures of meshes without a working handler. */
@@ -156,15 +158,16 @@ class UnhandledFailuresTest {
             });
   }
 
-  @Test
+  @ParameterizedTest
+  @EnumSource(Defect.class)
   @DisplayName("AM-7: a listener that throws does not affect the supervisor")
-  void aListenerMayThrow() {
+  void aListenerMayThrow(Defect defect) {
     mesh.supervise(
         Ownership.continueOnFailure()
             .withFailureListener(
                 failure -> {
                   mesh.reported.ref().tell(failure);
-                  throw new IllegalStateException("cannot hear");
+                  defect.raise();
                 }));
     mesh.fail(1);
     mesh.fail(2);
