@@ -17,6 +17,7 @@ import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.admin.WorldStacks.ActorProgress;
+import io.rankmesh.testing.Defect;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
@@ -31,6 +32,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @MeshTest(hosts = 2)
 class AsyncCommunicatorTest {
@@ -44,6 +47,8 @@ class AsyncCommunicatorTest {
   record Sum(ActorRef<String> replyTo) implements Command {}
 
   record Everything(ActorRef<String> replyTo) implements Command {}
+
+  record Reduce(Defect defect, ActorRef<String> replyTo) implements Command {}
 
   record Listen() implements Command {}
 
@@ -63,6 +68,10 @@ class AsyncCommunicatorTest {
           if (command instanceof Sum request) {
             context.pipeToSelf(
                 peers.allReduce(spawn.rank(), Op.SUM),
+                (sum, failure) -> new Summed(sum, failure, request.replyTo()));
+          } else if (command instanceof Reduce request) {
+            context.pipeToSelf(
+                peers.<Integer>allReduce(1, (left, right) -> request.defect().raise()),
                 (sum, failure) -> new Summed(sum, failure, request.replyTo()));
           } else if (command instanceof Summed done) {
             done.replyTo().tell("" + (done.failure() == null ? done.sum() : done.failure()));
@@ -143,6 +152,16 @@ class AsyncCommunicatorTest {
 
     assertThat(replies)
         .allSatisfy(reply -> assertThat(get(reply)).contains("RankException", "w[3]", "broken"));
+  }
+
+  @ParameterizedTest
+  @EnumSource(Defect.class)
+  void anOperatorThatThrowsFailsAllActors(Defect defect) {
+    ActorMesh<Command> actors = spawn(world, "reducing-" + defect);
+
+    var replies = actors.ask(String.class, replyTo -> new Reduce(defect, replyTo)).gather();
+
+    assertThat(get(replies).valuesOrThrow().values()).allMatch(it -> it.contains(defect.text()));
   }
 
   @Test

@@ -5,11 +5,13 @@ import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.FinishedWorld;
+import io.rankmesh.testing.Defect;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
@@ -31,6 +33,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @MeshTest
 class ComputeTest {
@@ -186,6 +190,22 @@ class ComputeTest {
                             rank.allReduce(
                                 rank.index() == 0 ? new int[2][3] : new int[3][2], Op.SUM))))
         .hasMessageContainingAll("int[2][3]", "int[3][2]");
+  }
+
+  @ParameterizedTest
+  @EnumSource(Defect.class)
+  void aJobFailsWithWhatItsFunctionThrows(Defect defect) {
+    assertThat(failureOf(Compute.on(world).execute(rank -> defect.raise())))
+        .hasMessageContaining(defect.text());
+  }
+
+  @ParameterizedTest
+  @EnumSource(Defect.class)
+  void aJobFailsWithWhatAnOperatorThrowsEvenIfCaught(Defect defect) {
+    Compute.RankProcedure function =
+        rank -> catchThrowable(() -> rank.allReduce("text", (left, right) -> defect.raise()));
+
+    assertThat(failureOf(Compute.on(world).execute(function))).hasMessageContaining(defect.text());
   }
 
   private static void barrierOrRecord(RankContext rank) {

@@ -251,7 +251,7 @@ public class GroupCommunicator implements Communicator {
     Collective collective = new Collective(endpoint, new Call(group, text, Packet.COLLECTIVE));
     try {
       return (T) algorithm.apply(collective);
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) {
       endpoint.fail(Fault.threw(endpoint.proc(), e));
       throw e;
     }

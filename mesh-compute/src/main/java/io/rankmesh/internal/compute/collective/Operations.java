@@ -1,6 +1,7 @@
 package io.rankmesh.internal.compute.collective;
 
 import io.rankmesh.actor.ActorRuntime;
+import io.rankmesh.internal.error.Throwables;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -61,10 +62,10 @@ public final class Operations {
     try {
       value = operation.code().get();
       endpoint.flush(operation.call(), Endpoint.UNCONFIRMED_BYTES);
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) { // Kotlin and Scala also throw checked exceptions
       endpoint.fail(Fault.threw(endpoint.proc(), e));
       next(operation).ifPresent(this::start);
-      operation.result().completeExceptionally(e);
+      operation.result().completeExceptionally(Throwables.readable(e));
       return;
     }
     next(operation).ifPresent(this::start);

@@ -49,7 +49,7 @@ record Thrown(List<Link> chain) implements MeshSerializable {
     String text;
     try {
       text = String.valueOf(exception.toString());
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       return exception.getClass().getName() + ", whose toString threw " + e.getClass().getName();
     }
     return text.length() <= MAX_TEXT ? text : text.substring(0, MAX_TEXT) + " ...";
