@@ -118,6 +118,7 @@
             <mesh.test.archive>${mesh.test.archive}</mesh.test.archive>
             <mesh.dist>${mesh.dist}</mesh.dist>
             <mesh.scratch>${project.build.directory}/programs</mesh.scratch>
+            <mesh.forkRepository>${project.build.directory}/repository-${surefire.forkNumber}</mesh.forkRepository>
             <mesh.testClasses>${project.build.testOutputDirectory}</mesh.testClasses>
             <mesh.checkout>${project.basedir}/..</mesh.checkout>
             <mesh.version>${project.version}</mesh.version>

@@ -41,9 +41,11 @@ public final class ConsumerProject {
   private static final Pattern OWN_ARTIFACT =
       Pattern.compile("^  <artifactId>(.*)</artifactId>", Pattern.MULTILINE);
 
-  /** All projects share the libraries that Maven copies, because that takes most of the time. */
-  private static final Path LOCAL_REPOSITORY =
-      Path.of(System.getProperty("mesh.scratch"), "consumer-repository").toAbsolutePath();
+  /**
+   * The projects of one fork share the libraries that Maven copies, because that takes most of the
+   * time. Forks run side by side, and would delete the jars of each other's builds.
+   */
+  private static final Path LOCAL_REPOSITORY = Path.of(System.getProperty("mesh.forkRepository"));
 
   private static final String SETTINGS =
       """
