@@ -15,6 +15,7 @@ import java.io.ObjectOutputStream;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -116,9 +117,12 @@ public final class GraphCodec {
     withActorRefs(
         "cannot serialize",
         () -> {
-          try (GraphOutput out = new GraphOutput(bytes, observer)) {
-            return writer.apply(out);
+          List<Object> objects = new ArrayList<>();
+          try (GraphOutput out = new GraphOutput(bytes, observer.andThen(objects::add))) {
+            writer.apply(out);
           }
+          CycleCheck.run(objects);
+          return bytes;
         });
     return bytes.toByteArray();
   }
@@ -168,7 +172,6 @@ public final class GraphCodec {
   private <T> T withActorRefs(String failure, Callable<T> operation) {
     try {
       return JavaSerializer.currentSystem().withValue(system, operation);
-
     } catch (StackOverflowError e) {
       throw new IllegalArgumentException(
           failure

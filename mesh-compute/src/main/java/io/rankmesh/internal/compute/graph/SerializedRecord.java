@@ -12,11 +12,7 @@ import java.lang.reflect.RecordComponent;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Stands for a record, which then need not be {@link Serializable}. If the record is reachable from
- * its own components, they get this object instead, and fail to cast it. The JDK would silently
- * give them null.
- */
+/** Stands for a record, which then need not be {@link Serializable}. */
 final class SerializedRecord implements Serializable {
   private static final long serialVersionUID = 1L;
   private static final ClassValue<String[]> COMPONENTS =
@@ -33,7 +29,7 @@ final class SerializedRecord implements Serializable {
       new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-          return type.getModule().isOpen(type.getPackageName(), getClass().getModule())
+          return isOpen(type)
               && Stream.of(type.getDeclaredMethods())
                   .noneMatch(method -> method.getName().equals("readResolve"));
         }
@@ -56,8 +52,19 @@ final class SerializedRecord implements Serializable {
         && (!(value instanceof Serializable) || IS_PLAIN.get(value.getClass()));
   }
 
-  /** Reads the fields, because an accessor may return a copy. */
+  /** Returns whether a class is a record whose fields can be read. */
+  static boolean isOpen(Class<?> type) {
+    return type.isRecord()
+        && type.getModule().isOpen(type.getPackageName(), SerializedRecord.class.getModule());
+  }
+
   static SerializedRecord of(Object record) throws IOException {
+    Class<?> type = record.getClass();
+    return new SerializedRecord(type, COMPONENTS.get(type), valuesOf(record));
+  }
+
+  /** Reads the fields, because an accessor may return a copy. */
+  static Object[] valuesOf(Object record) throws IOException {
     Class<?> type = record.getClass();
     RecordComponent[] components = type.getRecordComponents();
     Object[] values = new Object[components.length];
@@ -71,7 +78,7 @@ final class SerializedRecord implements Serializable {
       throw new NotSerializableException(
           type.getName() + "; open its package, or let it implement java.io.Serializable");
     }
-    return new SerializedRecord(type, COMPONENTS.get(type), values);
+    return values;
   }
 
   private Object readResolve() throws ObjectStreamException {

@@ -13,6 +13,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,8 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class GraphCodecTest {
   @AutoClose("shutdownTestKit")
@@ -102,14 +106,39 @@ class GraphCodecTest {
     private Edge edge;
   }
 
+  private record Resolved(Object content) implements Serializable {
+    private Object readResolve() {
+      return this;
+    }
+  }
+
+  static Stream<Function<Object, Object>> immutableHolders() {
+    return Stream.of(list -> new Pair(1, list), Optional::of, Resolved::new);
+  }
+
+  @ParameterizedTest
+  @MethodSource("immutableHolders")
+  @DisplayName("the writer refuses a record or an Optional that is reachable from itself")
+  void refusesACycleThatCannotBeRead(Function<Object, Object> holding) {
+    List<Object> list = new ArrayList<>();
+    Object holder = holding.apply(list);
+    list.add(holder);
+
+    for (Object value : List.of(holder, new Object[] {new Pair(1, 2), holder})) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> codec.serialize(value))
+          .withMessageContaining(holder.getClass().getName());
+    }
+  }
+
   @Test
-  void refusesARecordThatIsReachableFromItself() {
+  void copiesARecordThatRefersBackToAnEnclosingObject() {
     Vertex vertex = new Vertex();
     vertex.edge = new Edge(vertex);
 
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> copy(vertex.edge))
-        .withMessageContaining("Vertex.edge");
+    Vertex copy = copy(vertex);
+
+    assertThat(copy.edge.from()).isSameAs(copy);
   }
 
   @ParameterizedTest

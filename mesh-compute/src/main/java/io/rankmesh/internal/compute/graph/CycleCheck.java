@@ -1,0 +1,66 @@
+package io.rankmesh.internal.compute.graph;
+
+import java.io.IOException;
+import java.io.NotSerializableException;
+import java.io.ObjectOutputStream;
+import java.io.OutputStream;
+import java.io.Serializable;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses a record or an {@link Optional} that is reached again while its content is written. A
+ * reader creates such an object after its content, which would silently get null or a stand-in.
+ *
+ * <p>The JDK does not show a stream the references to objects that it has begun to write. So this
+ * stream walks the graph a second time, and visits the content of a record before it begins.
+ */
+final class CycleCheck extends ObjectOutputStream {
+  private final Set<Object> unfinished = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  private CycleCheck() throws IOException {
+    super(OutputStream.nullOutputStream());
+    enableReplaceObject(true);
+  }
+
+  /** Takes the objects of a graph in the order in which they were written. */
+  static void run(List<Object> objects) throws IOException {
+    if (objects.stream().anyMatch(CycleCheck::isCreatedLast)) {
+      try (CycleCheck check = new CycleCheck()) {
+        for (Object object : objects) {
+          check.writeObject(object);
+        }
+      }
+    }
+  }
+
+  private static boolean isCreatedLast(Object value) {
+    return value instanceof Optional || SerializedRecord.isOpen(value.getClass());
+  }
+
+  @Override
+  protected @Nullable Object replaceObject(Object value) throws IOException {
+    if (!isCreatedLast(value)) {
+      boolean isLeaf = value instanceof String || Primitive.ofArray(value).isPresent();
+      return value instanceof Serializable && !isLeaf ? value : null;
+    }
+    if (!unfinished.add(value)) {
+      throw new NotSerializableException(
+          value.getClass().getName()
+              + ", because it is reachable from its own content; break the cycle, or use an"
+              + " ordinary class that implements java.io.Serializable");
+    }
+    for (Object part :
+        value instanceof Optional<?> optional
+            ? optional.stream().toArray()
+            : SerializedRecord.valuesOf(value)) {
+      writeObject(part);
+    }
+    unfinished.remove(value);
+    return null;
+  }
+}
