@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.pattern.StatusReply;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.internal.wire.PayloadCodec;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -121,6 +123,17 @@ class ValuesTest {
 
       assertThat(replies.valuesOrThrow().values().toArray()).isEqualTo(new Object[] {value, value});
     }
+  }
+
+  @Test
+  @DisplayName("VA-2: a StatusReply needs content with a binding, and the refusal gives the remedy")
+  void aStatusReplyNeedsContentWithABinding() {
+    PayloadCodec codec = new PayloadCodec(local.system());
+    StatusReply<Point> point = StatusReply.success(new Point(1));
+
+    assertThat(codec.decode(codec.encode(point), Object.class)).isEqualTo(point);
+    assertThatThrownBy(() -> codec.encode(StatusReply.success(1.5)))
+        .hasMessageContaining(MeshSerializable.class.getName());
   }
 
   @Test

@@ -261,6 +261,24 @@ class OrdinaryValuesTest {
 
   record Ambiguous(Twins twin) implements MeshSerializable {}
 
+  record Grid(List<Map<Point, String>> layers) implements MeshSerializable {}
+
+  record Paths(Map<List<Integer>, String> labels) implements MeshSerializable {}
+
+  /** Jackson would write a key with toString, and pass all of that to the constructor. */
+  record Index(Map<Unmarked, Long> counts) implements MeshSerializable {}
+
+  record Keys(Map<Text, Map<Colour, Map<Duration, Map<ProcId, Map<BigDecimal, Long>>>>> nested)
+      implements MeshSerializable {}
+
+  @Test
+  void aKeyMayBeAnyValueThatJacksonCanReadFromText() {
+    var byProc = Map.of(ProcId.parse("train[3]"), Map.of(BigDecimal.TEN, 1L));
+    Keys keys = new Keys(Map.of(new Text("a"), Map.of(Colour.RED, Map.of(Duration.ZERO, byProc))));
+
+    assertThat(sent(keys)).isEqualTo(keys);
+  }
+
   static Stream<Arguments> unsupported() {
     Chain cycle = new Chain(new ArrayList<>());
     cycle.next().add(cycle);
@@ -278,6 +296,9 @@ class OrdinaryValuesTest {
         Arguments.of(new Ambiguous(new Same()), "the same simple name"),
         Arguments.of("a\ud83db", "surrogate"),
         Arguments.of(new Task(() -> {}), "contains a lambda"),
+        Arguments.of(new Grid(List.of(Map.of(new Point(1, 2), ""))), "the field layers of"),
+        Arguments.of(new Paths(Map.of(List.of(1), "")), "the field labels of"),
+        Arguments.of(new Index(Map.of(new Unmarked("a"), 1L)), "the field counts of"),
         Arguments.of(cycle, "nest"));
   }
 

@@ -43,6 +43,11 @@ final class AkkaSerializers {
     }
   }
 
+  /** Returns whether a serializer has passed a nested value to Java serialization, which is off. */
+  static boolean isMissingBinding(Throwable failure) {
+    return failure.getClass().getName().startsWith(DisabledJavaSerializer.class.getName());
+  }
+
   Optional<Serializer> find(int identifier) {
     return OptionConverters.toJava(serialization().serializerByIdentity().get(identifier));
   }

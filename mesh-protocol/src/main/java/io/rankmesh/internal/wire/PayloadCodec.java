@@ -6,6 +6,7 @@ import akka.actor.typed.ActorSystem;
 import akka.serialization.Serializer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.protocol.routing.Payload;
 import java.io.IOException;
 import java.lang.invoke.MethodType;
@@ -132,6 +133,11 @@ public final class PayloadCodec {
     }
     if (cause instanceof StackOverflowError) {
       return "it is nested too deeply, or contains itself";
+    }
+    if (AkkaSerializers.isMissingBinding(cause)) {
+      return "it contains a value without a serializer, such as a bare Double or a list; put that"
+          + " value into a record that implements "
+          + MeshSerializable.class.getName();
     }
     // Jackson's full message adds a position in the bytes, which does not help users.
     String message =

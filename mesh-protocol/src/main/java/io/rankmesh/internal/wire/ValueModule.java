@@ -3,9 +3,13 @@ package io.rankmesh.internal.wire;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.deser.std.StdKeyDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
@@ -39,13 +43,13 @@ final class ValueModule extends SimpleModule {
     for (PackedArray array : PackedArray.values()) {
       array.addTo(this, array.type());
     }
-    setSerializerModifier(new GuessedFields());
   }
 
   @Override
   public void setupModule(SetupContext context) {
     super.setupModule(context);
     ObjectMapper mapper = context.getOwner();
+    context.addBeanSerializerModifier(new FieldCheck(mapper));
     mapper.setTypeFactory(mapper.getTypeFactory().withClassLoader(new AllowedClasses()));
   }
 
@@ -66,8 +70,14 @@ final class ValueModule extends SimpleModule {
     }
   }
 
-  private static final class GuessedFields extends BeanSerializerModifier {
+  private static final class FieldCheck extends BeanSerializerModifier {
     private static final long serialVersionUID = 1L;
+
+    private final ObjectMapper mapper;
+
+    FieldCheck(ObjectMapper mapper) {
+      this.mapper = mapper;
+    }
 
     @Override
     public List<BeanPropertyWriter> changeProperties(
@@ -76,19 +86,36 @@ final class ValueModule extends SimpleModule {
         throw new IllegalArgumentException("it contains a lambda; send a record that describes it");
       }
       for (BeanPropertyWriter field : fields) {
-        if (isGuessed(field.getType())
-            && field.getAnnotation(JsonTypeInfo.class) == null
-            && field.getAnnotation(JsonDeserialize.class) == null) {
-          throw new IllegalArgumentException(
-              "the field %s of %s is a %s, whose content would lose its class;"
-                      .formatted(
-                          field.getName(),
-                          bean.getBeanClass().getName(),
-                          field.getType().toCanonical())
-                  + " declare an exact type or a sealed interface, or add @JsonTypeInfo");
+        if (field.getAnnotation(JsonDeserialize.class) != null) {
+          continue;
+        }
+        if (isGuessed(field.getType()) && field.getAnnotation(JsonTypeInfo.class) == null) {
+          throw refusal(
+              bean,
+              field,
+              "whose content would lose its class; declare an exact type or a sealed interface,"
+                  + " or add @JsonTypeInfo");
+        }
+        if (hasUnreadableKeys(field.getType())) {
+          throw refusal(
+              bean,
+              field,
+              "whose keys can't be read from text; use strings, numbers or enums as keys, or"
+                  + " send a list of records");
         }
       }
       return fields;
+    }
+
+    private static IllegalArgumentException refusal(
+        BeanDescription bean, BeanPropertyWriter field, String reason) {
+      return new IllegalArgumentException(
+          "the field %s of %s is a %s, %s"
+              .formatted(
+                  field.getName(),
+                  bean.getBeanClass().getName(),
+                  field.getType().toCanonical(),
+                  reason));
     }
 
     /** Scala compiles a List[Int] to a list of Object, so its containers can't be judged. */
@@ -98,6 +125,35 @@ final class ValueModule extends SimpleModule {
           && (GUESSED.contains(type.getRawClass())
               || isGuessed(type.getKeyType())
               || isGuessed(type.getContentType()));
+    }
+
+    private boolean hasUnreadableKeys(JavaType type) {
+      return type != null
+          && ((type.isMapLikeType() && !isReadableKey(type.getKeyType()))
+              || hasUnreadableKeys(type.getContentType()));
+    }
+
+    /**
+     * Without an annotation, Jackson writes a key with {@code toString}, and passes that text to
+     * any constructor that takes a string. Only the classes of the JDK can be trusted to match.
+     */
+    private boolean isReadableKey(JavaType key) {
+      KeyDeserializer reader;
+      try {
+        reader =
+            ((DefaultDeserializationContext) mapper.getDeserializationContext())
+                .createDummyInstance(mapper.getDeserializationConfig())
+                .findKeyDeserializer(key, null);
+      } catch (JsonMappingException e) {
+        return false;
+      }
+      if (!(reader instanceof StdKeyDeserializer)
+          || key.isEnumType()
+          || key.getRawClass().getClassLoader() == null) {
+        return true;
+      }
+      BeanDescription bean = mapper.getSerializationConfig().introspect(key);
+      return bean.findJsonKeyAccessor() != null || bean.findJsonValueAccessor() != null;
     }
   }
 }
