@@ -7,14 +7,26 @@ import java.io.ObjectStreamException;
 import java.io.Serializable;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
-import java.lang.reflect.InaccessibleObjectException;
-import java.lang.reflect.RecordComponent;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Stands for a record, which then need not be {@link Serializable}. */
 final class SerializedRecord implements Serializable {
   private static final long serialVersionUID = 1L;
+
+  /** The fields of a record, in the order of its components. */
+  private static final ClassValue<List<Field>> FIELDS =
+      new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+          Field[] fields = type.getDeclaredFields();
+          Stream.of(fields).forEach(Field::trySetAccessible);
+          return Stream.of(type.getRecordComponents())
+              .flatMap(part -> Stream.of(fields).filter(f -> f.getName().equals(part.getName())))
+              .toList();
+        }
+      };
+
   private static final ClassValue<String[]> COMPONENTS =
       new ClassValue<>() {
         @Override
@@ -66,15 +78,13 @@ final class SerializedRecord implements Serializable {
   /** Reads the fields, because an accessor may return a copy. */
   static Object[] valuesOf(Object record) throws IOException {
     Class<?> type = record.getClass();
-    RecordComponent[] components = type.getRecordComponents();
-    Object[] values = new Object[components.length];
+    List<Field> fields = FIELDS.get(type);
+    Object[] values = new Object[fields.size()];
     try {
       for (int i = 0; i < values.length; i++) {
-        Field field = type.getDeclaredField(components[i].getName());
-        field.setAccessible(true);
-        values[i] = field.get(record);
+        values[i] = fields.get(i).get(record);
       }
-    } catch (ReflectiveOperationException | InaccessibleObjectException e) {
+    } catch (IllegalAccessException e) {
       throw new NotSerializableException(
           type.getName() + "; open its package, or let it implement java.io.Serializable");
     }
@@ -91,9 +101,7 @@ final class SerializedRecord implements Serializable {
     try {
       Constructor<?> constructor =
           type.getDeclaredConstructor(
-              Stream.of(type.getRecordComponents())
-                  .map(RecordComponent::getType)
-                  .toArray(Class<?>[]::new));
+              FIELDS.get(type).stream().map(Field::getType).toArray(Class<?>[]::new));
       constructor.setAccessible(true);
       return constructor.newInstance(
           present.stream().map(name -> values[written.indexOf(name)]).toArray());
