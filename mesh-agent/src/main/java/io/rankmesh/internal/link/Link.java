@@ -34,12 +34,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The outgoing link to another node. Thread-safe. Messages from one thread are sent in the order in
  * which the thread posts them.
  */
 public final class Link {
+  private static final Logger LOG = LoggerFactory.getLogger(Link.class);
 
   private final Links links;
   final String peer;
@@ -281,9 +284,18 @@ public final class Link {
           : flush(now);
     }
 
+    /** After a failure, the other node may begin messages until its lease has expired. */
     private Behavior<Command> onStopped() {
       links.forget(link, sender.epoch(), 0); // after a failure, the next message starts a new link
-      sender.terminate(new SenderTerminated(), AwakeClock.nanos());
+      links
+          .afterLeaseOrExit()
+          .thenRun(() -> sender.terminate(new SenderTerminated(), AwakeClock.nanos()))
+          .whenComplete(
+              (done, defect) -> {
+                if (defect != null) {
+                  LOG.error("the link to {} can't return its messages", link.peer, defect);
+                }
+              });
       link.terminate();
       return Behaviors.same();
     }

@@ -116,6 +116,7 @@ public final class Links implements Extension {
         .onSignal(
             PostStop.class,
             stopped -> {
+              closed.complete(Done.getInstance());
               outcomes.terminate();
               undelivered.endInterval();
               return Behaviors.same();
@@ -214,6 +215,11 @@ public final class Links implements Extension {
               return null;
             });
     return kept == null;
+  }
+
+  /** Completes when the leases given so far have expired, or this node exits and can't wait. */
+  CompletableFuture<?> afterLeaseOrExit() {
+    return CompletableFuture.anyOf(closed, AwakeClock.after(Duration.ofNanos(settings.fence())));
   }
 
   /** Returns an epoch that no discarded link has used. */

@@ -11,6 +11,7 @@ import io.rankmesh.actor.FailureCause.StaleIncarnation;
 import io.rankmesh.actor.FailureCause.TimedOut;
 import io.rankmesh.actor.FailureCause.Unknown;
 import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.internal.link.FailingLinks;
 import io.rankmesh.internal.proc.CastWorld.Heard;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
@@ -73,6 +74,25 @@ class LostCastsTest {
     assertThat(stuck.receiveMessage().message()).isEqualTo(0); // this cast had already begun
     assertThat(stuck.receiveMessage().message()).isEqualTo(10);
     world.returned.expectNoMessage(Duration.ZERO);
+  }
+
+  @Test
+  @DisplayName("RT-5: a cast that was returned because its link has failed is not handled later")
+  void castsOfAFailedLinkAreNotHandledLater() {
+    start("mesh.link.advanced.lease = 2s");
+    TestProbe<Heard> stuck = stick(1);
+    castAndWait(10);
+
+    FailingLinks.fail(here.links, there.address());
+    List<FailureCause> back = reasons(9);
+    released.countDown();
+
+    assertThat(back).containsOnly(new Unknown());
+    world.procs.get(1).client().send(actor(1), 10);
+    assertThat(stuck.receiveMessage().message()).isEqualTo(0); // this cast had already begun
+    assertThat(stuck.receiveMessage().message()).isEqualTo(10);
+    world.caster.cast(world.of(1), 11);
+    assertThat(stuck.receiveMessage().message()).isEqualTo(11);
   }
 
   @Test
