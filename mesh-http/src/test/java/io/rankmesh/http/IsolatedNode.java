@@ -6,14 +6,14 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.testing.Waiting;
 
-/** A node of a cluster without a control plane. */
+/** A node that has joined no cluster, and so has no control plane. */
 public record IsolatedNode(ActorSystem<Void> system) implements AutoCloseable {
-  public IsolatedNode(String settings) {
+  public IsolatedNode(String settings, String... roles) {
     this(
         ActorSystem.create(
             Behaviors.empty(),
             "mesh",
-            NodeConfig.withRoles()
+            NodeConfig.withRoles(roles)
                 .withAddress("127.0.0.1", 0)
                 .over(ConfigFactory.parseString(settings))));
   }

@@ -2,7 +2,9 @@ package io.rankmesh.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.cluster.Cluster;
 import io.rankmesh.Mesh;
+import io.rankmesh.MeshRoles;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.SnapshotFilter;
@@ -133,6 +135,33 @@ class MetricsTest extends HttpTest {
   void isReadyWhileTheControlPlaneReplies() {
     assertThat(get("/ready").body()).isEqualTo("{\"status\":\"ready\"}\n");
     assertThat(get("/alive").body()).isEqualTo("{\"status\":\"alive\"}\n");
+  }
+
+  @Test
+  @DisplayName("a control plane node is not ready while it is joining, although another replies")
+  void isNotReadyWhileJoining() {
+    try (IsolatedNode active = nodeThatAdmitsNobody();
+        IsolatedNode joining = nodeThatAdmitsNobody()) {
+      for (IsolatedNode node : List.of(active, joining)) {
+        Cluster.get(node.system()).join(active.system().address());
+        Waiting.get(Mesh.get(node.system()).admin().ping());
+      }
+      http.close();
+      http = MeshHttp.start(Mesh.get(joining.system()));
+
+      assertThat(get("/ready").statusCode()).isEqualTo(503);
+    }
+  }
+
+  private static IsolatedNode nodeThatAdmitsNobody() {
+    return new IsolatedNode(
+        """
+        akka.cluster.leader-actions-interval = 1h
+        akka.coordinated-shutdown.run-by-actor-system-terminate = off
+        mesh.http { address = 0, ready-timeout = 1m }
+        mesh.store.directory = off
+        """,
+        MeshRoles.SYSTEM);
   }
 
   @Test
