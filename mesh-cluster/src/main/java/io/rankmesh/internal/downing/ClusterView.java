@@ -77,4 +77,9 @@ record ClusterView(Roster roster, Map<String, Member> members, Set<String> unrea
   static String name(UniqueAddress node) {
     return node.address() + "#" + node.longUid();
   }
+
+  /** Returns the address in the name of a node, which need not be a member any more. */
+  static String address(String name) {
+    return name.substring(0, name.lastIndexOf('#'));
+  }
 }

@@ -130,7 +130,7 @@ final class DowningActor extends AbstractActorWithTimers {
     lastVoters = voters.isEmpty() ? lastVoters : voters;
     if (verdict.waitsFor() != waitsFor) {
       waitsFor = verdict.waitsFor();
-      onWait(view);
+      onWait(view, verdict.missingVoters());
     }
   }
 
@@ -176,14 +176,14 @@ final class DowningActor extends AbstractActorWithTimers {
     return MeshCommands.of(config, cluster.selfAddress().toString()).line("down", "NODE");
   }
 
-  private void onWait(ClusterView view) {
+  private void onWait(ClusterView view, Set<String> missingVoters) {
     getTimers().cancel(Tick.CALL);
     if (waitsFor == Wait.CONTROL_PLANE) {
       getTimers().startTimerWithFixedDelay(Tick.CALL, Tick.CALL, CALLS);
       log.warning(
           "this node is waiting for the control plane {} for up to {} s. Restart"
               + " `mesh system` at the same address, or declare lost nodes stopped with `{}`",
-          lastVoters,
+          missingVoters.stream().map(ClusterView::address).toList(),
           grace.toSeconds(),
           downCommand());
     } else if (waitsFor == Wait.HOSTS) {

@@ -24,7 +24,7 @@ final class DowningStrategy {
   private Optional<Long> quorumSince = Optional.empty();
   private Optional<Long> outvotedSince = Optional.empty();
   private Optional<Long> waitingSince = Optional.empty();
-  private boolean hadControlPlane;
+  private Set<String> lastControlPlane = Set.of();
 
   /**
    * What this node knows.
@@ -47,9 +47,11 @@ final class DowningStrategy {
    * The actions to take now.
    *
    * @param down nodes to remove
+   * @param missingVoters the voters that are lost, or have left since there were enough of them
    * @param exit why this node must exit, if it must
    */
-  record Verdict(Set<String> down, Wait waitsFor, Optional<String> exit) {}
+  record Verdict(
+      Set<String> down, Wait waitsFor, Set<String> missingVoters, Optional<String> exit) {}
 
   /**
    * Creates a strategy without lost nodes.
@@ -65,7 +67,9 @@ final class DowningStrategy {
 
   Verdict at(Observation seen, long nowNs) {
     Roster roster = seen.roster();
-    hadControlPlane |= roster.voters().size() >= leases.majority();
+    if (roster.voters().size() >= leases.majority()) {
+      lastControlPlane = roster.voters();
+    }
     Set<String> running = new TreeSet<>(seen.members());
     running.removeAll(seen.exited());
     Set<String> reached = new TreeSet<>(running);
@@ -81,7 +85,7 @@ final class DowningStrategy {
 
     Set<String> down = down(seen, side, nowNs);
     boolean isOutvoted = !roster.hasVeto(reached);
-    boolean lacksControlPlane = hadControlPlane && !hasControlPlane(roster, reached);
+    boolean lacksControlPlane = !lastControlPlane.isEmpty() && !hasControlPlane(roster, reached);
     outvotedSince = since(outvotedSince, isOutvoted, nowNs);
     waitingSince = since(waitingSince, lacksControlPlane, nowNs);
     boolean lacksHosts =
@@ -90,7 +94,9 @@ final class DowningStrategy {
         lacksControlPlane && !isOutvoted
             ? Wait.CONTROL_PLANE
             : lacksHosts ? Wait.HOSTS : Wait.NOTHING;
-    return new Verdict(down, wait, exit(roster, nowNs));
+    Set<String> missing = new TreeSet<>(lastControlPlane);
+    roster.voters().stream().filter(reached::contains).forEach(missing::remove);
+    return new Verdict(down, wait, missing, exit(roster, nowNs));
   }
 
   private boolean hasControlPlane(Roster roster, Set<String> reached) {

@@ -99,6 +99,26 @@ class DowningStrategyTest {
     assertThat(strategy.at(observed(nodes, "s1>h2"), seconds(37)).down()).containsExactly("h2");
   }
 
+  @ParameterizedTest(name = "{0}")
+  @DisplayName("a node that waits for the control plane names the voters that it lacks")
+  @CsvSource({
+    "one of two is unreachable, 2, s1 s2 h1, s1 s2 h1, h1>s2, s2",
+    "one of two has left, 2, s1 s2 h1, s1 h1, '', s2",
+    "the only one is unreachable, 1, s1 h1, s1 h1, h1>s1, s1",
+    "the only one has left, 1, s1 h1, h1, '', s1"
+  })
+  void missingVoters(
+      String what, int majority, String before, String now, String losses, String missing) {
+    DowningStrategy strategy =
+        new DowningStrategy("h1", Rosters.STABLE, Rosters.LEASES.requiring(majority));
+    strategy.at(observed(before, ""), 0);
+
+    Verdict verdict = strategy.at(observed(now, losses), seconds(1));
+
+    assertThat(verdict.waitsFor()).isEqualTo(Wait.CONTROL_PLANE);
+    assertThat(verdict.missingVoters()).isEqualTo(words(missing));
+  }
+
   private static Observation observed(String nodes, String losses) {
     return new Observation(
         Rosters.of(nodes), words(nodes), PartitionDecisionTest.losses(losses), Set.of());
