@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides how long a client waits for a silent control plane. Hosts keep their ranks for {@code
+ * Decides how long a client waits for a silent control plane. Hosts may keep their ranks for {@code
  * mesh.host.control-plane-grace}, so subscriptions and the requests of running jobs wait as long.
  * They share one instance, which warns once per outage. Thread-safe.
  */
@@ -50,8 +50,9 @@ final class Outage {
     if (verdict.isEmpty() && !hasWarned) {
       hasWarned = true;
       LOG.warn(
-          "system: the control plane does not respond; ranks keep running, and this client waits"
-              + " for up to {} s (mesh.host.control-plane-grace)",
+          "system: the control plane does not respond, so the state of the ranks is unknown; this"
+              + " client waits for up to {} s (mesh.host.control-plane-grace). Check that a"
+              + " majority of the `mesh system` nodes is running",
           grace.toSeconds());
     }
     return verdict.map(why -> new MeshException("system: " + why));

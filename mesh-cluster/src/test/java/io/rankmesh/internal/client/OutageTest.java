@@ -80,7 +80,7 @@ class OutageTest {
   void waitsOutlastTheGrace() {
     List<CompletableFuture<?>> waits = waitsOfAJob();
 
-    LoggingTestKit.warn("the control plane does not respond; ranks keep running")
+    LoggingTestKit.warn("the control plane does not respond")
         .expect(
             kit.system(),
             () -> {
