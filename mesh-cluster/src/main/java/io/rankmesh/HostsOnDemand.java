@@ -5,11 +5,13 @@ import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.util.IntSummaryStatistics;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class HostsOnDemand {
   private static final Logger LOG = LoggerFactory.getLogger(LocalMesh.class);
 
-  /** Interval between checks while a world does not even have its first host. */
+  /** Delay of the next check after a failure, or while a world lacks even its first host. */
   private static final Duration RETRY = Duration.ofMillis(100);
 
   private final Mesh mesh;
@@ -32,7 +34,9 @@ final class HostsOnDemand {
   }
 
   void start() {
-    mesh.events(SnapshotFilter.all(), this::onEvent);
+    mesh.events(SnapshotFilter.all(), this::onEvent)
+        .thenCompose(EventSubscription::whenTerminated)
+        .whenComplete((done, failure) -> retryIfFailed(this::start, failure));
   }
 
   private void onEvent(WorldEvent event) {
@@ -43,7 +47,22 @@ final class HostsOnDemand {
 
   private void check() {
     mesh.snapshot(SnapshotFilter.all())
-        .thenAcceptAsync(this::onState, task -> new Thread(task, "mesh-new-hosts").start());
+        .thenAcceptAsync(this::onState, task -> new Thread(task, "mesh-new-hosts").start())
+        .whenComplete((done, failure) -> retryIfFailed(this::check, failure));
+  }
+
+  /** Requests also fail when the mesh terminates, which may show only a moment later. */
+  private void retryIfFailed(Runnable request, @Nullable Throwable failure) {
+    if (failure != null) {
+      AwakeClock.after(RETRY)
+          .thenRun(
+              () -> {
+                if (!mesh.whenTerminated().isDone()) {
+                  LOG.warn("asking again which hosts are needed: {}", Throwables.message(failure));
+                  request.run();
+                }
+              });
+    }
   }
 
   private void onState(SystemSnapshot state) {
@@ -56,8 +75,8 @@ final class HostsOnDemand {
           return;
         }
       }
-    } catch (RuntimeException e) {
-      LOG.error("can't start another host in this JVM", e);
+    } catch (Throwable e) {
+      LOG.error("can't start another host in this JVM", Throwables.readable(e));
     }
   }
 

@@ -58,7 +58,7 @@ public final class Mesh implements Extension, AutoCloseable {
   private final CompletableFuture<Done> ended;
   private final Runnable onClose;
 
-  private Mesh(ControlPlaneClient client, CompletableFuture<Done> ended, Runnable onClose) {
+  Mesh(ControlPlaneClient client, CompletableFuture<Done> ended, Runnable onClose) {
     this.client = client;
     this.ended = ended;
     this.onClose = onClose;
