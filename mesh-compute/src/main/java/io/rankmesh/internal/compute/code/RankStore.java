@@ -2,6 +2,7 @@ package io.rankmesh.internal.compute.code;
 
 import static java.util.Objects.requireNonNull;
 
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.topology.ProcId;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -95,8 +96,12 @@ final class RankStore {
       if (value instanceof AutoCloseable resource) {
         resource.close();
       }
-    } catch (Exception e) {
-      LOG.warn("{}: cannot close the {} of a RankLocal", proc, value.getClass().getName(), e);
+    } catch (Throwable e) {
+      LOG.warn(
+          "{}: cannot close the {} of a RankLocal",
+          proc,
+          value.getClass().getName(),
+          Throwables.readable(e));
     } finally {
       if (wasInterrupted) {
         Thread.currentThread().interrupt();

@@ -334,8 +334,9 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
         reported = progress;
         try {
           map.listener().accept(progress);
-        } catch (RuntimeException e) {
-          LOG.error("{}: the progress listener threw an exception", workers, e);
+        } catch (Throwable e) {
+          LOG.error(
+              "{}: the progress listener threw an exception", workers, Throwables.readable(e));
         }
       }
     }

@@ -22,6 +22,7 @@ import io.rankmesh.compute.TaskResult;
 import io.rankmesh.internal.compute.code.CodeServer;
 import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.internal.compute.task.TaskWorker.Report;
+import io.rankmesh.testing.Defect;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
@@ -44,6 +45,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The ranks run in this JVM, so the tasks share the static fields with the test. */
 @MeshTest(settings = "mesh.max-message-size = " + MapTest.MAX_MESSAGE_BYTES)
@@ -89,6 +92,17 @@ class MapTest {
     assertThat(log).endsWith(new TaskProgress(50_000, 0, OptionalLong.of(50_000)));
     assertThat(log).extracting(TaskProgress::completed).isSorted();
     assertThat(get(start(world, items(0), (rank, item) -> item))).isEmpty();
+    get(world.stop());
+  }
+
+  @ParameterizedTest
+  @EnumSource(Defect.class)
+  @DisplayName("a progress listener that throws does not affect the map")
+  void aListenerMayThrow(Defect defect) {
+    World world = mesh.world("slot=1");
+
+    assertThat(get(start(world, items(3), (rank, item) -> item, progress -> defect.raise())))
+        .hasSize(3);
     get(world.stop());
   }
 
