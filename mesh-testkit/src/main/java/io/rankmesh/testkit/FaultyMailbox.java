@@ -54,17 +54,30 @@ final class FaultyMailbox implements MailboxType, ProducesMessageQueue<MessageQu
         return null;
       }
       faults.awaitResumed();
-      return !(peek().message() instanceof MailboxMarker) && faults.takeFailure()
-          ? new Envelope(new Failure(), ActorRef.noSender())
-          : super.dequeue();
+      Envelope next = super.dequeue();
+      return !(next.message() instanceof MailboxMarker) && faults.takeFailure()
+          ? new Envelope(new Failure(next.message(), faults), next.sender())
+          : next;
     }
   }
 
-  /** A message that throws when it is handled. The real message stays in the mailbox. */
+  /** Replaces a message, and throws once that counts as delivered, as a behaviour would. */
   private static final class Failure extends Delivery {
+    private final Object replaced;
+    private final RankFaults faults;
+
+    private Failure(Object replaced, RankFaults faults) {
+      this.replaced = replaced;
+      this.faults = faults;
+    }
+
     @Override
     public boolean begin() {
-      throw new InjectedFailure();
+      if (replaced instanceof Delivery delivery && !delivery.begin()) {
+        faults.failNext(); // the message was returned, so the actor would never have seen it
+        return false;
+      }
+      return true;
     }
 
     @Override

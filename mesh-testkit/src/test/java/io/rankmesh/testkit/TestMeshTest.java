@@ -80,6 +80,21 @@ class TestMeshTest {
   }
 
   @Test
+  void theMessageAtWhichAnActorFailsCountsAsDelivered() {
+    World world = mesh.world(spec("delivered"));
+    ActorMesh<Add> tallies = spawn(world);
+    mesh.failNext(world, 0);
+    mesh.failNext(world, 1);
+
+    Waiting.get(tallies.deliver(new Add(1, mesh.mesh().system().ignoreRef())));
+
+    assertThat(
+            Waiting.get(tallies.ask(Long.class, replyTo -> new Add(0, replyTo)).gather())
+                .failures())
+        .hasSize(2);
+  }
+
+  @Test
   void refusesRanksThatDoNotExist() {
     World world = mesh.world("slot=2");
 
