@@ -148,10 +148,12 @@ class HostDrainTest {
     scene.join(EVAL, 1);
 
     assertThat(Scene.refusal(scene.drain("r")))
-        .contains("eval[0] can't move because its world does not restart lost ranks");
+        .contains("eval[0] can't move because its world does not restart lost ranks")
+        .doesNotContain("another host");
     scene.stop(EVAL);
     scene.removed("r");
-    assertThat(Scene.refusal(scene.drain("q"))).contains("no other host has room for train[2-3]");
+    assertThat(Scene.refusal(scene.drain("q")))
+        .contains("no other host has room for train[2-3]", "start another host");
   }
 
   @Test
@@ -280,7 +282,8 @@ class HostDrainTest {
     scene.poolHosts("r");
     scene.drain("p");
 
-    assertThat(Scene.refusal(scene.drain("q"))).contains("no other host has room for train[2-3]");
+    assertThat(Scene.refusal(scene.drain("q")))
+        .contains("no other host has room for train[2-3]", "start another host");
   }
 
   @Test

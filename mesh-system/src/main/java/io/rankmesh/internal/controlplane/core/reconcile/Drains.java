@@ -41,8 +41,8 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
     List<String> obstacles =
         isForced || state.hosts().isDraining(host) ? List.of() : obstacles(host);
     if (!obstacles.isEmpty()) {
-      String next = "start another host, or force the drain to stop the ranks";
-      return refuse(host.node(), String.join("; ", obstacles), next);
+      return refuse(
+          host.node(), String.join("; ", obstacles), "or force the drain to stop the ranks");
     }
     state.drain(host, isForced || isForced(host));
     restartDeadline();
@@ -76,7 +76,7 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
     return new Admission.Refuse(new Refusal("host on " + node, reason, next));
   }
 
-  /** Returns why ranks can't leave the host, with one line for each world that has such ranks. */
+  /** Returns why ranks can't leave the host and the remedy, in one line for each such world. */
   private List<String> obstacles(HostNode host) {
     List<String> obstacles = new ArrayList<>();
     for (WorldState world : state.worldsOn(host)) {
@@ -95,8 +95,9 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
         if (!stuck.isEmpty()) {
           obstacles.add(
               world.respawns()
-                  ? "no other host has room for " + ranks
-                  : ranks + " can't move because its world does not restart lost ranks");
+                  ? "no other host has room for " + ranks + ", so start another host"
+                  : ranks
+                      + " can't move because its world does not restart lost ranks, so let that world finish or stop it");
         }
       }
     }
@@ -211,12 +212,11 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
         List<String> obstacles = new ArrayList<>(obstacles(host));
         for (WorldState world : state.worldsOn(host)) {
           if (!world.isStopping() && isMoveBlocked(world)) {
-            obstacles.add("world " + world.id() + " lacks a host");
+            obstacles.add("world " + world.id() + " lacks a host, so start another host");
           }
         }
         if (!obstacles.isEmpty()) {
-          String next = "; start another host, then drain it again";
-          cancel(host, ": " + String.join("; ", obstacles) + next);
+          cancel(host, ": " + String.join("; ", obstacles) + "; then drain it again");
         }
       }
     }
