@@ -123,11 +123,14 @@ class MismatchTest {
     assertThat(failureOf(ring))
         .hasMessageContainingAll(
             "is in a deadlock",
+            "Check that the calls of these ranks match",
             "w[0] waits for w[1] in receive(int, source 1, tag 0)",
             "w[5] waits for w[0] in receive(int, source 0, tag 0)");
     assertThat(failureOf(groups))
         .hasMessageContainingAll(
             "w[0] waits for w[3] in barrier() along row", "w[1] waits for w[0]");
-    assertThat(failureOf(fullBuffer)).hasMessageContaining("w[0] waits for w[0] in send(");
+    assertThat(failureOf(fullBuffer))
+        .hasMessageContainingAll("w[0] waits for w[0] in send(", "64 MiB")
+        .hasMessageNotContaining("match");
   }
 }

@@ -187,11 +187,13 @@ public final class Matching {
         extend(chain, wait).ifPresent(longer -> sendProbe(wait.peers()[0], Optional.of(longer)));
       } else if (chain.waitId() == wait.id()) {
         String more = chain.length() > DESCRIBED ? ", and so on" : "";
-        fail(
-            Fault.of(
-                self,
-                "is in a deadlock: %s%s. Check that the calls of these ranks match"
-                    .formatted(String.join("; ", chain.calls()), more)));
+        String calls = String.join("; ", chain.calls());
+        String advice =
+            calls.contains(" in send(")
+                ? "A send blocks while its receiver is %d MiB behind, so receive the earlier messages first"
+                    .formatted(CREDIT_BYTES >> 20)
+                : "Check that the calls of these ranks match";
+        fail(Fault.of(self, "is in a deadlock: %s%s. %s".formatted(calls, more, advice)));
       }
     }
   }
