@@ -196,7 +196,7 @@ class CommandsIT {
     assertThat(listed.stdout().get(0))
         .matches("PROC +HOST +PID +UPTIME +CPU +MEMORY +ACTORS +STATUS");
     assertThat(listed.stdout().get(2))
-        .matches("train\\[1]  hosttrain\\[0] +\\d+  (\\d+m )?\\d+s +.* \\d.* +READY");
+        .matches("train\\[1]  127\\.0\\.0\\.1:\\d+ +\\d+  (\\d+m )?\\d+s +.* \\d.* +READY");
 
     JsonNode first = mesh.run("ps", "--json").json().at("/procs/0");
     assertThat(first.get("proc").asText()).isEqualTo("train[0]");

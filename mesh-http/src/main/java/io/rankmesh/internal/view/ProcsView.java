@@ -50,6 +50,7 @@ public record ProcsView(
       WorldId world,
       int rank,
       Optional<HostId> host,
+      @JsonIgnore Optional<String> hostNode,
       String node,
       long pid,
       Optional<ChildState> state,
@@ -145,14 +146,14 @@ public record ProcsView(
     String hostNode = child.map(Child::node).orElse(info.node());
     Optional<HostProc> reported = child.map(Child::proc);
     List<ActorInfo> actors = agent.map(ProcSnapshot::actors).orElse(List.of());
+    Optional<HostInfo> host =
+        world.hosts().stream().filter(its -> its.node().equals(hostNode)).findFirst();
     return new Proc(
         info.proc(),
         world.world(),
         info.proc().rank().value(),
-        world.hosts().stream()
-            .filter(host -> host.node().equals(hostNode))
-            .findFirst()
-            .map(HostInfo::host),
+        host.map(HostInfo::host),
+        host.map(HostInfo::node),
         info.node(),
         info.pid(),
         reported.map(HostProc::state),

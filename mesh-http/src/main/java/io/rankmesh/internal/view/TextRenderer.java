@@ -6,7 +6,6 @@ import io.rankmesh.admin.MeshLinks.NodeLinks;
 import io.rankmesh.admin.ShutdownReport.ProcTermination;
 import io.rankmesh.admin.WorldTimeline.TimelineEntry;
 import io.rankmesh.admin.WorldUsage.Measure;
-import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
@@ -96,10 +95,10 @@ public final class TextRenderer {
   }
 
   private static String hosts(WorldSummary world) {
-    Table table = new Table("HOST", "NODE");
+    Table table = new Table("HOST", "RANKS");
     for (HostView host : world.hosts()) {
-      String lost = "lost, with " + world.name() + "[" + host.ranks() + "]";
-      table.row(host.host().map(HostId::toString).orElse(lost), host.node());
+      String ranks = host.ranks().isEmpty() ? "-" : host.ranks().toString();
+      table.row(Words.address(host.node()) + (host.lost() ? " (lost)" : ""), ranks);
     }
     return table.textOr("");
   }
@@ -216,7 +215,7 @@ public final class TextRenderer {
               .orElse("");
       table.row(
           proc.proc(),
-          proc.host().map(HostId::toString).orElse("-"),
+          proc.hostNode().map(Words::address).orElse("-"),
           proc.pid(),
           proc.uptimeMs().map(Duration::ofMillis).map(Words::time).orElse("-"),
           UsageText.cell(proc.usage(), Measure.CPU),
@@ -236,7 +235,7 @@ public final class TextRenderer {
             actors(view),
             Words.lines(
                 view.unresponsiveHosts().stream()
-                    .map(host -> host.host() + " at " + host.node() + ": " + view.silence()))));
+                    .map(host -> "host " + Words.address(host.node()) + ": " + view.silence()))));
   }
 
   private static String actors(ProcsView view) {

@@ -28,10 +28,10 @@ class ProcsViewTest {
     assertThat(Rendered.procs(Inspections.FULL, Map.of(Scenes.TRAIN, usage), false).text())
         .isEqualTo(
             """
-            PROC      HOST           PID  UPTIME   CPU    MEMORY  ACTORS       STATUS
-            train[0]  hosttrain[0]  4711  2m 3s   150%  286 MiB*  3, 1 failed  READY
-            train[1]  hosttrain[0]    12  -          -         -  -            FAILED: exited with code 3
-            train[2]  -                -  -          -         -  -            waiting for a host
+            PROC      HOST             PID  UPTIME   CPU    MEMORY  ACTORS       STATUS
+            train[0]  10.0.0.1:25521  4711  2m 3s   150%  286 MiB*  3, 1 failed  READY
+            train[1]  10.0.0.1:25521    12  -          -         -  -            FAILED: exited with code 3
+            train[2]  -                  -  -          -         -  -            waiting for a host
             * of a JVM that several ranks share""");
   }
 
@@ -41,12 +41,12 @@ class ProcsViewTest {
     assertThat(Rendered.procs(Inspections.SILENT, Map.of(), false).text())
         .isEqualTo(
             """
-            PROC      HOST           PID  UPTIME  CPU  MEMORY  ACTORS  STATUS
-            train[0]  hosttrain[0]  4711  -         -       -  -       ALIVE, no reply within 2 s
-            train[1]  hosttrain[0]    12  -         -       -  -       EXITED: exited with code 3
-            train[2]  -                -  -         -       -  -       waiting for a host
+            PROC      HOST             PID  UPTIME  CPU  MEMORY  ACTORS  STATUS
+            train[0]  10.0.0.1:25521  4711  -         -       -  -       ALIVE, no reply within 2 s
+            train[1]  10.0.0.1:25521    12  -         -       -  -       EXITED: exited with code 3
+            train[2]  -                  -  -         -       -  -       waiting for a host
 
-            hosttrain[0] at akka://mesh@10.0.0.1:25521: no reply within 2 s""");
+            host 10.0.0.1:25521: no reply within 2 s""");
   }
 
   @Test

@@ -17,8 +17,8 @@ class WorldSummaryTest {
             shape host=1,slot=3, 3 ranks
             labels team=a
 
-            HOST          NODE
-            hosttrain[0]  akka://mesh@10.0.0.1:25521
+            HOST            RANKS
+            10.0.0.1:25521  0-2
 
             PROC      HEALTH                       PID  NODE                        LABELS
             train[0]  ALIVE                       4711  akka://mesh@10.0.0.1:25521  gpu=h1
