@@ -105,7 +105,7 @@ class LostNodesTest {
         .allSatisfy(
             failure ->
                 assertThat(failure)
-                    .containsPattern("before\\[.*(has terminated|cannot reply|is lost)"));
+                    .containsPattern("before\\[.*(has terminated|cannot reply|was on )"));
     next(WorldEvent.Unhealthy.class);
     int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     Nodes.joinTo(Nodes.address(control), nodes.node(port, MeshRoles.HOST));

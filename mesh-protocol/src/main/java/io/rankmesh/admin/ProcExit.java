@@ -136,7 +136,7 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
     record HostShutDown(String host, int code) implements Outcome {
       @Override
       public String toString() {
-        return "is lost: its host " + RankFailure.address(host) + " has shut down";
+        return "was on host " + RankFailure.address(host) + ", which has shut down";
       }
     }
 

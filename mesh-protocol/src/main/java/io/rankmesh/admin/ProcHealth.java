@@ -73,7 +73,9 @@ public sealed interface ProcHealth {
 
     @Override
     public String toString() {
-      return "is unreachable: its " + nodeOrHost(host) + " does not respond";
+      return "is unreachable: its "
+          + host.map(its -> "host " + RankFailure.address(its)).orElse("node")
+          + " does not respond";
     }
   }
 
@@ -90,12 +92,10 @@ public sealed interface ProcHealth {
 
     @Override
     public String toString() {
-      return "is lost: its " + nodeOrHost(host) + " was removed from the cluster";
+      return "was on "
+          + host.map(its -> "host " + RankFailure.address(its) + ", which").orElse("a node that")
+          + " was removed from the cluster";
     }
-  }
-
-  private static String nodeOrHost(Optional<String> host) {
-    return host.map(its -> "host " + RankFailure.address(its)).orElse("node");
   }
 
   /** The proc is not responding, for the given reason. */

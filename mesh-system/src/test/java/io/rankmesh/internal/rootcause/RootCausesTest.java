@@ -79,7 +79,7 @@ class RootCausesTest {
     assertThat(problems.lines())
         .first()
         .isEqualTo(
-            "proc train[4] is lost: its node was removed from the cluster, and 1 more rank (5)");
+            "proc train[4] was on a node that was removed from the cluster, and 1 more rank (5)");
     assertThat(problems.problems()).extracting(Problem::more).containsExactly(2, 0);
   }
 

@@ -137,7 +137,7 @@ class SnapshotsTest {
         .containsExactly(
             "train[1]: started as pid 4711 on h0, not joined yet",
             "train[2]: lost before it joined: it exited with code 3",
-            "train[3] to train[5]: lost before it joined: it is lost: its host h1 was removed from the"
+            "train[3] to train[5]: lost before it joined: it was on host h1, which was removed from the"
                 + " cluster",
             "train[6]: waiting for a host");
   }

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Notifications to subscribers when a proc ends (RT-3). */
 class UnbindTest {
   private static final ProcId CLIENT = WorldId.USER.proc(4);
-  private static final String REMOVED = "is lost: its node was removed from the cluster";
+  private static final String REMOVED = "was on a node that was removed from the cluster";
 
   private final TwoWorlds worlds = new TwoWorlds();
   private final Scene scene = worlds.scene;
