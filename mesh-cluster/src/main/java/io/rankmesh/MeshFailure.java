@@ -95,6 +95,6 @@ public final class MeshFailure extends RuntimeException {
             .limit(MAX_LISTED)
             .map("\n  then "::concat)
             .collect(Collectors.joining())
-        + (others <= MAX_LISTED ? "" : "\n  then " + (others - MAX_LISTED) + " other failures");
+        + (others <= MAX_LISTED ? "" : "\n  then " + (others - MAX_LISTED) + " more");
   }
 }

@@ -28,7 +28,7 @@ public final class Blocks {
   public static int start(int length, int blocks, int block) {
     if (length < 0 || blocks < 1 || block < 0 || block > blocks) {
       throw new IllegalArgumentException(
-          "%s elements in %s blocks have no block %s".formatted(length, blocks, block));
+          "there is no block %s of %s in an array of length %s".formatted(block, blocks, length));
     }
     return block * (length / blocks) + Math.min(block, length % blocks);
   }

@@ -77,7 +77,7 @@ public sealed interface Selection permits Selection.Range, Positions {
   default Selection then(Selection inner) {
     if (inner.extent() > count()) {
       throw new IllegalArgumentException(
-          inner + " selects more than the " + count() + " positions of " + this);
+          inner + " selects more positions than the " + count() + " of " + this);
     }
     if (inner.count() == 1) {
       return at(position(inner.position(0)));

@@ -123,7 +123,7 @@ public final class Shape {
     requireKnown();
     if (coordinates.length != dimensions.size()) {
       throw new IllegalArgumentException(
-          this + " takes " + dimensions.size() + " coordinates, got " + coordinates.length);
+          this + " takes one coordinate per dimension, got " + coordinates.length);
     }
     int rank = 0;
     for (int i = 0; i < coordinates.length; i++) {

@@ -143,7 +143,12 @@ public final class Slice {
     }
     if (slice.size() != selected.length) {
       throw new IllegalArgumentException(
-          selected.length + " ranks are selected, but the slice " + slice + " has " + slice.size());
+          "the selection has size "
+              + selected.length
+              + ", but the slice "
+              + slice
+              + " has size "
+              + slice.size());
     }
     return slice;
   }

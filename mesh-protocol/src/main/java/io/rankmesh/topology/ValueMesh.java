@@ -115,7 +115,7 @@ public record ValueMesh<T>(@JsonValue List<Run<T>> runs) {
   public ValueMesh<T> slice(Slice slice) {
     if (slice.base().size() != size()) {
       throw new IllegalArgumentException(
-          slice.text() + " is not a slice of a mesh of " + size() + " ranks");
+          slice.text() + " is not a slice of a mesh of size " + size());
     }
     return of(slice.size(), rank -> get(slice.baseRank(rank)));
   }

@@ -108,7 +108,7 @@ class RanksAndPointsTest {
     for (int[] coordinates : List.of(new int[0], new int[] {1, 1}, new int[] {0, 0, 0, 0})) {
       assertThatThrownBy(() -> SHAPE.rank(coordinates))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessage(SHAPE + " takes 3 coordinates, got " + coordinates.length);
+          .hasMessage(SHAPE + " takes one coordinate per dimension, got " + coordinates.length);
     }
   }
 

@@ -91,7 +91,7 @@ class SelectionTest {
     assertThat(Selection.list(7, 5, 3).then(Selection.list(2, 0))).hasToString("3+7");
     refused(
         () -> Selection.range(0, 8, 2).then(Selection.at(4)),
-        "4 selects more than the 4 positions of 0..8:2");
+        "4 selects more positions than the 4 of 0..8:2");
   }
 
   @ParameterizedTest(name = "<{0}> at {1}: {2}")

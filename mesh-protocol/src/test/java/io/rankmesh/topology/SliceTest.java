@@ -209,6 +209,6 @@ class SliceTest {
         .hasMessage("no rank is selected");
     assertThatThrownBy(() -> slice.select(rank -> rank == 0 || rank == 4))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("2 ranks are selected, but the slice zone=1,host=0..2,gpu=1..3 has 4");
+        .hasMessage("the selection has size 2, but the slice zone=1,host=0..2,gpu=1..3 has size 4");
   }
 }

@@ -81,6 +81,6 @@ class ValueMeshOfPartsTest {
 
     assertThatThrownBy(() -> ValueMesh.filled(3, "a").slice(slice))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("d0=4[d0=0..2] is not a slice of a mesh of 3 ranks");
+        .hasMessage("d0=4[d0=0..2] is not a slice of a mesh of size 3");
   }
 }

@@ -96,7 +96,7 @@ public final class TestMesh implements AutoCloseable {
     while (value(mesh().snapshot(SnapshotFilter.all())).idleHosts().size() < hosts) {
       if (System.nanoTime() - start > TIMEOUT.toNanos()) {
         throw new IllegalStateException(
-            "not all %d hosts joined within %d s".formatted(hosts, TIMEOUT.toSeconds()));
+            "not all hosts joined within %d s".formatted(TIMEOUT.toSeconds()));
       }
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }

@@ -175,7 +175,7 @@ public final class WordCount implements Callable<Integer> {
     return text.append(
             """
 
-            %d text files, %d bytes; skipped: %d binary files, %d links and special files
+            text files: %d, bytes: %d; skipped binary files: %d, links and special files: %d
             live %.2f s, job %.2f s
             RESULT words=%d distinct=%d ranks=%d hosts=%d"""
                 .formatted(

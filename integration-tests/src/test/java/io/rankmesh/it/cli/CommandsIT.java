@@ -52,8 +52,7 @@ class CommandsIT {
     Ran created = mesh.run("world", "create", "train", "--shape", "slot=1", "--label=team=a");
     assertThat(created.succeeds().stdout().get(0)).isEqualTo("world train is LIVE");
     assertThat(created.stderr())
-        .containsExactly(
-            "creating world train, shape slot=1", "world train: 1 of 1 procs have joined");
+        .containsExactly("creating world train, shape slot=1", "world train: 1 of 1 proc joined");
 
     assertThat(mesh.run("world", "list").stdout())
         .containsExactly(
@@ -156,7 +155,7 @@ class CommandsIT {
   @DisplayName("the creation of a world continues after Ctrl-C, and the command says so")
   void reportsThatAnInterruptedCreationContinues() {
     try (Program create = mesh.start("world", "create", "half", "--shape=host=2,slot=1")) {
-      create.stderr().awaitLine("world half: 1 of 2 procs have joined");
+      create.stderr().awaitLine("world half: 1 of 2 procs joined");
       create.pressCtrlC();
 
       assertThat(create.awaitExit()).isEqualTo(Signal.INT.exitCode());

@@ -37,8 +37,8 @@ class DemoIT {
               "RESULT words=%d distinct=%d ranks=%d hosts=2"
                   .formatted(corpus.words(), corpus.distinct(), ranks));
       assertThat(demo.stdout().text())
-          .contains(corpus.files() + " text files")
-          .contains("skipped: 1 binary files, 5 links and special files")
+          .contains("text files: " + corpus.files() + ",")
+          .contains("skipped binary files: 1, links and special files: 5")
           .containsPattern("live \\d+\\.\\d\\d s, job .* s");
       assertRanksWereProcesses(demo, corpus, ranks);
     }

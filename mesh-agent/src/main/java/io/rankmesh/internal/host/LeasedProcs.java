@@ -131,7 +131,7 @@ final class LeasedProcs {
     expired.forEach(kill);
     LOG.warn(
         "host on {}: its lease has expired, because it was paused or cut off from the cluster;"
-            + " killing {} ranks that may be restarted elsewhere",
+            + " killing the ranks that may be restarted elsewhere ({} in all)",
         setup.node(),
         expired.size());
   }

@@ -5,6 +5,7 @@ import io.rankmesh.internal.view.HostView;
 import io.rankmesh.internal.view.Overview;
 import io.rankmesh.internal.view.OverviewText;
 import io.rankmesh.internal.view.UsageView;
+import io.rankmesh.internal.view.Words;
 import io.rankmesh.internal.view.WorldOverview;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
@@ -179,7 +180,7 @@ final class OverviewPane {
       add(lines, worlds.get(first + i), details[i]);
     }
     if (hidden > 0) {
-      lines.add(new AttributedString("  and " + hidden + " more worlds"));
+      lines.add(new AttributedString("  and " + Words.count(hidden, "more world")));
     }
     world().ifPresent(world -> addTopRanks(lines, world, rows));
     return lines;

@@ -17,6 +17,7 @@ import io.rankmesh.cli.options.ProgramOptions;
 import io.rankmesh.cli.options.RecoveryOptions;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.internal.view.TextRenderer;
+import io.rankmesh.internal.view.Words;
 import io.rankmesh.internal.view.WorldDetails;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
@@ -228,7 +229,14 @@ public final class WorldCreateCommand extends MeshCommand {
     if (event instanceof WorldEvent.ProcJoined) {
       joined++;
       if (isProgress(joined, shape.size())) {
-        log("world " + world + ": " + joined + " of " + shape.size() + " procs have joined");
+        log(
+            "world "
+                + world
+                + ": "
+                + joined
+                + " of "
+                + Words.count(shape.size(), "proc")
+                + " joined");
       }
     }
   }

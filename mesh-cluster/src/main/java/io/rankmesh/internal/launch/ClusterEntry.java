@@ -155,8 +155,8 @@ public final class ClusterEntry {
     }
     if (isForced) {
       LOG.warn(
-          "{}: creating a new cluster, which works when {} of {} control plane nodes have joined it"
-              + " (--nodes). Remove --force-new-cluster before the next start",
+          "{}: creating a new cluster, which works when a majority of the control plane has joined it"
+              + " ({} of --nodes {}). Remove --force-new-cluster before the next start",
           name,
           DiscoverySettings.majority(settings.nodes()),
           settings.nodes());

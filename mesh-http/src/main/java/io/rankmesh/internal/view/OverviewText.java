@@ -99,9 +99,12 @@ public final class OverviewText {
             .filter(entry -> entry.getKey() != normal)
             .map(entry -> ", " + entry.getValue() + " " + entry.getKey().word())
             .collect(Collectors.joining());
-    return "%s of %s ranks %s%s"
+    return "%s of %s %s%s"
         .formatted(
-            world.ranks().getOrDefault(normal, 0), TextRenderer.size(world), normal.word(), others);
+            world.ranks().getOrDefault(normal, 0),
+            TextRenderer.size(world, "rank"),
+            normal.word(),
+            others);
   }
 
   /** Returns a line for each of the first hosts with unhealthy ranks. */

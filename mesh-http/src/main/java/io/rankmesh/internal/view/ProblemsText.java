@@ -115,9 +115,11 @@ record ProblemsText(ZoneId zone) {
         .restarts()
         .map(
             its ->
-                "%s of %s restarts used in %s"
+                "%s of %s used in %s"
                     .formatted(
-                        its.used(), its.max(), Words.time(Duration.ofMillis(its.windowMs()))))
+                        its.used(),
+                        Words.count(its.max(), "restart"),
+                        Words.time(Duration.ofMillis(its.windowMs()))))
         .ifPresent(parts::add);
     if (!problems.withoutHost().isEmpty()) {
       parts.add("waiting for a host: %s[%s]".formatted(world.name(), problems.withoutHost()));

@@ -44,7 +44,10 @@ record StacksText(boolean full) {
                             .limit(shown)
                             .map(group -> entry(stacks, group)))
                     + (others > 0
-                        ? "\nand " + others + " other activities; --full shows them"
+                        ? "\nand "
+                            + others
+                            + (others == 1 ? " other activity" : " other activities")
+                            + "; --full shows all"
                         : ""),
                 Words.lines(
                     asks.stream()
@@ -246,13 +249,13 @@ record StacksText(boolean full) {
   }
 
   static String slowest(WorldId world, StacksView.Slowest slow) {
-    return "slowest: %s[%s].%s was the last to reply to %s of %s asks, after %s ms (median of the others: %s ms)"
+    return "slowest: %s[%s].%s was the last to reply to %s of %s, after %s ms (median of the others: %s ms)"
         .formatted(
             world,
             slow.rank(),
             slow.actor(),
             slow.times(),
-            slow.asks(),
+            Words.count(slow.asks(), "ask"),
             slow.ms(),
             slow.othersMs());
   }

@@ -50,6 +50,11 @@ public final class TextRenderer {
     return world.size().map(String::valueOf).orElse("?");
   }
 
+  /** Returns the size of a world with a noun, such as {@code 4 ranks}. */
+  static String size(WorldSummary world, String noun) {
+    return world.size().map(size -> Words.count(size, noun)).orElse("? " + noun + "s");
+  }
+
   /** Renders the status, failures, hosts and ranks of a world. */
   public static String world(WorldDetails details, Instant now) {
     WorldSummary world = details.world();
@@ -78,7 +83,7 @@ public final class TextRenderer {
                             ending.id()))
             .orElse(
                 "is " + world.status() + world.since().map(time -> " since " + time).orElse(""));
-    String size = world.size().map(ranks -> ", " + ranks + " ranks").orElse("");
+    String size = world.size().map(ranks -> ", " + Words.count(ranks, "rank")).orElse("");
     String labels =
         world.labels().entries().isEmpty() ? "" : "\nlabels " + Words.labels(world.labels());
     return Words.printable(
@@ -263,7 +268,8 @@ public final class TextRenderer {
     for (NodeLinks node : view.nodes()) {
       node.links().forEach(link -> addLink(table, node.node(), link));
       if (node.lost() > 0) {
-        remarks.add(node.node() + ": lost " + node.lost() + " envelopes that had no sender");
+        remarks.add(
+            node.node() + ": lost " + Words.count(node.lost(), "envelope") + " that had no sender");
       }
     }
     view.unresponsiveNodes().forEach(node -> remarks.add(node + ": " + view.silence()));
@@ -339,7 +345,7 @@ public final class TextRenderer {
   }
 
   private static String state(WorldSummary world) {
-    String alive = ", %s of %s procs alive".formatted(world.healthyRanks(), size(world));
+    String alive = ", %s of %s alive".formatted(world.healthyRanks(), size(world, "proc"));
     return world.status() + ", shape " + world.shape() + (world.lastStatus().isOver() ? "" : alive);
   }
 }

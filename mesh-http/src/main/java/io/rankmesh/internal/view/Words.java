@@ -65,7 +65,7 @@ public final class Words {
   }
 
   /** Returns a number with its noun, such as {@code 1 host} or {@code 2 hosts}. */
-  static String count(int count, String noun) {
+  public static String count(long count, String noun) {
     return count + " " + noun + (count == 1 ? "" : "s");
   }
 

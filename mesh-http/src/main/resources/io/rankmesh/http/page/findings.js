@@ -158,7 +158,7 @@ function recovery(world, at) {
     'p',
     {},
     isFailing(world) && (restarts ? restartsUsed(world, restarts) : 'No rank has been restarted. '),
-    withoutHost && `Waiting for a host: ranks ${withoutHost}. Start another host for them. `,
+    withoutHost && `Waiting for a host: ${ranksText(withoutHost)}. Start another host. `,
     until && `The world will be evicted ${until} unless it recovers.`,
   );
 }

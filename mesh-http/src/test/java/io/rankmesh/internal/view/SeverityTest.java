@@ -65,8 +65,8 @@ class SeverityTest {
     assertThat(Overview.of(overview, Measure.CPU).worlds())
         .extracting(world -> world.healthy() + " " + OverviewText.lines(world, NOW).get(0))
         .containsExactly(
-            "false b  LIVE but had recent failures  1 of 1 ranks alive",
-            "true a  LIVE  1 of 1 ranks alive");
+            "false b  LIVE but had recent failures  1 of 1 rank alive",
+            "true a  LIVE  1 of 1 rank alive");
   }
 
   @Test

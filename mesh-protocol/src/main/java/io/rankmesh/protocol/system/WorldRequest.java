@@ -239,9 +239,9 @@ public record WorldRequest(
       @Override
       public String toString() {
         return (isJoint ? "restart-all" : "respawn")
-            + ", up to "
+            + ", with a limit of "
             + maxRestarts
-            + " times in "
+            + " in "
             + window;
       }
     }

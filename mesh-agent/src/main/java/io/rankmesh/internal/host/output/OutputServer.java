@@ -282,7 +282,7 @@ final class OutputServer {
           .getLog()
           .warn(
               "output reader {} has been gone for longer than mesh.host.output.retention, so the"
-                  + " unread output of {} exited procs is discarded",
+                  + " unread output of exited procs ({} in all) is discarded",
               reader,
               closed.size());
     }

@@ -47,7 +47,7 @@ public final class OutputForwarder {
     Runnable writing =
         () -> {
           if (droppedBefore > 0) {
-            write(proc, Stream.STDERR, droppedBefore + " lines of output were dropped");
+            write(proc, Stream.STDERR, "lines of output dropped: " + droppedBefore);
           }
           write(proc, stream, text);
           stuck &= waiting.size() > MAX_WAITING_LINES / 2;

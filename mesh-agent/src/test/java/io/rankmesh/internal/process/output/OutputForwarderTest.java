@@ -54,7 +54,7 @@ class OutputForwarderTest {
 
     assertThat(List.copyOf(taken).subList(0, kept)).isEqualTo(texts(0, kept));
     assertThat(List.copyOf(taken).subList(kept, taken.size()))
-        .containsExactly(ALL - kept + " lines of output were dropped", "" + ALL);
+        .containsExactly("lines of output dropped: " + (ALL - kept), "" + ALL);
   }
 
   @Test

@@ -263,7 +263,7 @@ final class CheckpointDirectory {
     }
     if (parts.size() != ranks) {
       throw new CheckpointException(
-          "%s was written by %s ranks, but this job has %s; use as many ranks, or another directory"
+          "%s was written by a job of size %s, but this job has size %s; use as many ranks, or another directory"
               .formatted(directory(number), parts.size(), ranks));
     }
     return parts;

@@ -13,7 +13,7 @@ public final class Ranges {
     if (IntStream.of(counts).anyMatch(count -> count < 0)
         || IntStream.of(counts).asLongStream().sum() != length) {
       throw new IllegalArgumentException(
-          "the counts %s do not divide an array of %s elements"
+          "the counts %s do not divide an array of length %s"
               .formatted(Arrays.toString(counts), length));
     }
     int[] bounds = new int[counts.length + 1];

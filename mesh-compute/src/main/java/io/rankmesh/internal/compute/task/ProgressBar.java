@@ -31,8 +31,8 @@ public record ProgressBar(PrintStream terminal) implements Consumer<TaskProgress
                 .formatted(
                     "#".repeat(filled), " ".repeat(WIDTH - filled), progress.completed(), total);
     String failures = progress.failed() == 0 ? "" : ", %,d failed".formatted(progress.failed());
-    terminal.print(
-        "\r" + count + " items" + failures + (progress.completed() == total ? "\n" : ""));
+    String items = (total < 0 ? progress.completed() : total) == 1 ? " item" : " items";
+    terminal.print("\r" + count + items + failures + (progress.completed() == total ? "\n" : ""));
     terminal.flush();
   }
 }

@@ -180,7 +180,7 @@ class CheckpointDirectoryTest {
   @DisplayName("CO-11: another number of ranks, and what can't be read or created, are errors")
   void reportsUnusableCheckpoints() throws IOException {
     assertThatThrownBy(() -> directory.claim(3))
-        .hasMessageContaining("was written by 2 ranks, but this job has 3");
+        .hasMessageContaining("was written by a job of size 2, but this job has size 3");
 
     Path file = Files.createFile(root.resolve("checkpoint-3"));
     assertThatThrownBy(this::restore).hasMessageStartingWith("cannot read " + file);
