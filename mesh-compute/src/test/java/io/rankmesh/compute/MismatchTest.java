@@ -130,7 +130,6 @@ class MismatchTest {
         .hasMessageContainingAll(
             "w[0] waits for w[3] in barrier() along row", "w[1] waits for w[0]");
     assertThat(failureOf(fullBuffer))
-        .hasMessageContainingAll("w[0] waits for w[0] in send(", "64 MiB")
-        .hasMessageNotContaining("match");
+        .hasMessageContainingAll("w[0] waits for w[0] in send(", "64 MiB");
   }
 }

@@ -203,8 +203,8 @@ final class LinkEndpoint {
       long dropped = peer.receiver.free(System.nanoTime());
       if (dropped > 0) {
         links.lost(
-            "%s messages from %s are not handled, because it became unreachable and exited"
-                .formatted(dropped, peer.address));
+            "messages from %s (%s in all) are not handled, because it became unreachable and exited"
+                .formatted(peer.address, dropped));
       }
       poll(peer, () -> {});
       completeExit();

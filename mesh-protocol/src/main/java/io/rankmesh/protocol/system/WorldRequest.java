@@ -239,7 +239,7 @@ public record WorldRequest(
       @Override
       public String toString() {
         return (isJoint ? "restart-all" : "respawn")
-            + ", with a limit of "
+            + ", with a restart limit of "
             + maxRestarts
             + " in "
             + window;

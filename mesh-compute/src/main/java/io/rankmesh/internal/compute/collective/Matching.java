@@ -187,13 +187,11 @@ public final class Matching {
         extend(chain, wait).ifPresent(longer -> sendProbe(wait.peers()[0], Optional.of(longer)));
       } else if (chain.waitId() == wait.id()) {
         String more = chain.length() > DESCRIBED ? ", and so on" : "";
-        String calls = String.join("; ", chain.calls());
-        String advice =
-            calls.contains(" in send(")
-                ? "A send blocks while its receiver is %d MiB behind, so receive the earlier messages first"
-                    .formatted(CREDIT_BYTES >> 20)
-                : "Check that the calls of these ranks match";
-        fail(Fault.of(self, "is in a deadlock: %s%s. %s".formatted(calls, more, advice)));
+        fail(
+            Fault.of(
+                self,
+                "is in a deadlock: %s%s. Check that the calls of these ranks match, and that none sends more than %s MiB before it receives"
+                    .formatted(String.join("; ", chain.calls()), more, CREDIT_BYTES >> 20)));
       }
     }
   }
