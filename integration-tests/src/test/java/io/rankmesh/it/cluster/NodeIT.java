@@ -20,6 +20,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -117,7 +118,11 @@ class NodeIT {
             () -> {
               List<String> shown = mesh.run("world", "show", "w").stdout();
               return shown.contains("world w is LIVE")
-                  && shown.stream().anyMatch(line -> line.endsWith(address));
+                  && shown.stream()
+                      .anyMatch(
+                          line ->
+                              line.matches(
+                                  Pattern.quote(address.replaceFirst(".*@", "")) + " +0-1"));
             });
       }
     }
