@@ -7,6 +7,7 @@ import java.io.ObjectStreamException;
 import java.io.Serializable;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -75,10 +76,13 @@ final class SerializedRecord implements Serializable {
     return new SerializedRecord(type, COMPONENTS.get(type), valuesOf(record));
   }
 
-  /** Reads the fields, because an accessor may return a copy. */
+  /** Reads the fields in the order in which they are written. An accessor may return a copy. */
   static Object[] valuesOf(Object record) throws IOException {
     Class<?> type = record.getClass();
     List<Field> fields = FIELDS.get(type);
+    if (!standsFor(record)) {
+      fields = fields.stream().sorted(Comparator.comparing(Field::getName)).toList(); // as the JDK
+    }
     Object[] values = new Object[fields.size()];
     try {
       for (int i = 0; i < values.length; i++) {

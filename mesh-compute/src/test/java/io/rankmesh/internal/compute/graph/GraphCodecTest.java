@@ -106,14 +106,14 @@ class GraphCodecTest {
     private Edge edge;
   }
 
-  private record Resolved(Object content) implements Serializable {
+  private record Resolved(Object written2nd, Object written1st) implements Serializable {
     private Object readResolve() {
       return this;
     }
   }
 
   static Stream<Function<Object, Object>> immutableHolders() {
-    return Stream.of(list -> new Pair(1, list), Optional::of, Resolved::new);
+    return Stream.of(list -> new Pair(1, list), Optional::of, list -> new Resolved(list, 1));
   }
 
   @ParameterizedTest
@@ -129,6 +129,19 @@ class GraphCodecTest {
           .isThrownBy(() -> codec.serialize(value))
           .withMessageContaining(holder.getClass().getName());
     }
+  }
+
+  @Test
+  @DisplayName("a cycle is judged in the order in which the JDK writes the fields of a record")
+  void followsTheOrderOfTheJdk() {
+    List<Object> list = new ArrayList<>();
+    Pair pair = new Pair(list, 1);
+    list.add(pair);
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> codec.serialize(new Resolved(list, pair)));
+    Resolved copy = copy(new Resolved(pair, list));
+    assertThat(((List<?>) copy.written1st()).get(0)).isSameAs(copy.written2nd());
   }
 
   @Test
