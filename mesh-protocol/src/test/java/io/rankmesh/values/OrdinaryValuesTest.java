@@ -12,6 +12,7 @@ import akka.serialization.SerializationExtension;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Status;
 import io.rankmesh.admin.Signal;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -268,6 +270,13 @@ class OrdinaryValuesTest {
   /** Jackson would write a key with toString, and pass all of that to the constructor. */
   record Index(Map<Unmarked, Long> counts) implements MeshSerializable {}
 
+  record Linked(@JsonDeserialize(as = LinkedHashMap.class) Map<Point, Long> counts)
+      implements MeshSerializable {}
+
+  record Top(Map.Entry<Unmarked, Long> entry) implements MeshSerializable {}
+
+  record Counts(@JsonValue Map<Unmarked, Long> counts) implements MeshSerializable {}
+
   record Keys(Map<Text, Map<Colour, Map<Duration, Map<ProcId, Map<BigDecimal, Long>>>>> nested)
       implements MeshSerializable {}
 
@@ -298,7 +307,10 @@ class OrdinaryValuesTest {
         Arguments.of(new Task(() -> {}), "contains a lambda"),
         Arguments.of(new Grid(List.of(Map.of(new Point(1, 2), ""))), "the field layers of"),
         Arguments.of(new Paths(Map.of(List.of(1), "")), "the field labels of"),
-        Arguments.of(new Index(Map.of(new Unmarked("a"), 1L)), "the field counts of"),
+        Arguments.of(new Index(Map.of(new Unmarked("a"), 1L)), "would change as a key"),
+        Arguments.of(new Top(Map.entry(new Unmarked("a"), 1L)), "would change as a key"),
+        Arguments.of(new Counts(Map.of(new Unmarked("a"), 1L)), "would change as a key"),
+        Arguments.of(new Linked(Map.of(new Point(1, 2), 1L)), "the field counts of"),
         Arguments.of(cycle, "nest"));
   }
 

@@ -3,7 +3,9 @@ package io.rankmesh.internal.wire;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
@@ -13,8 +15,11 @@ import com.fasterxml.jackson.databind.deser.std.StdKeyDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import com.fasterxml.jackson.databind.ser.std.StdKeySerializers;
+import com.fasterxml.jackson.databind.util.Converter;
 import java.io.Serializable;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -73,6 +78,9 @@ final class ValueModule extends SimpleModule {
   private static final class FieldCheck extends BeanSerializerModifier {
     private static final long serialVersionUID = 1L;
 
+    private static final String KEY_REMEDY =
+        "use strings, numbers or enums as keys, give the key a @JsonValue string and a constructor for it, or send a list of records";
+
     private final ObjectMapper mapper;
 
     FieldCheck(ObjectMapper mapper) {
@@ -86,25 +94,37 @@ final class ValueModule extends SimpleModule {
         throw new IllegalArgumentException("it contains a lambda; send a record that describes it");
       }
       for (BeanPropertyWriter field : fields) {
-        if (field.getAnnotation(JsonDeserialize.class) != null) {
-          continue;
-        }
-        if (isGuessed(field.getType()) && field.getAnnotation(JsonTypeInfo.class) == null) {
+        JsonDeserialize reader = field.getAnnotation(JsonDeserialize.class);
+        if (isGuessed(field.getType())
+            && reader == null
+            && field.getAnnotation(JsonTypeInfo.class) == null) {
           throw refusal(
               bean,
               field,
               "whose content would lose its class; declare an exact type or a sealed interface,"
                   + " or add @JsonTypeInfo");
         }
-        if (hasUnreadableKeys(field.getType())) {
-          throw refusal(
-              bean,
-              field,
-              "whose keys can't be read from text; use strings, numbers or enums as keys, or"
-                  + " send a list of records");
+        if (hasUnreadableKeys(field.getType()) && (reader == null || !readsKeys(reader))) {
+          throw refusal(bean, field, "whose keys can't be read from text; " + KEY_REMEDY);
         }
       }
       return fields;
+    }
+
+    /**
+     * Without an annotation, Jackson writes a key with {@code toString}, and passes that text to
+     * any constructor that takes a string. Only the classes of the JDK can be trusted to match.
+     */
+    @Override
+    public JsonSerializer<?> modifyKeySerializer(
+        SerializationConfig config, JavaType key, BeanDescription bean, JsonSerializer<?> writer) {
+      if (writer instanceof StdKeySerializers.Default
+          && key.getRawClass().getClassLoader() != null
+          && keyReader(key).filter(StdKeyDeserializer.class::isInstance).isPresent()) {
+        throw new IllegalArgumentException(
+            "a %s would change as a key of a map; %s".formatted(key.toCanonical(), KEY_REMEDY));
+      }
+      return writer;
     }
 
     private static IllegalArgumentException refusal(
@@ -129,31 +149,25 @@ final class ValueModule extends SimpleModule {
 
     private boolean hasUnreadableKeys(JavaType type) {
       return type != null
-          && ((type.isMapLikeType() && !isReadableKey(type.getKeyType()))
+          && ((type.isMapLikeType() && keyReader(type.getKeyType()).isEmpty())
               || hasUnreadableKeys(type.getContentType()));
     }
 
-    /**
-     * Without an annotation, Jackson writes a key with {@code toString}, and passes that text to
-     * any constructor that takes a string. Only the classes of the JDK can be trusted to match.
-     */
-    private boolean isReadableKey(JavaType key) {
-      KeyDeserializer reader;
+    private static boolean readsKeys(JsonDeserialize reader) {
+      return reader.keyUsing() != KeyDeserializer.None.class
+          || reader.using() != JsonDeserializer.None.class
+          || reader.converter() != Converter.None.class;
+    }
+
+    private Optional<KeyDeserializer> keyReader(JavaType key) {
       try {
-        reader =
+        return Optional.of(
             ((DefaultDeserializationContext) mapper.getDeserializationContext())
                 .createDummyInstance(mapper.getDeserializationConfig())
-                .findKeyDeserializer(key, null);
+                .findKeyDeserializer(key, null));
       } catch (JsonMappingException e) {
-        return false;
+        return Optional.empty();
       }
-      if (!(reader instanceof StdKeyDeserializer)
-          || key.isEnumType()
-          || key.getRawClass().getClassLoader() == null) {
-        return true;
-      }
-      BeanDescription bean = mapper.getSerializationConfig().introspect(key);
-      return bean.findJsonKeyAccessor() != null || bean.findJsonValueAccessor() != null;
     }
   }
 }
