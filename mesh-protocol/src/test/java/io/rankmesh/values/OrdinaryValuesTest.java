@@ -277,6 +277,26 @@ class OrdinaryValuesTest {
 
   record Counts(@JsonValue Map<Unmarked, Long> counts) implements MeshSerializable {}
 
+  record Cell(int x, int y) {
+    Cell(String text) {
+      this(Integer.parseInt(text.split(",")[0]), Integer.parseInt(text.split(",")[1]));
+    }
+
+    @JsonValue
+    String text() {
+      return x + "," + y;
+    }
+  }
+
+  record Board(Map<Cell, String> pieces) implements MeshSerializable {}
+
+  @Test
+  void aKeyMayBeARecordWithATextAndAConstructorForIt() {
+    Board board = new Board(Map.of(new Cell(1, 2), "king"));
+
+    assertThat(sent(board)).isEqualTo(board);
+  }
+
   record Keys(Map<Text, Map<Colour, Map<Duration, Map<ProcId, Map<BigDecimal, Long>>>>> nested)
       implements MeshSerializable {}
 
@@ -311,7 +331,7 @@ class OrdinaryValuesTest {
         Arguments.of(new Top(Map.entry(new Unmarked("a"), 1L)), "would change as a key"),
         Arguments.of(new Counts(Map.of(new Unmarked("a"), 1L)), "would change as a key"),
         Arguments.of(new Linked(Map.of(new Point(1, 2), 1L)), "the field counts of"),
-        Arguments.of(cycle, "nest"));
+        Arguments.of(cycle, "contains itself"));
   }
 
   @ParameterizedTest(name = "VA-2: {1}")

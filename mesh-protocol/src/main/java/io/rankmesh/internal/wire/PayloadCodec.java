@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import akka.actor.typed.ActorSystem;
 import akka.serialization.Serializer;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.protocol.routing.Payload;
@@ -131,7 +132,7 @@ public final class PayloadCodec {
       return "out of memory (%s) with a heap of %s MiB; raise -Xmx"
           .formatted(cause.getMessage(), Runtime.getRuntime().maxMemory() >> 20);
     }
-    if (cause instanceof StackOverflowError) {
+    if (cause instanceof StackOverflowError || cause instanceof StreamConstraintsException) {
       return "it is nested too deeply, or contains itself";
     }
     if (AkkaSerializers.isMissingBinding(cause)) {
