@@ -33,11 +33,10 @@ public final class EmbeddingProgram {
   private EmbeddingProgram() {}
 
   public static void main(String[] args) {
+    Config config = ConfigFactory.load(SETTINGS.withFallback(ConfigFactory.defaultApplication()));
     ActorSystem<Void> system =
         ActorSystem.create(
-            Behaviors.empty(),
-            "app",
-            TlsKeys.temporary().settings().withFallback(ConfigFactory.load(SETTINGS)));
+            Behaviors.empty(), "app", TlsKeys.temporary().settings().withFallback(config));
     try {
       Cluster cluster = Cluster.get(system);
       cluster.manager().tell(Join.create(cluster.selfMember().address()));
