@@ -351,14 +351,14 @@ public final class Mesh implements Extension, AutoCloseable {
     return client.system().address().toString();
   }
 
-  private static final class Id extends ExtensionId<Mesh> {
-    private static boolean isMember(ActorSystem<?> system) {
-      return system.settings().config().getString("akka.actor.provider").equals("cluster");
-    }
+  static boolean hasCluster(ActorSystem<?> system) {
+    return system.settings().config().getString("akka.actor.provider").equals("cluster");
+  }
 
+  private static final class Id extends ExtensionId<Mesh> {
     @Override
     public Mesh createExtension(ActorSystem<?> system) {
-      Optional<String> host = ProcHost.of(system).filter(of -> !isMember(system));
+      Optional<String> host = ProcHost.of(system).filter(of -> !hasCluster(system));
       if (host.isPresent()) {
         ControlPlaneClient client =
             new ControlPlaneClient(system, NodeActors.receptionist(system, host.get()));

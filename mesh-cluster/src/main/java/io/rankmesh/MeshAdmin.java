@@ -2,6 +2,9 @@ package io.rankmesh;
 
 import akka.Done;
 import akka.actor.typed.ActorSystem;
+import akka.cluster.Cluster;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.Inspection;
 import io.rankmesh.admin.MeshCommands;
@@ -35,6 +38,7 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -57,9 +61,24 @@ public final class MeshAdmin {
     this.client = client;
   }
 
-  /** Completes when the control plane has replied. Cheap enough for a readiness check. */
-  public CompletableFuture<Done> ping() {
-    return client.ping();
+  /**
+   * Returns whether the control plane replies to this node. A control plane node is not ready while
+   * it is still joining: it does not count for a quorum yet, so an update must not stop the next
+   * one. Cheap enough for a readiness probe.
+   *
+   * @return never fails
+   */
+  public CompletableFuture<Boolean> isReady() {
+    return client.ping().handle((reply, failure) -> failure == null && !isJoiningControlPlane());
+  }
+
+  private boolean isJoiningControlPlane() {
+    if (!Mesh.hasCluster(client.system())) {
+      return false;
+    }
+    Member self = Cluster.get(client.system()).selfMember();
+    return self.hasRole(MeshRoles.SYSTEM)
+        && Set.of(MemberStatus.joining(), MemberStatus.weaklyUp()).contains(self.status());
   }
 
   /**

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * A readiness check for Akka Management: whether the control plane replies to this node. It is
- * registered by this module's {@code reference.conf}, and limited by {@code
+ * A readiness check for Akka Management: {@link io.rankmesh.MeshAdmin#isReady}. It is registered by
+ * this module's {@code reference.conf}, and limited by {@code
  * akka.management.health-checks.check-timeout}. Thread-safe.
  */
 public final class MeshReady implements Supplier<CompletionStage<Boolean>> {
@@ -25,7 +25,7 @@ public final class MeshReady implements Supplier<CompletionStage<Boolean>> {
   @Override
   public synchronized CompletionStage<Boolean> get() {
     if (latest.isDone()) {
-      latest = mesh.admin().ping().handle((reply, failure) -> failure == null);
+      latest = mesh.admin().isReady();
     }
     return latest.copy();
   }

@@ -19,9 +19,6 @@ import akka.Done;
 import akka.actor.Cancellable;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
-import akka.cluster.Cluster;
-import akka.cluster.Member;
-import akka.cluster.MemberStatus;
 import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntities;
@@ -32,13 +29,11 @@ import akka.http.javadsl.server.Route;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.rankmesh.Mesh;
-import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.feed.ReplyCache;
 import io.rankmesh.metrics.MeshMetrics;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -63,11 +58,10 @@ public final class MeshRoute implements AutoCloseable {
   private final Map<String, HttpEntity.Strict> page = StaticFiles.page();
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-  private final ActorSystem<?> system;
   private final HttpSettings settings;
   private final TokenFile tokenFile;
   private final RequestGuard guard;
-  private final ReplyCache<Done> ping;
+  private final ReplyCache<Boolean> ready;
   private final MeshMetrics metrics;
   private final EventStreams events;
   private final Route api;
@@ -76,11 +70,11 @@ public final class MeshRoute implements AutoCloseable {
   private record Check(String status) {}
 
   MeshRoute(Mesh mesh, HttpSettings settings) {
-    this.system = mesh.system();
+    ActorSystem<?> system = mesh.system();
     this.settings = settings;
     this.tokenFile = TokenFile.open(settings.tokenFile());
     this.guard = new RequestGuard(tokenFile.token(), settings.hosts());
-    this.ping = new ReplyCache<>(mesh.admin()::ping, System::nanoTime);
+    this.ready = new ReplyCache<>(mesh.admin()::isReady, System::nanoTime);
     this.metrics = MeshMetrics.onDemand(mesh);
     this.events = new EventStreams(mesh, settings);
     this.api = new ApiRoutes(new ApiHandlers(mesh), events).route();
@@ -171,30 +165,17 @@ public final class MeshRoute implements AutoCloseable {
   }
 
   private Route readiness() {
-    if (isJoiningControlPlane()) {
-      String joining = "control plane: this node is still joining; its log shows what it waits for";
-      return new HttpProblem(StatusCodes.SERVICE_UNAVAILABLE, joining).route();
-    }
     String detail =
-        "control plane: no reply; check that a majority of the `mesh system` nodes is running";
+        "control plane: it does not reply, or this node is still joining it; check this node's log,"
+            + " and that a majority of the `mesh system` nodes is running";
     return onSuccess(
-        ping.get()
-            .handle((reply, failure) -> failure == null)
+        ready
+            .get()
             .completeOnTimeout(false, settings.readyTimeout().toMillis(), TimeUnit.MILLISECONDS),
         isReady ->
             isReady
                 ? ApiRoutes.json(new Check("ready"))
                 : new HttpProblem(StatusCodes.SERVICE_UNAVAILABLE, detail).route());
-  }
-
-  /** Such a node does not count for a quorum yet, so an update must not stop the next one. */
-  private boolean isJoiningControlPlane() {
-    if (!system.settings().config().getString("akka.actor.provider").equals("cluster")) {
-      return false;
-    }
-    Member self = Cluster.get(system).selfMember();
-    return self.hasRole(MeshRoles.SYSTEM)
-        && Set.of(MemberStatus.joining(), MemberStatus.weaklyUp()).contains(self.status());
   }
 
   private CompletableFuture<Done> release() {

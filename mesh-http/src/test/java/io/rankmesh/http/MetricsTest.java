@@ -144,7 +144,7 @@ class MetricsTest extends HttpTest {
         IsolatedNode joining = nodeThatAdmitsNobody()) {
       for (IsolatedNode node : List.of(active, joining)) {
         Cluster.get(node.system()).join(active.system().address());
-        Waiting.get(Mesh.get(node.system()).admin().ping());
+        Waiting.get(Mesh.get(node.system()).snapshot(SnapshotFilter.all()));
       }
       http.close();
       http = MeshHttp.start(Mesh.get(joining.system()));
