@@ -9,6 +9,7 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.eventstream.EventStream;
 import akka.cluster.Cluster;
+import akka.cluster.MemberStatus;
 import akka.remote.RemoteActorRefProvider;
 import akka.remote.artery.ArteryTransport;
 import akka.remote.artery.Association;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import scala.Option;
 
 /**
  * A host that was cut off while a sole control plane node removed it. It has a veto in its own view
@@ -73,6 +75,25 @@ class RemovedHostTest {
     Network.reconnect(host, control.address());
 
     assertThatHostExits();
+  }
+
+  @Test
+  @DisplayName(
+      "a host ignores the silent quarantine with which a terminating node drops all others")
+  void aHarmlessQuarantineIsNoRemoval() {
+    nodes = new Nodes(SETTINGS + "akka.cluster.split-brain-resolver.stable-after = 1h");
+    control = nodes.control();
+    host = nodes.node(MeshRoles.HOST);
+    Nodes.join(control, host);
+
+    Option<Object> uid = Option.apply(transport(host).localAddress().uid());
+    transport(control).quarantine(host.address(), uid, "terminating", /* harmless= */ true);
+
+    Cluster cluster = Cluster.get(host);
+    Waiting.until(
+        "the host's reaction",
+        () -> cluster.isTerminated() || !cluster.state().getUnreachable().isEmpty());
+    assertThat(cluster.selfMember().status()).isEqualTo(MemberStatus.up());
   }
 
   private void removeHostBehindPartition(String settings) {

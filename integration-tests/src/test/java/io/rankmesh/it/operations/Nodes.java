@@ -62,7 +62,7 @@ final class Nodes implements AutoCloseable {
     seeds.forEach(seed -> line.addAll(List.of("--seed", seed)));
     Program program =
         Installation.current()
-            .with("mesh.log=INFO")
+            .with("mesh.log=INFO", "mesh.log.akka=WARN")
             .startWithTestTypes(line.toArray(String[]::new));
     all.add(program);
     return program;

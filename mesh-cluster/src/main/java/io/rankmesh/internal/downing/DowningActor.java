@@ -234,12 +234,19 @@ final class DowningActor extends AbstractActorWithTimers {
     }
   }
 
-  /** This node was paused or cut off, and the other nodes have removed it. */
+  /**
+   * Usually this node was paused or cut off, and the control plane has removed it. Akka also
+   * quarantines a node when its control stream to that node fails. The two can never communicate
+   * again, so this node exits, as it would with Akka's split brain resolver.
+   */
   private void onQuarantined(ThisActorSystemQuarantinedEvent event) {
     UniqueAddress other =
         UniqueAddress.apply(event.remoteAddress().address(), event.remoteAddress().uid());
     if (ClusterView.of(cluster.state()).members().containsKey(ClusterView.name(other))) {
-      exit(other.address() + " reports that other nodes have removed it");
+      exit(
+          other.address()
+              + " has quarantined it. Unless the control plane has removed this node, see Akka's"
+              + " warnings there (-Dmesh.log.akka=WARN) for the cause");
     }
   }
 
