@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeConfigTest {
   private static final String STABLE_AFTER = "akka.cluster.split-brain-resolver.stable-after";
@@ -42,6 +44,21 @@ class NodeConfigTest {
     assertThat(config.getString("akka.actor.provider")).isEqualTo("cluster");
     assertThat(config.getBoolean("akka.actor.allow-java-serialization")).isFalse();
     assertThat(config.getString("akka.cluster.downing-provider-class")).endsWith("MeshDowning");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "mesh.detection = patient"})
+  void aHandshakeOutlastsEachPauseThatIsTolerated(String settings) {
+    Config akka =
+        NodeConfig.withRoles().over(ConfigFactory.parseString(settings)).getConfig("akka");
+    Config detector = akka.getConfig("cluster.failure-detector");
+
+    assertThat(akka.getDuration("remote.artery.advanced.handshake-timeout"))
+        .isGreaterThan(akka.getDuration("remote.watch-failure-detector.acceptable-heartbeat-pause"))
+        .isGreaterThan(
+            detector
+                .getDuration("acceptable-heartbeat-pause")
+                .plus(detector.getDuration("acceptable-pause-on-same-machine")));
   }
 
   @Test
