@@ -12,7 +12,10 @@ import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.system.SystemMessage;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Forwards the messages of an attached application to the control plane, through one of several
@@ -20,7 +23,8 @@ import java.util.List;
  * requests are retried.
  *
  * <p>Akka drops all messages to a node that has terminated, even after it has restarted, until the
- * node has replied to an {@link ActorSelection}.
+ * node has replied to an {@link ActorSelection}. It keeps the messages to a node that has never
+ * replied, and would deliver them to whichever mesh starts there, so such a node gets no requests.
  */
 final class ContactPoints {
   /** How long a node may be unresponsive before the next one is tried. */
@@ -28,12 +32,13 @@ final class ContactPoints {
 
   private final List<String> nodes;
   private final InstantSource clock;
+  private final Set<Object> hasReplied = new HashSet<>(Set.of(0)); // indexes of nodes
   private volatile int current; // written by the actor
   private long askedAt;
   private boolean isSilent;
 
   /**
-   * @param nodes addresses of the nodes; the first one is used first
+   * @param nodes addresses of the nodes; the first one has replied, and is used first
    */
   ContactPoints(List<String> nodes, InstantSource clock) {
     this.nodes = nodes;
@@ -49,16 +54,19 @@ final class ContactPoints {
   Behavior<SystemMessage> behavior() {
     Behavior<Object> behavior =
         Behaviors.setup(
-            context ->
-                Behaviors.receiveMessage(
-                    message -> {
-                      if (message instanceof ActorIdentity reply) {
-                        isSilent &= !reply.correlationId().equals(current);
-                      } else {
-                        forward(message, context);
-                      }
-                      return Behaviors.same();
-                    }));
+            context -> {
+              IntStream.range(1, nodes.size()).forEach(node -> identify(node, context));
+              return Behaviors.receiveMessage(
+                  message -> {
+                    if (message instanceof ActorIdentity reply) {
+                      hasReplied.add(reply.correlationId());
+                      isSilent &= !reply.correlationId().equals(current);
+                    } else {
+                      forward(message, context);
+                    }
+                    return Behaviors.same();
+                  });
+            });
     return behavior.narrow();
   }
 
@@ -72,8 +80,14 @@ final class ContactPoints {
       isSilent = true;
       askedAt = now;
     }
-    ActorSelection node = NodeActors.receptionists(context.getSystem(), current());
-    node.tell(new Identify(current), Adapter.toClassic(context.getSelf()));
-    node.tell(message, ActorRef.noSender());
+    identify(current, context);
+    if (hasReplied.contains(current)) {
+      NodeActors.receptionists(context.getSystem(), current()).tell(message, ActorRef.noSender());
+    }
+  }
+
+  private void identify(int node, ActorContext<?> context) {
+    NodeActors.receptionists(context.getSystem(), nodes.get(node))
+        .tell(new Identify(node), Adapter.toClassic(context.getSelf()));
   }
 }
