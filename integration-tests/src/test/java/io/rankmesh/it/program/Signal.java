@@ -8,6 +8,7 @@ import java.util.List;
 
 /** Signals, with their numbers on Linux. */
 public enum Signal {
+  HUP(1),
   INT(2),
   KILL(9),
   USR1(10),
@@ -52,15 +53,16 @@ public enum Signal {
   /**
    * Returns a command that runs as the leader of its own process group and reacts to Ctrl-C. This
    * also works if the tests were started in the background, where shells make all children ignore
-   * SIGINT. Without {@code setsid}, the command is unchanged, and can't receive Ctrl-C.
+   * SIGINT, or with {@code nohup}. Without {@code setsid}, the command is unchanged, and can't
+   * receive Ctrl-C.
    */
   static List<String> interruptible(List<String> command) {
     if (!Files.isExecutable(SETSID)) {
       return command;
     }
     List<String> wrapped = new ArrayList<>();
-    if (isIgnoredHere(INT)) {
-      wrapped.addAll(List.of("env", "--default-signal=INT"));
+    if (isIgnoredHere(INT) || isIgnoredHere(HUP)) {
+      wrapped.addAll(List.of("env", "--default-signal=INT,HUP"));
     }
     wrapped.add(SETSID.toString());
     wrapped.addAll(command);
