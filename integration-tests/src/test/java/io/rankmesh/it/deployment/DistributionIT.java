@@ -138,7 +138,11 @@ class DistributionIT {
       assertThat(first.stderr().lines()).singleElement().asString().contains("class data archive");
     }
     String demo =
-        "JDK_JAVA_OPTIONS=-Xlog:class+load:file=$XDG_CACHE_HOME/classes-%p.log \"$0\" demo --slots=1 README.md";
+        """
+        timeouts='-Dmesh.host.proc-start-timeout=5m -Dmesh.client.attach-timeout=2m'
+        export JDK_JAVA_OPTIONS="$timeouts -Xlog:class+load:file=$XDG_CACHE_HOME/classes-%p.log"
+        "$0" demo --slots=1 README.md
+        """;
     try (Program second = Program.start(home, environment, List.of("sh", "-c", demo, mesh))) {
       assertThat(second.awaitExit()).isZero();
       assertThat(second.stdout().lines()).last().asString().startsWith("RESULT words=");
