@@ -245,8 +245,8 @@ final class DowningActor extends AbstractActorWithTimers {
     if (ClusterView.of(cluster.state()).members().containsKey(ClusterView.name(other))) {
       exit(
           other.address()
-              + " has quarantined it. Unless the control plane has removed this node, see Akka's"
-              + " warnings there (-Dmesh.log.akka=WARN) for the cause");
+              + " has quarantined it, usually because the cluster removed this node during a pause"
+              + " or a network failure; for other causes, start that node with -Dmesh.log.akka=WARN");
     }
   }
 
