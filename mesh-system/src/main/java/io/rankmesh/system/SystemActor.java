@@ -107,7 +107,7 @@ public final class SystemActor {
   private final DurableCommits commits;
   private final Reports reports;
   private final Requests requests;
-  private boolean isRestoring;
+  private boolean isRestoring = true;
 
   private SystemActor(
       ActorContext<Command> context,
@@ -216,7 +216,6 @@ public final class SystemActor {
     context.getLog().info("system: the control plane has started, epoch {}", previous.epoch());
     timers.cancel(new WriteOverdue());
     worlds.restore(previous.worlds(), setup.now());
-    isRestoring = !worlds.isRestored();
     timers.startSingleTimer(new RestoreTimeout(), setup.settings().restoreTime());
     setup
         .membership()

@@ -36,6 +36,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -97,8 +98,10 @@ public final class TestSystemActor {
    * @throws IllegalArgumentException if the kit was not created with {@link ManualTime#config}
    */
   public static TestSystemActor spawn(ActorTestKit kit) {
-    return new TestSystemActor(
-        kit, new MemoryStore(), new ScriptedMembership(), () -> {}, failure -> {});
+    ScriptedMembership membership = new ScriptedMembership();
+    var actor = new TestSystemActor(kit, new MemoryStore(), membership, () -> {}, failure -> {});
+    membership.publish(new MembershipEvent.Members(Set.of()));
+    return actor;
   }
 
   /** Returns the actor. */

@@ -11,6 +11,7 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.internal.protocol.Unavailable;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.ProtocolMessage.Ack;
@@ -91,6 +92,22 @@ class TakeoverTest {
     assertThat(waiting.receiveMessage().worlds().get(0).status()).isEqualTo(new WorldStatus.Live());
     assertThat(repeated.procs()).isEqualTo(spawn.procs());
     assertThat(repeated.epoch()).isGreaterThan(spawn.epoch());
+  }
+
+  @Test
+  @DisplayName("SA-17: a control plane with an empty store learns of its hosts before a shutdown")
+  void aShutdownWaitsForTheMembers() {
+    TestPlane next = new TestPlane(KIT, new TestPlane(KIT));
+    var caller = next.stop(new SystemMessage.StopScope.Everything(), true);
+    next.expectNoMessage(caller);
+
+    next.membership.publish(new MembershipEvent.HostJoining(TestPlane.node("h")));
+    next.present("h");
+    next.expectNoMessage(caller);
+
+    TestProbe<HostMessage> host = KIT.createTestProbe(HostMessage.class);
+    next.isGreeted("h", host);
+    host.expectMessageClass(HostMessage.Stop.class);
   }
 
   @Test

@@ -96,6 +96,7 @@ final class TestPlane {
 
   TestPlane(ActorTestKit kit) {
     this(kit, new SlowStore());
+    present();
   }
 
   /** Starts the next control plane, with the records of the previous one. */

@@ -116,6 +116,9 @@ final class MembershipFeed {
     if (isHost && status.equals(MemberStatus.up())) {
       ProcAddress agent = new ProcAddress(member.address() + "/system/" + NodeActors.HOST_AGENT);
       report(new MembershipEvent.HostUp(node, agent, member.appVersion().version()));
+    } else if (isHost
+        && (status.equals(MemberStatus.joining()) || status.equals(MemberStatus.weaklyUp()))) {
+      report(new MembershipEvent.HostJoining(node));
     } else if (isHost && status.equals(MemberStatus.leaving())) {
       report(new NodeUnreachable(node)); // so that it gets no new procs
     }

@@ -74,6 +74,19 @@ class MembershipFeedTest {
   }
 
   @Test
+  @DisplayName("SA-17: a host is reported while it joins, and again when it is up")
+  void aJoiningHost() {
+    node(MeshRoles.SYSTEM, "");
+    TestProbe<MembershipEvent> events = subscribe(Set.of());
+    events.expectMessageClass(Members.class);
+
+    ClusterNode host = ClusterMembership.node(Cluster.get(node(MeshRoles.HOST, "")).selfMember());
+
+    assertThat(until(events, HostUp.class::isInstance))
+        .startsWith(new MembershipEvent.HostJoining(host));
+  }
+
+  @Test
   @DisplayName("a host in the JVM of the control plane has no deadline until it is downed")
   void aHostInTheSameJvm() {
     String settings = "akka.cluster.run-coordinated-shutdown-when-down = off";

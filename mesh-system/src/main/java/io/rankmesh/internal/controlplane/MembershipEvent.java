@@ -17,6 +17,9 @@ public sealed interface MembershipEvent extends DeadLetterSuppression {
     }
   }
 
+  /** A node with the host role is joining. It may learn that it is up before this node does. */
+  record HostJoining(ClusterNode node) implements MembershipEvent {}
+
   /**
    * A node with the host role is up.
    *

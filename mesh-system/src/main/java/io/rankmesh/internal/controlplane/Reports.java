@@ -190,7 +190,10 @@ public final class Reports {
   }
 
   public void onMember(MembershipEvent event) {
-    if (event instanceof MembershipEvent.HostUp up) {
+    if (event instanceof MembershipEvent.HostJoining joining) {
+      worlds.hosts().expect(joining.node());
+    } else if (event instanceof MembershipEvent.HostUp up) {
+      worlds.hosts().expect(up.node());
       worlds.hosts().hasVersion(up.node(), up.version());
       Duration interval = setup.settings().greetingInterval();
       greetings.put(up.node(), new Greet(up));

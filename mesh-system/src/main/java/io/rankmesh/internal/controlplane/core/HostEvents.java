@@ -55,6 +55,13 @@ public record HostEvents(
     takeover.clusterIsKnown();
   }
 
+  /** Handles a member with the host role. A shutdown waits for it, even before it has reported. */
+  public void expect(ClusterNode node) {
+    if (state.hosts().on(node).isEmpty()) {
+      shutdowns.expectHost(node);
+    }
+  }
+
   /** Sets the version of a host. Ranks move to hosts of the newest version first. */
   public void hasVersion(ClusterNode node, String version) {
     state.hosts().hasVersion(node, version);
@@ -84,10 +91,10 @@ public record HostEvents(
   private void arrived(HostNode host) {
     if (state.isShuttingDown()) {
       state.hosts().add(host);
-      shutdowns.stopWithSystem(host, Optional.empty());
     } else {
       admission.hostArrived(host);
     }
+    shutdowns.hostArrived(host);
   }
 
   /** Handles a node that the failure detector reports as unreachable. */

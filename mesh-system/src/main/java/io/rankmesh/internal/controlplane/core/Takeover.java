@@ -52,8 +52,8 @@ final class Takeover {
    *     stored one by one, so an older one may still name it.
    */
   void restore(List<WorldRecord> records, Consumer<ClusterNode> replaced, Instant now) {
-    isOver = records.isEmpty();
-    isClusterKnown = isOver;
+    isOver = false;
+    isClusterKnown = false; // even without records, the cluster may have idle hosts
     boolean areConsistent = true;
     for (WorldRecord record :
         records.stream().sorted(Comparator.comparing(WorldRecord::version)).toList()) {

@@ -134,6 +134,12 @@ final class Scene {
     return all(Effect.RefuseHost.class).stream().skip(before).map(its -> its.refusal()).findFirst();
   }
 
+  /** Adds a host to the cluster, which has not announced itself yet. */
+  void expects(String node) {
+    worlds.hosts().expect(Given.node(node));
+    keep();
+  }
+
   void hasVersion(String node, String version) {
     worlds.hosts().hasVersion(Given.node(node), version);
   }

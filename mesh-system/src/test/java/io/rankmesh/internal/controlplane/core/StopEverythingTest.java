@@ -21,6 +21,7 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.WorldId;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -228,5 +229,37 @@ class StopEverythingTest {
     assertThat(scene.all(Effect.TerminateSystem.class)).isEmpty();
     scene.hostAnswers("q", Optional.empty());
     assertThat(scene.all(Effect.TerminateSystem.class)).hasSize(1);
+  }
+
+  @Test
+  @DisplayName("SA-17: the system waits for hosts that are members, but have not reported yet")
+  void expectedHostsAreAwaited() {
+    scene.expects("early");
+    scene.stopEverything();
+    scene.expects("late");
+
+    for (String host : List.of("early", "late")) {
+      assertThat(scene.all(Effect.TerminateSystem.class)).isEmpty();
+      scene.arrives(poolHost(host));
+      scene.hostAnswers(host, Optional.empty());
+    }
+
+    assertThat(scene.all(Effect.StopHost.class))
+        .extracting(Effect.StopHost::host)
+        .containsExactly(poolHost("early"), poolHost("late"));
+    assertThat(scene.effects()).endsWith(new Effect.TerminateSystem());
+  }
+
+  @Test
+  @DisplayName("SA-17: the result lists a member that never reports, unless it was removed")
+  void aSilentMemberIsListed() {
+    scene.expects("removed");
+    scene.expects("silent");
+    scene.removed("removed");
+    scene.stopAndWait(1, new StopScope.Everything());
+    scene.graceIsOver(WorldId.SYSTEM);
+
+    assertThat(scene.all(Effect.Reply.class).get(0).report().unresponsive())
+        .containsExactly("host on silent");
   }
 }

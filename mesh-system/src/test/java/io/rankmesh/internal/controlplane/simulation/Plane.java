@@ -201,6 +201,7 @@ final class Plane {
   private void onMember(MembershipEvent event) {
     mesh.clock.say("%s: %s", this, event);
     if (event instanceof MembershipEvent.HostUp up) {
+      worlds.hosts().expect(up.node());
       announceRequests.greet(up.node());
     } else if (event instanceof MembershipEvent.Members members) {
       worlds.hosts().present(members.nodes(), now());

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +52,7 @@ public final class Shutdowns {
   private final Routing routing;
   private final Function<WorldState, WorldSnapshot> snapshots;
   private final Map<ClusterNode, Effect.StopHost> hostsShuttingDown = new HashMap<>();
+  private final Set<ClusterNode> expectedHosts = new HashSet<>();
   private final List<Waiter> waiters = new ArrayList<>();
 
   /** A caller that gets one reply, when the last of its worlds has stopped. */
@@ -166,15 +168,28 @@ public final class Shutdowns {
 
   private void stopHosts(Optional<Duration> gracePeriod) {
     if (!state.isShuttingDown()) {
-      begin(WorldId.SYSTEM, new Ending(Optional.empty(), true, gracePeriod), false);
-      state.hosts().all().forEach(host -> stopWithSystem(host, gracePeriod));
+      WorldShutdown system =
+          begin(WorldId.SYSTEM, new Ending(Optional.empty(), true, gracePeriod), false);
+      state.hosts().all().forEach(host -> stopWithSystem(host, system));
+      expectedHosts.forEach(system::awaitHost);
     }
   }
 
-  /** Stops a host while the whole system stops, also one that arrives only then. */
-  public void stopWithSystem(HostNode host, Optional<Duration> gracePeriod) {
-    state.shutdown(WorldId.SYSTEM).orElseThrow().awaitHost(host.clusterNode());
-    shutDownHost(host, Extent.SYSTEM, gracePeriod);
+  /** Makes a shutdown of the system wait for a host that has not announced itself yet. */
+  public void expectHost(ClusterNode node) {
+    expectedHosts.add(node);
+    state.shutdown(WorldId.SYSTEM).ifPresent(system -> system.awaitHost(node));
+  }
+
+  /** Handles the first announcement of a host, and stops the host if the whole system stops. */
+  public void hostArrived(HostNode host) {
+    expectedHosts.remove(host.clusterNode());
+    state.shutdown(WorldId.SYSTEM).ifPresent(system -> stopWithSystem(host, system));
+  }
+
+  private void stopWithSystem(HostNode host, WorldShutdown system) {
+    system.awaitHost(host.clusterNode());
+    shutDownHost(host, Extent.SYSTEM, system.ending().gracePeriod());
   }
 
   /**
@@ -322,6 +337,7 @@ public final class Shutdowns {
   /** Stops waiting for a removed node. A new host on the same node will be asked to stop, too. */
   public void nodeGone(ClusterNode node) {
     hostsShuttingDown.remove(node);
+    expectedHosts.remove(node);
     progressAll(shutdown -> shutdown.nodeGone(node));
   }
 
