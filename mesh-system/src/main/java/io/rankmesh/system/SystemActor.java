@@ -358,7 +358,7 @@ public final class SystemActor {
   private Behavior<Command> next() {
     if (isRestoring && worlds.isRestored()) {
       isRestoring = false;
-      context.getLog().info("system: takeover complete");
+      context.getLog().info("system: the control plane is ready");
       waiting.forEach(context.getSelf()::tell);
       waiting.clear();
     }

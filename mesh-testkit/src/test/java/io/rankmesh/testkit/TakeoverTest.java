@@ -36,6 +36,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Saves before actions, and the takeover by another control plane (SA-19). */
 class TakeoverTest {
@@ -94,14 +96,19 @@ class TakeoverTest {
     assertThat(repeated.epoch()).isGreaterThan(spawn.epoch());
   }
 
-  @Test
+  @ParameterizedTest(name = "the host is up: {0}")
+  @ValueSource(booleans = {false, true})
   @DisplayName("SA-17: a control plane with an empty store learns of its hosts before a shutdown")
-  void aShutdownWaitsForTheMembers() {
+  void aShutdownWaitsForTheMembers(boolean isUp) {
     TestPlane next = new TestPlane(KIT, new TestPlane(KIT));
     var caller = next.stop(new SystemMessage.StopScope.Everything(), true);
     next.expectNoMessage(caller);
 
-    next.membership.publish(new MembershipEvent.HostJoining(TestPlane.node("h")));
+    if (isUp) {
+      next.hostUp("h", KIT.createTestProbe(HostMessage.class));
+    } else {
+      next.membership.publish(new MembershipEvent.HostJoining(TestPlane.node("h")));
+    }
     next.present("h");
     next.expectNoMessage(caller);
 

@@ -112,13 +112,14 @@ final class MembershipFeed {
           ? lose(node, status.equals(MemberStatus.removed()))
           : report(new NodeRemoved(node));
     }
+    if (isHost
+        && (status.equals(MemberStatus.joining()) || status.equals(MemberStatus.weaklyUp()))) {
+      report(new MembershipEvent.HostJoining(node)); // first: a shutdown may end with the old host
+    }
     stopped(old -> old.address().equals(node.address())); // one process per address
     if (isHost && status.equals(MemberStatus.up())) {
       ProcAddress agent = new ProcAddress(member.address() + "/system/" + NodeActors.HOST_AGENT);
       report(new MembershipEvent.HostUp(node, agent, member.appVersion().version()));
-    } else if (isHost
-        && (status.equals(MemberStatus.joining()) || status.equals(MemberStatus.weaklyUp()))) {
-      report(new MembershipEvent.HostJoining(node));
     } else if (isHost && status.equals(MemberStatus.leaving())) {
       report(new NodeUnreachable(node)); // so that it gets no new procs
     }

@@ -11,6 +11,7 @@ import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.WorldShutdown;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;
 import io.rankmesh.protocol.host.HostMessage.ProcStarts;
@@ -53,13 +54,12 @@ public record HostEvents(
   public void present(Set<ClusterNode> members, Instant now) {
     nodes().stream().filter(node -> !members.contains(node)).forEach(node -> removed(node, now));
     takeover.clusterIsKnown();
+    state.shutdown(WorldId.SYSTEM).ifPresent(WorldShutdown::membersAreKnown);
   }
 
   /** Handles a member with the host role. A shutdown waits for it, even before it has reported. */
   public void expect(ClusterNode node) {
-    if (state.hosts().on(node).isEmpty()) {
-      shutdowns.expectHost(node);
-    }
+    shutdowns.expectHost(node);
   }
 
   /** Sets the version of a host. Ranks move to hosts of the newest version first. */
@@ -86,6 +86,9 @@ public record HostEvents(
       known.ifPresent(old -> removed(old.clusterNode(), now));
       arrived(host);
     }
+    if (state.hosts().contains(host)) {
+      shutdowns.hostReported(host);
+    }
   }
 
   private void arrived(HostNode host) {
@@ -94,7 +97,6 @@ public record HostEvents(
     } else {
       admission.hostArrived(host);
     }
-    shutdowns.hostArrived(host);
   }
 
   /** Handles a node that the failure detector reports as unreachable. */

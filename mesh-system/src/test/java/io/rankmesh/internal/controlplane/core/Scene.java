@@ -90,11 +90,17 @@ final class Scene {
 
   /** Starts the next control plane with the saved records. Earlier effects are discarded. */
   void movesControlPlane() {
+    loadsRecords();
+    worlds.hosts().present(worlds.hosts().nodes(), now);
+    keep();
+  }
+
+  /** Like {@link #movesControlPlane}, but the members of the cluster are not known yet. */
+  void loadsRecords() {
     epoch = new Epoch(epoch.value() + 1);
     worlds = new Worlds(epoch, LIMITS, transitions::add);
     effects.clear();
     worlds.restore(List.copyOf(records.values()), now);
-    worlds.hosts().present(worlds.hosts().nodes(), now);
     keep();
   }
 

@@ -262,4 +262,41 @@ class StopEverythingTest {
     assertThat(scene.all(Effect.Reply.class).get(0).report().unresponsive())
         .containsExactly("host on silent");
   }
+
+  @Test
+  @DisplayName("SA-17: after a failover, the system does not end before its members are known")
+  void aRestoredStopWaitsForTheMembers() {
+    scene.poolHosts("p");
+    scene.create(TRAIN, 1, 1);
+    scene.poolHosts("idle");
+    scene.stopEverything();
+    scene.loadsRecords();
+
+    scene.removed("p");
+    scene.expects("idle");
+    scene.present("idle");
+    scene.arrives(poolHost("idle"));
+    assertThat(scene.all(Effect.TerminateSystem.class)).isEmpty();
+
+    scene.hostAnswers("idle", Optional.empty());
+    assertThat(scene.effects()).endsWith(new Effect.TerminateSystem());
+  }
+
+  @Test
+  @DisplayName("SA-17: after a failover, the host of a world that was already stopping stops, too")
+  void aRestoredStopReachesEveryHost() {
+    scene.poolHosts("p");
+    scene.create(TRAIN, 1, 1);
+    scene.stop(TRAIN);
+    scene.stopEverything();
+    scene.movesControlPlane();
+
+    scene.arrives(poolHost("p"));
+    scene.hostAnswers("p", Optional.of(TRAIN));
+    assertThat(scene.all(Effect.StopHost.class)).hasSize(1);
+    assertThat(scene.all(Effect.TerminateSystem.class)).isEmpty();
+
+    scene.hostAnswers("p", Optional.empty());
+    assertThat(scene.effects()).endsWith(new Effect.TerminateSystem());
+  }
 }

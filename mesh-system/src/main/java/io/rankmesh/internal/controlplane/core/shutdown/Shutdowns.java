@@ -181,10 +181,12 @@ public final class Shutdowns {
     state.shutdown(WorldId.SYSTEM).ifPresent(system -> system.awaitHost(node));
   }
 
-  /** Handles the first announcement of a host, and stops the host if the whole system stops. */
-  public void hostArrived(HostNode host) {
+  /** Handles the announcement of a host, and stops the host if the whole system stops. */
+  public void hostReported(HostNode host) {
     expectedHosts.remove(host.clusterNode());
-    state.shutdown(WorldId.SYSTEM).ifPresent(system -> stopWithSystem(host, system));
+    if (!isShuttingDown(host)) {
+      state.shutdown(WorldId.SYSTEM).ifPresent(system -> stopWithSystem(host, system));
+    }
   }
 
   private void stopWithSystem(HostNode host, WorldShutdown system) {

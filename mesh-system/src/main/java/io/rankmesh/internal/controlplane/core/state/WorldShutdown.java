@@ -43,6 +43,7 @@ public final class WorldShutdown {
   private Ending ending;
   private Optional<WorldSnapshot> before = Optional.empty();
   private boolean hasProgress;
+  private boolean awaitsMembers;
 
   /**
    * @param newestStart the newest start number of the world's procs
@@ -54,6 +55,7 @@ public final class WorldShutdown {
     this.world = world;
     this.ending = ending;
     this.isRestored = isRestored;
+    this.awaitsMembers = isRestored && world.equals(WorldId.SYSTEM);
   }
 
   public WorldId world() {
@@ -120,6 +122,11 @@ public final class WorldShutdown {
     awaitedHosts.put(node.address(), node);
   }
 
+  /** Lets a restored stop of the system complete. The records do not name its idle hosts. */
+  public void membersAreKnown() {
+    awaitsMembers = false;
+  }
+
   /** Returns the hosts that have not replied. */
   public Collection<ClusterNode> awaitedHosts() {
     return Collections.unmodifiableCollection(awaitedHosts.values());
@@ -173,7 +180,7 @@ public final class WorldShutdown {
   }
 
   public boolean isComplete() {
-    return awaitedProcs.isEmpty() && awaitedHosts.isEmpty();
+    return !awaitsMembers && awaitedProcs.isEmpty() && awaitedHosts.isEmpty();
   }
 
   public ShutdownReport outcome() {
