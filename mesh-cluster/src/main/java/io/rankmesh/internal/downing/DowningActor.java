@@ -52,6 +52,7 @@ final class DowningActor extends AbstractActorWithTimers {
   private List<Address> lastVoters = List.of();
   private Wait waitsFor = Wait.NOTHING;
   private boolean isExiting;
+  private boolean hasMeshStopped;
 
   private enum Tick {
     CHECK,
@@ -81,6 +82,7 @@ final class DowningActor extends AbstractActorWithTimers {
         .getSystem()
         .eventStream()
         .subscribe(getSelf(), ThisActorSystemQuarantinedEvent.class);
+    getContext().getSystem().eventStream().subscribe(getSelf(), MeshStopped.class);
     cluster.subscribe(
         getSelf(),
         ClusterEvent.initialStateAsEvents(),
@@ -100,6 +102,7 @@ final class DowningActor extends AbstractActorWithTimers {
             ClusterEvent.ClusterDomainEvent.class,
             event -> getTimers().startSingleTimer(Tick.CHECK, Tick.CHECK, BUSY))
         .match(WaitingNode.class, this::onWaitingNode)
+        .match(MeshStopped.class, stopped -> hasMeshStopped = true)
         .match(OtherMesh.class, this::onOtherMesh)
         .match(ThisActorSystemQuarantinedEvent.class, this::onQuarantined)
         .build();
@@ -178,7 +181,9 @@ final class DowningActor extends AbstractActorWithTimers {
 
   private void onWait(ClusterView view, Set<String> missingVoters) {
     getTimers().cancel(Tick.CALL);
-    if (waitsFor == Wait.CONTROL_PLANE) {
+    if (waitsFor == Wait.CONTROL_PLANE && hasMeshStopped) {
+      PROGRESS.info("the mesh has stopped, and its control plane nodes are leaving");
+    } else if (waitsFor == Wait.CONTROL_PLANE) {
       getTimers().startTimerWithFixedDelay(Tick.CALL, Tick.CALL, CALLS);
       log.warning(
           "this node is waiting for the control plane {} for up to {} s. Restart"

@@ -5,6 +5,7 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.eventstream.EventStream;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import akka.cluster.typed.ClusterSingleton;
@@ -15,6 +16,7 @@ import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.controlplane.ControlPlaneSetup;
 import io.rankmesh.internal.controlplane.SystemSettings;
 import io.rankmesh.internal.controlplane.WorldStore;
+import io.rankmesh.internal.downing.MeshStopped;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.membership.ClusterMembership;
@@ -142,8 +144,11 @@ final class ControlPlaneNode {
   }
 
   private void onTerm(LeadershipTerm term) {
-    if (term.ended() && !isTerminatingLast.get()) {
-      terminated.completeAsync(Done::getInstance, system.executionContext());
+    if (term.ended()) {
+      system.eventStream().tell(new EventStream.Publish<>(new MeshStopped()));
+      if (!isTerminatingLast.get()) {
+        terminated.completeAsync(Done::getInstance, system.executionContext());
+      }
     }
   }
 }

@@ -3,12 +3,15 @@ package io.rankmesh.internal.launch;
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
 import akka.cluster.typed.Leave;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.admin.SnapshotFilter;
@@ -41,9 +44,9 @@ class ControlPlaneNodeTest {
   @Test
   @DisplayName("SA-17: all control-plane nodes end with the system, including standby nodes")
   void standbyNodesEndWithTheSystem() {
-    MeshNode first = node();
-    MeshNode second = node();
-    MeshNode third = node();
+    MeshNode first = node(3);
+    MeshNode second = node(3);
+    MeshNode third = node(3);
     snapshot(second);
 
     get(
@@ -57,17 +60,23 @@ class ControlPlaneNodeTest {
 
     get(second.whenTerminated());
     get(third.whenTerminated());
-    leave(1);
-    leave(2);
-    get(first.whenTerminated());
+    LoggingTestKit.info("the mesh has stopped") // instead of the advice to restart these nodes
+        .withCheckExcess(false)
+        .expect(
+            systems.get(0),
+            () -> {
+              leave(1);
+              leave(2);
+              return get(first.whenTerminated());
+            });
   }
 
   @Test
   @DisplayName(
       "SA-1, SA-19: when the active control-plane node leaves, another one continues the same run")
   void aNodeThatLeavesHandsOver() {
-    node();
-    MeshNode second = node();
+    node(1);
+    MeshNode second = node(1);
     SystemSnapshot before = snapshot(second);
     Waiting.until("the second node was gossiped to", () -> knowsOfTheReign(systems.get(1)));
 
@@ -77,20 +86,25 @@ class ControlPlaneNodeTest {
     assertThat(second.whenTerminated().toCompletableFuture()).isNotDone();
   }
 
-  private MeshNode node() {
+  private MeshNode node(int controlPlaneNodes) {
+    Config own =
+        ConfigFactory.parseString("mesh.control-plane-nodes = " + controlPlaneNodes)
+            .withFallback(ConfigFactory.defaultApplication());
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.empty(),
             NodeConfig.SYSTEM_NAME,
-            NodeConfig.withRoles(MeshRoles.SYSTEM).withAddress("127.0.0.1", 0).load());
+            NodeConfig.withRoles(MeshRoles.SYSTEM).withAddress("127.0.0.1", 0).over(own));
     systems.add(system);
     MeshNode node = MeshNode.get(system);
     Cluster cluster = Cluster.get(system);
     cluster.manager().tell(Join.create(Cluster.get(systems.get(0)).selfMember().address()));
-    Waiting.untilAsserted(
-        () ->
-            assertThat(new ControlPlaneMembers(system, Duration.ofDays(1)).upNodes())
-                .isEqualTo(systems.size()));
+    if (systems.size() >= controlPlaneNodes) {
+      Waiting.untilAsserted(
+          () ->
+              assertThat(new ControlPlaneMembers(system, Duration.ofDays(1)).upNodes())
+                  .isEqualTo(systems.size()));
+    }
     return node;
   }
 
