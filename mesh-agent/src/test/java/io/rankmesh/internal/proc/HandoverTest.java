@@ -15,6 +15,7 @@ import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.proc.TestCaster.Answers;
 import io.rankmesh.internal.proc.messaging.ProcMessaging;
 import io.rankmesh.protocol.proc.ProcMessage.HandOver;
+import io.rankmesh.protocol.proc.ProcMessage.Snapshot;
 import io.rankmesh.protocol.proc.ResourceMessage.StopAll;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.PortId;
@@ -110,6 +111,27 @@ class HandoverTest {
 
     expectReturned(1, 2);
     awaitExit();
+  }
+
+  @Test
+  @DisplayName(
+      "PA-27: a message from the same node that is routed after the exit names the restart")
+  void returnsALocalMessageThatIsRoutedLate() {
+    CompletableFuture<Void> resumed = new CompletableFuture<>();
+    sender.agent.tell(new Snapshot(here.callback(snapshot -> resumed.join())));
+    try {
+      client.send(inbox, 1); // waits for an address, and the next one waits behind it
+      proc = here.proc(world.proc(0).toString());
+      client.send(inbox, 2);
+      handOver(Duration.ZERO);
+      Waiting.until("the exit", () -> here.links.local(proc.id) == null);
+    } finally {
+      resumed.complete(null);
+    }
+
+    sender.hears(proc);
+
+    expectReturned(1, 2);
   }
 
   @Test

@@ -145,9 +145,21 @@ public final class AddressBook {
     this.controlPlane = setup.controlPlane();
   }
 
-  /** Returns the body of a message, which is serialized unless its receiver is on this node. */
-  MessageBody body(ProcId to, Object message) {
-    boolean isHere = links.local(to) != null || to.equals(CONTROL_PLANE.owner().owner());
+  /** Returns the incarnation of a proc on this node, otherwise {@link Target#ANY_INCARNATION}. */
+  long localIncarnation(ProcId proc) {
+    LinkedProc here = links.local(proc);
+    return here == null ? Target.ANY_INCARNATION : here.incarnation().start();
+  }
+
+  /**
+   * Returns the body of a message, which is serialized unless its receiver is on this node.
+   *
+   * @param to has the {@link #localIncarnation} of the receiver
+   */
+  MessageBody body(Target to, Object message) {
+    boolean isHere =
+        to.incarnation() != Target.ANY_INCARNATION
+            || to.port().owner().owner().equals(CONTROL_PLANE.owner().owner());
     return isHere ? MessageBody.of(message) : router.serialize(message);
   }
 
@@ -191,7 +203,8 @@ public final class AddressBook {
     }
     LinkedProc here = links.local(to);
     if (here != null || message.envelope().body().payload().isEmpty()) {
-      long start = here == null ? Target.ANY_INCARNATION : here.incarnation().start();
+      // If the receiver has gone since the send, its incarnation tells this node why.
+      long start = here == null ? message.target().incarnation() : here.incarnation().start();
       return Optional.of(new Located(new Route.ToNode(links.self()), start));
     }
     return address(to).map(Address::located);

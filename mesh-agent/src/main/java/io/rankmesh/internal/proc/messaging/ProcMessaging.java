@@ -120,30 +120,36 @@ public final class ProcMessaging implements LinkedProc {
    * @throws IllegalArgumentException if the message must be serialized, and that fails
    */
   void send(ActorId sender, PortId destination, Object message, Labels labels) {
-    send(envelope(sender, destination, message, labels), this::returned);
+    Target target = target(destination);
+    MessageEnvelope envelope = envelope(sender, target, message, labels);
+    addresses.send(new Outgoing(envelope, target, this::returned), Optional.empty());
   }
 
   /** Sends a message by name, and returns its outcome. */
   CompletableFuture<Done> deliver(ActorId sender, PortId destination, Object message) {
-    MessageEnvelope envelope = envelope(sender, destination, message, Labels.none());
+    Target target = target(destination);
+    MessageEnvelope envelope = envelope(sender, target, message, Labels.none());
     Outcome outcome = new Outcome(router, 1, this::returned);
-    send(envelope, outcome);
+    addresses.send(new Outgoing(envelope, target, outcome), Optional.empty());
     return outcome.future();
   }
 
-  private MessageEnvelope envelope(ActorId sender, PortId to, Object message, Labels labels) {
-    MessageBody body = addresses.body(to.owner().owner(), message);
+  private MessageEnvelope envelope(ActorId sender, Target to, Object message, Labels labels) {
+    MessageBody body = addresses.body(to, message);
     return new MessageEnvelope(
-        sender, to, body, labels.isEmpty() ? Headers.NONE : Headers.of(labels));
+        sender, to.port(), body, labels.isEmpty() ? Headers.NONE : Headers.of(labels));
   }
 
-  private void send(MessageEnvelope envelope, Outgoing.Listener listener) {
+  private Target target(PortId destination) {
+    long incarnation = addresses.localIncarnation(destination.owner().owner());
     Target target = lastTarget;
-    if (target == null || !target.port().equals(envelope.destination())) {
-      target = new Target(envelope.destination(), Target.ANY_INCARNATION);
+    if (target == null
+        || !target.port().equals(destination)
+        || target.incarnation() != incarnation) {
+      target = new Target(destination, incarnation);
       lastTarget = target;
     }
-    addresses.send(new Outgoing(envelope, target, listener), Optional.empty());
+    return target;
   }
 
   /** Returns true if an actor has begun a request that is not long-running, and has not replied. */
