@@ -20,7 +20,6 @@ import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Admits new worlds, and the hosts that were started for them. */
 public record WorldAdmission(MeshState state) {
@@ -117,8 +116,8 @@ public record WorldAdmission(MeshState state) {
   }
 
   private Optional<Refusal> noRoom(WorldRequest request) {
-    Stream<WorldRequest> others = state.worlds().stream().flatMap(its -> its.request().stream());
-    long bytes = request.bytes() + others.mapToLong(WorldRequest::bytes).sum();
+    long others = state.worlds().stream().mapToLong(WorldState::requestBytes).sum();
+    long bytes = request.bytes() + others;
     return bytes <= MAX_STORED_BYTES
         ? Optional.empty()
         : refuse(

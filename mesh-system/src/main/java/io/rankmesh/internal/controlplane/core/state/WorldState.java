@@ -41,6 +41,7 @@ public final class WorldState {
   private final RestartBudget budget = new RestartBudget(this);
   private final FailureHistory failures = new FailureHistory();
   private Optional<WorldRequest> request = Optional.empty();
+  private long requestBytes;
   private WorldRecord.Group group =
       new WorldRecord.Group(Optional.empty(), RestartCounts.NONE, false);
   private WorldStatus status = new WorldStatus.AwaitingCreation();
@@ -158,8 +159,14 @@ public final class WorldState {
   public void request(WorldRequest next) {
     ranks.all().forEach(slot -> queue.add(slot.rank()));
     request = Optional.of(next);
+    requestBytes = next.bytes();
     queue.retryPlacement();
     changed();
+  }
+
+  /** Returns the {@linkplain WorldRequest#bytes size} of the request; 0 until there is one. */
+  public long requestBytes() {
+    return requestBytes;
   }
 
   public WorldUid uid() {
