@@ -3,21 +3,30 @@ package io.rankmesh;
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.ActorRef;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.ExtendedActorSystem;
+import akka.actor.Identify;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.Props;
 import akka.actor.typed.eventstream.EventStream;
+import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import akka.cluster.MemberStatus;
 import akka.remote.RemoteActorRefProvider;
 import akka.remote.artery.ArteryTransport;
 import akka.remote.artery.Association;
+import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import akka.remote.artery.compress.CompressionProtocol$Events$ReceivedActorRefCompressionTable;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.testing.Waiting;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +37,6 @@ import scala.Option;
  * A host that was cut off while a sole control plane node removed it. It has a veto in its own view
  * of the cluster, so it would wait for the whole grace period unless it is told.
  */
-@Tag("faults")
 class RemovedHostTest {
   private static final String SETTINGS =
       """
@@ -47,8 +55,10 @@ class RemovedHostTest {
   @AutoClose private Nodes nodes;
   private ActorSystem<Void> control;
   private ActorSystem<Void> host;
+  private final Queue<ThisActorSystemQuarantinedEvent> notices = new ConcurrentLinkedQueue<>();
 
   @Test
+  @Tag("faults")
   @DisplayName("a removed host exits when it reaches the control plane that quarantined it")
   void aQuarantinedHostExits() {
     removeHostBehindPartition("");
@@ -60,31 +70,33 @@ class RemovedHostTest {
                 .filter(it -> !it.isStreamActive(Association.ControlQueueIndex()))
                 .isPresent());
 
-    Network.reconnect(host, control.address());
-
-    assertThatHostExits();
+    assertThatHostExitsWhenItReturns();
+    assertThat(notices).isNotEmpty();
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("a removed host exits even if it returns after its quarantine has ended")
   void aForgottenHostExits() {
     removeHostBehindPartition(
         "akka.remote.artery.advanced.remove-quarantined-association-after = 3s");
     Waiting.until("the end of the quarantine", () -> associationWithHost().isEmpty());
 
-    Network.reconnect(host, control.address());
-
-    assertThatHostExits();
+    assertThatHostExitsWhenItReturns();
+    assertThat(notices).isEmpty();
   }
 
   @Test
+  @Tag("slow")
   @DisplayName(
       "a host ignores the silent quarantine with which a terminating node drops all others")
   void aHarmlessQuarantineIsNoRemoval() {
-    nodes = new Nodes(SETTINGS + "akka.cluster.split-brain-resolver.stable-after = 1h");
-    control = nodes.control();
-    host = nodes.node(MeshRoles.HOST);
-    Nodes.join(control, host);
+    // Without compression, the control plane can still read the host's messages, and react to them.
+    start(
+        """
+        akka.cluster.split-brain-resolver.stable-after = 1h
+        akka.remote.artery.advanced.compression { actor-refs.max = off, manifests.max = off }
+        """);
 
     Option<Object> uid = Option.apply(transport(host).localAddress().uid());
     transport(control).quarantine(host.address(), uid, "terminating", /* harmless= */ true);
@@ -92,15 +104,36 @@ class RemovedHostTest {
     Cluster cluster = Cluster.get(host);
     Waiting.until(
         "the host's reaction",
-        () -> cluster.isTerminated() || !cluster.state().getUnreachable().isEmpty());
+        () -> {
+          host.classicSystem()
+              .actorSelection(control.address() + "/system")
+              .tell(new Identify(0), ActorRef.noSender()); // heartbeats cause no notice
+          return !notices.isEmpty() || !cluster.state().getUnreachable().isEmpty();
+        });
+    assertThat(notices).isEmpty();
     assertThat(cluster.selfMember().status()).isEqualTo(MemberStatus.up());
   }
 
-  private void removeHostBehindPartition(String settings) {
+  private void start(String settings) {
     nodes = new Nodes(SETTINGS + settings);
     control = nodes.control();
     host = nodes.node(MeshRoles.HOST);
+    Behavior<ThisActorSystemQuarantinedEvent> recorder =
+        Behaviors.receiveMessage(
+            notice -> {
+              notices.add(notice);
+              return Behaviors.same();
+            });
+    host.classicSystem()
+        .eventStream()
+        .subscribe(
+            Adapter.toClassic(host.systemActorOf(recorder, "notices", Props.empty())),
+            ThisActorSystemQuarantinedEvent.class);
     Nodes.join(control, host);
+  }
+
+  private void removeHostBehindPartition(String settings) {
+    start(settings);
     // The host is then idle, and has no system messages left that it would resend.
     get(Mesh.get(host).snapshot(SnapshotFilter.all()));
     awaitCompression();
@@ -133,7 +166,11 @@ class RemovedHostTest {
     return (ArteryTransport) ((RemoteActorRefProvider) classic.provider()).transport();
   }
 
-  private void assertThatHostExits() {
+  private void assertThatHostExitsWhenItReturns() {
+    assertThat(Cluster.get(host).selfMember().status()).isEqualTo(MemberStatus.up());
+
+    Network.reconnect(host, control.address());
+
     get(host.getWhenTerminated());
     assertThat(CoordinatedShutdown.get(host).getShutdownReason())
         .contains(CoordinatedShutdown.clusterDowningReason());

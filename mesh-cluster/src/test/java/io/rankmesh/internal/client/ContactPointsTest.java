@@ -9,7 +9,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.ReservedPorts;
@@ -23,23 +22,22 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** An attached application with two contacts, neither of which is running. */
+/** An attached application with two contacts, of which only the second is running. */
 class ContactPointsTest {
-  private final int latePort = ReservedPorts.next();
-  private final List<String> addresses = List.of(address(ReservedPorts.next()), address(latePort));
+  private final int port = ReservedPorts.next();
   private final AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
 
   /** Its clock jumps once, after the first request. */
   private final ContactPoints contacts =
-      new ContactPoints(addresses, () -> now.getAndSet(Instant.EPOCH.plusSeconds(2)));
+      new ContactPoints(
+          List.of(address(ReservedPorts.next()), address(port)),
+          () -> now.getAndSet(Instant.EPOCH.plusSeconds(2)));
 
   @AutoClose("shutdownTestKit")
   private final ActorTestKit client = ActorTestKit.create("client", config(0));
 
   @AutoClose("shutdownTestKit")
-  private ActorTestKit lateNode;
-
-  private final ActorRef<SystemSnapshot> replyTo = client.system().ignoreRef();
+  private final ActorTestKit node = ActorTestKit.create("mesh", config(port));
 
   private static String address(int port) {
     return "akka://mesh@127.0.0.1:" + port;
@@ -49,35 +47,40 @@ class ContactPointsTest {
     return NodeConfig.detached().withAddress("127.0.0.1", port).load();
   }
 
-  private static SnapshotFilter filter(String world) {
-    return SnapshotFilter.world(new WorldId(world));
+  private SystemMessage.Snapshot request(String world) {
+    return new SystemMessage.Snapshot(
+        SnapshotFilter.world(new WorldId(world)), client.system().ignoreRef());
   }
 
+  /** Akka would keep such a request for whichever mesh starts at the address. */
   @Test
-  @DisplayName("a contact that starts late gets no request from before its start")
-  void aLateContactGetsNoOldRequest() {
-    ActorRef<SystemMessage> forwarder = client.spawn(contacts.behavior());
-    forwarder.tell(new SystemMessage.Snapshot(filter("old"), replyTo));
-    forwarder.tell(new SystemMessage.Snapshot(filter("old"), replyTo));
-    Waiting.until("the failover", () -> contacts.current().equals(addresses.get(1)));
+  @DisplayName("a contact gets no request from before its first reply")
+  void aContactGetsNoRequestBeforeItHasReplied() {
+    CompletableFuture<SnapshotFilter> first = firstRequestAtTheNode();
 
-    CompletableFuture<SnapshotFilter> first = startLateNode();
+    ActorRef<SystemMessage> forwarder =
+        client.spawn(
+            Behaviors.setup(
+                context -> {
+                  // Both are in the mailbox before any reply. The second causes the failover.
+                  context.getSelf().tell(request("old"));
+                  context.getSelf().tell(request("old"));
+                  return contacts.behavior();
+                }));
+    Waiting.until("the failover", () -> contacts.current().equals(address(port)));
     Waiting.until(
-        "a request at the late node",
+        "a request at the node",
         () -> {
-          forwarder.tell(new SystemMessage.Snapshot(filter("new"), replyTo));
+          forwarder.tell(request("new"));
           return first.isDone();
         });
 
-    assertThat(first.join()).isEqualTo(filter("new"));
+    assertThat(first.join()).isEqualTo(request("new").filter());
   }
 
-  /** Returns the filter of the first request that the node receives. */
-  private CompletableFuture<SnapshotFilter> startLateNode() {
+  private CompletableFuture<SnapshotFilter> firstRequestAtTheNode() {
     CompletableFuture<SnapshotFilter> first = new CompletableFuture<>();
-    lateNode = ActorTestKit.create("mesh", config(latePort));
-    lateNode
-        .system()
+    node.system()
         .systemActorOf(
             Behaviors.<SystemMessage.Snapshot>receiveMessage(
                 request -> {
