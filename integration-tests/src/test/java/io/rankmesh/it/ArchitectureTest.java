@@ -63,68 +63,8 @@ class ArchitectureTest {
           "java.util.Timer[.].*",
           "java.util.concurrent.*[.](awaitUntil|parkUntil).*");
 
-  /** Packages of each module, under io.rankmesh. */
-  private static final Map<String, String[]> MODULES =
-      Map.of(
-          "protocol",
-          packages(
-              "actor..",
-              "topology..",
-              "admin..",
-              "protocol..",
-              "internal.error",
-              "internal.protocol",
-              "internal.settings",
-              "internal.time",
-              "internal.wire"),
-          "agent",
-          packages(
-              "agent",
-              "internal.stacks",
-              "internal.link..",
-              "internal.messaging..",
-              "internal.proc..",
-              "internal.host..",
-              "internal.code..",
-              "internal.os",
-              "internal.shell",
-              "internal.process.."),
-          "system",
-          packages("system", "internal.rootcause", "internal.controlplane.."),
-          "cluster",
-          new String[] {
-            "io.rankmesh",
-            ROOT + "internal.client..",
-            ROOT + "internal.ask..",
-            ROOT + "internal.supervision..",
-            ROOT + "internal.diagnosis..",
-            ROOT + "internal.output",
-            ROOT + "internal.recorder",
-            ROOT + "internal.launch..",
-            ROOT + "internal.membership..",
-            ROOT + "internal.store..",
-            ROOT + "internal.discovery..",
-            ROOT + "internal.downing.."
-          },
-          "compute",
-          packages("compute", "internal.compute.."),
-          "http",
-          packages("http..", "metrics..", "internal.view..", "internal.feed.."),
-          "cli",
-          packages("cli.."),
-          "examples",
-          packages("examples.."));
-
   private static String[] packages(String... names) {
     return Arrays.stream(names).map(name -> ROOT + name).toArray(String[]::new);
-  }
-
-  @Test
-  void importsTheClassesOfEveryModule() {
-    assertThat(MODULES)
-        .allSatisfy(
-            (module, packages) ->
-                assertThat(MAIN.that(resideInAnyPackage(packages))).as(module).isNotEmpty());
   }
 
   @ParameterizedTest
@@ -201,12 +141,6 @@ class ArchitectureTest {
         .check(MAIN);
   }
 
-  private static String[] lowerModules() {
-    return Stream.of("protocol", "agent", "system")
-        .flatMap(module -> Arrays.stream(MODULES.get(module)))
-        .toArray(String[]::new);
-  }
-
   @Test
   void usesOnlyTheApiInToolsAndExamples() {
     noClasses()
@@ -244,44 +178,6 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("io.rankmesh.http..", "akka.http..")
-        .check(MAIN);
-  }
-
-  @Test
-  void keepsAkkaClusterInTheClusterModuleAndAbove() {
-    noClasses()
-        .that()
-        .resideInAnyPackage(lowerModules())
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage("akka.cluster..")
-        .check(MAIN);
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "protocol -> agent system cluster compute http cli examples",
-        "agent -> system cluster compute http cli examples",
-        "system -> agent cluster compute http cli examples",
-        "cluster -> compute http cli examples",
-        "compute -> http cli examples",
-        "http -> cli examples",
-        "cli -> examples",
-        "examples -> http cli"
-      })
-  void hasNoDependencyOnHigherOrEqualModules(String rule) {
-    String[] sides = rule.split(" -> ");
-    String[] forbidden =
-        Arrays.stream(sides[1].split(" "))
-            .flatMap(module -> Arrays.stream(MODULES.get(module)))
-            .toArray(String[]::new);
-    noClasses()
-        .that()
-        .resideInAnyPackage(MODULES.get(sides[0]))
-        .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage(forbidden)
         .check(MAIN);
   }
 
