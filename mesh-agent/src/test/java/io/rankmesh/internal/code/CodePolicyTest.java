@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -46,13 +47,18 @@ class CodePolicyTest {
               1),
           new Environment.Jvm(List.of(), List.of(new CodeJar("a.jar", "a".repeat(64), 1))));
 
-  @TempDir Path cache;
-  private ClassLoader loader = getClass().getClassLoader();
+  @TempDir static Path cache;
+
+  /** Without the class path of the tests, whose jars take a second to hash. */
+  private ApplicationClassPath classPath = classPathOf();
+
+  private static ApplicationClassPath classPathOf(URL... files) {
+    return new ApplicationClassPath(new URLClassLoader(files, null), new NestedJars(cache));
+  }
 
   private Optional<String> refusal(ActorSystem.Settings host, Environment environment) {
     try {
-      return CodePolicy.refusal(
-          host, new ApplicationClassPath(loader, new NestedJars(cache)), environment);
+      return CodePolicy.refusal(host, classPath, environment);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -107,9 +113,10 @@ class CodePolicyTest {
 
   @Test
   @DisplayName("HA-15: every host runs the code on its own class path")
-  void acceptsTheCodeOfTheHost(@TempDir Path other) throws IOException {
+  void acceptsTheCodeOfTheHost(@TempDir Path own, @TempDir Path other) throws IOException {
     ActorSystem.Settings host = host("mesh.host.accept-code = off");
-    Path own = Path.of(getClass().getProtectionDomain().getCodeSource().getLocation().getPath());
+    Files.writeString(own.resolve("Own.class"), "own");
+    classPath = classPathOf(own.toUri().toURL());
 
     assertThat(refusal(host, new Environment.Local())).isEmpty();
     assertThat(refusal(host, new Environment.Jvm(List.of()))).isEmpty();
@@ -120,7 +127,7 @@ class CodePolicyTest {
     }
     try (ClassPathJars code = ClassPathJars.of(List.of(own, other))) {
       assertThat(refusal(host, new Environment.Jvm(List.of(), code.jars()))).isPresent();
-      loader = new URLClassLoader(new URL[] {other.toUri().toURL()}, loader);
+      classPath = classPathOf(own.toUri().toURL(), other.toUri().toURL());
       assertThat(refusal(host, new Environment.Jvm(List.of(), code.jars()))).isEmpty();
     }
   }

@@ -43,6 +43,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Creates samples of any protocol type. The samples of a record contain each sample of each
@@ -205,9 +206,9 @@ final class Samples {
     List<Object> samples = new ArrayList<>(rows);
     for (int row = 0; row < rows; row++) {
       int at = row;
-      samples.add(
-          construct(
-              record, columns.stream().map(column -> column.get(at % column.size())).toArray()));
+      // A short column continues with its first sample, which is the smallest.
+      Stream<Object> values = columns.stream().map(all -> all.get(at < all.size() ? at : 0));
+      samples.add(construct(record, values.toArray()));
     }
     return samples;
   }
