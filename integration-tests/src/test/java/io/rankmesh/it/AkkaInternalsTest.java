@@ -18,6 +18,7 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * when you upgrade Akka, and also {@code TlsTermination}, which relies on the names of Artery's
  * actors, and {@code ProbingFailureDetector}, which reads a private field.
  */
+@Tag("slow")
 class AkkaInternalsTest {
   private static final Set<String> ADAPTERS =
       Set.of(

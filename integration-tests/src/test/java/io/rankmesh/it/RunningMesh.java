@@ -2,6 +2,7 @@ package io.rankmesh.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.cli.MainInThisJvm;
 import io.rankmesh.cli.MainInThisJvm.Ran;
@@ -13,6 +14,8 @@ import java.util.List;
 
 /** A control plane and a host as programs, and commands for them. */
 public final class RunningMesh implements AutoCloseable {
+  private static RunningMesh shared;
+
   private final Program system;
   private final Program host;
   private final String seed;
@@ -28,6 +31,26 @@ public final class RunningMesh implements AutoCloseable {
   public static RunningMesh withTestTypes(String... settings) {
     String classPath = "--classpath=" + System.getProperty("mesh.testClasses");
     return new RunningMesh(Installation.current().with(settings), List.of(classPath));
+  }
+
+  /**
+   * Returns the mesh that the tests of this JVM share, after stopping its worlds. Use it unless a
+   * test needs other settings, or ends or adds a node. Do not close it.
+   */
+  public static synchronized RunningMesh shared() {
+    if (shared == null) {
+      shared = new RunningMesh();
+      Runtime.getRuntime().addShutdownHook(new Thread(shared::close));
+    } else {
+      shared.stopWorlds();
+    }
+    return shared;
+  }
+
+  private void stopWorlds() {
+    for (JsonNode world : run("world", "list", "--json").succeeds().json().get("worlds")) {
+      run("world", "stop", world.get("name").asText(), "--grace=1s"); // it may be ending already
+    }
   }
 
   private RunningMesh(Installation installation, List<String> hostOptions) {

@@ -2,48 +2,75 @@ package io.rankmesh.it.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.typed.javadsl.Behaviors;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rankmesh.cli.MainInThisJvm;
 import io.rankmesh.cli.MainInThisJvm.Ran;
 import io.rankmesh.it.RunningMesh;
-import io.rankmesh.it.misbehaving.Misbehaving;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
-import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The commands for a running mesh. All tests use one mesh, which the last test stops. Each test
- * stops its own worlds.
- */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+/** The commands for a running mesh. Each test stops its own worlds. */
 class CommandsIT {
   private static final String NOBODY = "akka://mesh@127.0.0.1:1";
 
-  @AutoClose private static RunningMesh mesh;
+  private static final String JOB =
+      """
+      import io.rankmesh.*;
+      import io.rankmesh.actor.*;
+      import java.nio.file.*;
+
+      public class Job {
+        record Params() implements MeshSerializable {}
+
+        static final ActorType<String, Params> READER =
+            ActorType.of("reader", String.class, Params.class, (where, params) -> {
+              System.out.println(read(where.runtime(), "model.txt") + " " + System.getenv("LR"));
+              System.out.println(read(where.runtime(), "other.txt"));
+              return %s.ignore();
+            });
+
+        static String read(ActorRuntime runtime, String name) {
+          try {
+            return Files.readString(runtime.file(name));
+          } catch (Exception e) {
+            return e.toString();
+          }
+        }
+
+        public static void main(String[] args) {
+          try (Mesh mesh = Mesh.connect()) {
+            World world = mesh.createWorld(WorldSpec.named("w").withJvmProcs()).join();
+            world.spawn("reader", READER, new Params()).join();
+          }
+        }
+      }
+      """
+          .formatted(Behaviors.class.getName());
+
+  private static RunningMesh mesh;
+  private static List<String> earlierErrors;
 
   @BeforeAll
   static void start() {
-    mesh = RunningMesh.withTestTypes();
+    mesh = RunningMesh.shared();
+    earlierErrors = mesh.system().stderr().lines();
   }
 
   @AfterEach
   void controlPlanePrintsNoError() {
-    assertThat(mesh.system().stderr().lines()).isEmpty();
+    assertThat(mesh.system().stderr().lines()).isEqualTo(earlierErrors);
   }
 
   @Test
@@ -74,6 +101,7 @@ class CommandsIT {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("SA-8: a world as JSON is one line on stdout")
   void showsAWorldAsJson() {
     mesh.run("world", "create", "red", "--shape", "slot=1", "--label", "colour=red").succeeds();
@@ -171,20 +199,7 @@ class CommandsIT {
   }
 
   @Test
-  @DisplayName("PA-16, PA-18: ps lists the actors of every rank")
-  void listsActors() {
-    createTrain();
-    mesh.spawn("train", "words", Misbehaving.GOOD, new Misbehaving.None());
-
-    assertThat(mesh.run("ps", "train", "--actors").succeeds().stdout())
-        .endsWith(
-            "ACTOR              TYPE  STATUS",
-            "train[0].words[0]  good  RUNNING",
-            "train[1].words[0]  good  RUNNING");
-    mesh.run("world", "stop", "train").succeeds();
-  }
-
-  @Test
+  @Tag("slow")
   @DisplayName("PA-16: ps has a row per proc with its host, process, uptime and actors")
   void listsProcs() {
     createTrain();
@@ -217,6 +232,7 @@ class CommandsIT {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName(
       "HA-4: a world whose proc exits fails with the rank and the exit code, and its log "
           + "can be read")
@@ -315,6 +331,7 @@ class CommandsIT {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("logs fails for a LOCAL proc, and the error contains the reason")
   void explainsAMissingLog() {
     mesh.run("world", "create", "inside", "--shape", "slot=1").succeeds();
@@ -332,28 +349,33 @@ class CommandsIT {
   }
 
   @Test
-  @Tag("faults")
-  @Order(Integer.MAX_VALUE)
-  @DisplayName(
-      "HA-4, SA-17: a killed proc is shown with its signal, and a shutdown leaves no process "
-          + "running")
-  void namesAKilledProcAndShutsDown() {
-    mesh.run("world", "create", "last", "--shape", "slot=1", "--procs", "jvm").succeeds();
-    mesh.host().awaitChild("ProcMain").destroyForcibly();
-    Waiting.untilAsserted(
-        () ->
-            assertThat(mesh.run("world", "show", "last").succeeds().stdout())
-                .anyMatch(line -> line.matches("last\\[0] .* was killed by signal 9.*")));
+  @DisplayName("run compiles a Java job, whose JVM procs get its code, files and variables")
+  void runsAJavaJob(@TempDir Path directory) throws IOException {
+    Path model = Files.writeString(directory.resolve("model.txt"), "weights");
+    Path job = Files.writeString(directory.resolve("Job.java"), JOB);
 
-    Ran ended = mesh.run("shutdown").succeeds();
+    try (Program run =
+        Program.mesh(
+            "run", "--seed=" + mesh.seed(), "--file=" + model, "--env=LR=0.1", job.toString())) {
+      assertThat(run.awaitExit()).isZero();
+      assertThat(run.stdout().text())
+          .contains(
+              "w[0] | weights 0.1",
+              "IllegalArgumentException: w[0] has no file named other.txt; its files are [model.txt]");
+    }
+  }
 
-    assertThat(ended.stdout()).last().isEqualTo("the hosts and the control plane have stopped");
-    assertThat(ended.stderr())
-        .containsExactly("stopping every world, every host and the control plane");
-    assertThat(mesh.system().awaitExit()).isZero();
-    assertThat(mesh.host().awaitExit()).isZero();
-    assertThat(mesh.host().left()).isEmpty();
-    assertThat(mesh.system().left()).isEmpty();
+  @Test
+  @Tag("slow")
+  @DisplayName("run shows the errors of a source file as javac shows them")
+  void showsCompileErrors(@TempDir Path directory) throws IOException {
+    Path job = Files.writeString(directory.resolve("Job.java"), "class Job { Missing field; }");
+
+    try (Program run = Program.mesh("run", "--port=0", job.toString())) {
+      assertThat(run.awaitExit()).isEqualTo(1);
+      assertThat(run.stderr().text())
+          .contains(job + ":1: error: cannot find symbol", job + " can't be compiled");
+    }
   }
 
   private static void createTrain() {

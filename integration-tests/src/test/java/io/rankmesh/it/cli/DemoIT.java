@@ -60,6 +60,7 @@ class DemoIT {
   }
 
   @Test
+  @Tag("nightly")
   void printsOneJsonObjectAndRunsLocalProcsInTheirHost() throws Exception {
     OddCorpus corpus = OddCorpus.in(directory);
 

@@ -19,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -44,12 +43,7 @@ class JobControlIT {
 
   @BeforeAll
   static void startMesh() {
-    running = new RunningMesh();
-  }
-
-  @AfterAll
-  static void stopMesh() {
-    running.close();
+    running = RunningMesh.shared();
   }
 
   private static Program run(Where where, String... arguments) {

@@ -15,20 +15,17 @@ import java.util.Map;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles Kotlin and Scala programs, which send their values to a JVM proc with shipped code. */
-@Tag("ecosystem")
+@Tag("nightly")
 class LanguagesIT {
   private static final Path COMPILERS = Path.of("target/compilers").toAbsolutePath();
   private static final Path SOURCES = Path.of("src/test/resources/languages").toAbsolutePath();
   private static final String UNCHANGED = "all values are unchanged";
-
-  @AutoClose private static final RunningMesh MESH = new RunningMesh();
 
   @TempDir private Path directory;
 
@@ -111,7 +108,7 @@ class LanguagesIT {
         Program.mesh(
             "run",
             "--seed",
-            MESH.seed(),
+            RunningMesh.shared().seed(),
             "--config",
             settings().toString(),
             "--main",

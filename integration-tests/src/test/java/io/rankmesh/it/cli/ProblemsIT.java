@@ -47,30 +47,29 @@ class ProblemsIT {
   @Test
   @DisplayName("mesh world show names the rank that failed first, and counts the others")
   void aWorldShowsTheCause() throws Exception {
-    try (RunningMesh mesh = new RunningMesh()) {
-      mesh.run(
-              "world",
-              "create",
-              "job",
-              "--no-wait",
-              "--shape=slot=5",
-              "--exec=java",
-              "--env=CLASSPATH=" + CLASS_PATH,
-              "--arg=" + DependentRanks.class.getName())
-          .succeeds();
+    RunningMesh mesh = RunningMesh.shared();
+    mesh.run(
+            "world",
+            "create",
+            "job",
+            "--no-wait",
+            "--shape=slot=5",
+            "--exec=java",
+            "--env=CLASSPATH=" + CLASS_PATH,
+            "--arg=" + DependentRanks.class.getName())
+        .succeeds();
 
-      Waiting.until(
-          "the end of the world",
-          () -> mesh.run("world", "show", "job").stdout().get(0).startsWith("world job is FAILED"));
+    Waiting.until(
+        "the end of the world",
+        () -> mesh.run("world", "show", "job").stdout().get(0).startsWith("world job is FAILED"));
 
-      JsonNode problems =
-          new ObjectMapper()
-              .readTree(mesh.run("world", "show", "job", "--json").stdout().get(0))
-              .get("problems");
-      assertThat(problems.at("/causes")).hasSize(1);
-      assertThat(problems.at("/causes/0/proc").asText()).isEqualTo("job[3]");
-      assertThat(problems.at("/causes/0/error").asText()).isEqualTo(CAUSE);
-      assertThat(problems.at("/causes/0/followed/0/ranks").asText()).isEqualTo("0-2, 4");
-    }
+    JsonNode problems =
+        new ObjectMapper()
+            .readTree(mesh.run("world", "show", "job", "--json").stdout().get(0))
+            .get("problems");
+    assertThat(problems.at("/causes")).hasSize(1);
+    assertThat(problems.at("/causes/0/proc").asText()).isEqualTo("job[3]");
+    assertThat(problems.at("/causes/0/error").asText()).isEqualTo(CAUSE);
+    assertThat(problems.at("/causes/0/followed/0/ranks").asText()).isEqualTo("0-2, 4");
   }
 }

@@ -86,8 +86,8 @@ class ProgramEnvironmentIT {
         echo unread | "$0" run --seed=SEED --insecure --env PATH --env TOKEN -- \
           tool @venv/tool '' "$(printf '\\303\\251\\n\\377')"
         """;
-    try (RunningMesh mesh = new RunningMesh();
-        Program run = shell(script.replace("SEED", mesh.seed()))) {
+    RunningMesh mesh = RunningMesh.shared();
+    try (Program run = shell(script.replace("SEED", mesh.seed()))) {
       assertThat(run.awaitExit()).isZero();
 
       assertThat(words("received"))

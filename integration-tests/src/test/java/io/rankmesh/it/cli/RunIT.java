@@ -73,6 +73,7 @@ class RunIT {
   }
 
   @Test
+  @Tag("nightly")
   void connectsTheProgramToAMeshWithTls() {
     String keys = directory.resolve("keys").toString();
     MainInThisJvm.run("tls", "new", keys).succeeds();
@@ -131,13 +132,13 @@ class RunIT {
     Path zeros = Files.write(data.resolve("zeros"), new byte[1_000_000]);
     String hash = "d29751f2649b32ff572b5e0a9f541ea660a50f94ff0beedfb0b692b924cc8025";
     String ofNothing = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
-    try (RunningMesh mesh = new RunningMesh();
-        Program program =
-            Program.meshReading(
-                zeros,
-                ("run --seed %s --shape slot=2 --stdin --file %s --file %s -- ./sum.sh"
-                        .formatted(mesh.seed(), script, data))
-                    .split(" "))) {
+    RunningMesh mesh = RunningMesh.shared();
+    try (Program program =
+        Program.meshReading(
+            zeros,
+            ("run --seed %s --shape slot=2 --stdin --file %s --file %s -- ./sum.sh"
+                    .formatted(mesh.seed(), script, data))
+                .split(" "))) {
       assertThat(program.awaitExit()).isZero();
       assertThat(program.stdout().text())
           .contains("[0] | " + hash + "  -", "[1] | " + ofNothing + "  -", hash + "  data/zeros");

@@ -31,6 +31,7 @@ class RunOutputIT {
   @TempDir private Path directory;
 
   @Test
+  @Tag("nightly")
   @DisplayName("a slow reader gets every byte of every rank, on its own stream")
   void deliversEverythingFromItsOwnMesh() throws IOException {
     deliversEverything(OWN_MESH);
@@ -39,16 +40,15 @@ class RunOutputIT {
   @Test
   @DisplayName("so does a reader of a running mesh, and a single rank's bytes are unchanged")
   void deliversEverythingFromARunningMesh() throws IOException {
-    try (RunningMesh mesh = new RunningMesh()) {
-      String seed = "--seed=" + mesh.seed();
-      deliversEverything(seed);
+    RunningMesh mesh = RunningMesh.shared();
+    String seed = "--seed=" + mesh.seed();
+    deliversEverything(seed);
 
-      try (Program run = run("\"$@\" >copy", "cat 0.in; printf end >&2", seed, "--no-prefix")) {
-        assertThat(run.awaitExit()).isZero();
-        assertThat(Files.mismatch(directory.resolve("copy"), directory.resolve("0.in")))
-            .isEqualTo(-1);
-        assertThat(run.stderr().lines()).containsExactly("end");
-      }
+    try (Program run = run("\"$@\" >copy", "cat 0.in; printf end >&2", seed, "--no-prefix")) {
+      assertThat(run.awaitExit()).isZero();
+      assertThat(Files.mismatch(directory.resolve("copy"), directory.resolve("0.in")))
+          .isEqualTo(-1);
+      assertThat(run.stderr().lines()).containsExactly("end");
     }
   }
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 /** {@code mesh run -- PROGRAM}, with shell scripts. */
 class RunRanksIT {
   @Test
+  @Tag("slow")
   void runsAProgramOnEachRankAndExitsWithTheCodeOfTheFirstFailure() {
     String script =
         "[ $RANK != 2 ] || { echo no license >&2; exit 3; }; echo $GROUP_RANK/$LOCAL_RANK";

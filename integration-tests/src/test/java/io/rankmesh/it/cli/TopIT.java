@@ -15,7 +15,6 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jline.builtins.ScreenTerminal;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -29,11 +28,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TopIT {
   @TempDir private Path directory;
 
-  @AutoClose private static RunningMesh mesh;
+  private static RunningMesh mesh;
 
   @BeforeAll
   static void start() {
-    mesh = new RunningMesh();
+    mesh = RunningMesh.shared();
     mesh.run("world", "create", "train", "--shape", "slot=2").succeeds();
   }
 

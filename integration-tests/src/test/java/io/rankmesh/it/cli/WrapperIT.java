@@ -22,7 +22,7 @@ class WrapperIT {
 
   /** The first commands of the README, in a copy of this checkout that was never built. */
   @Test
-  @Tag("ecosystem")
+  @Tag("nightly")
   void createsTestsAndRunsAProjectFromANewCheckout() throws Exception {
     shell(
         """

@@ -2,56 +2,21 @@ package io.rankmesh.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.it.RunningMesh;
 import io.rankmesh.it.program.Program;
-import io.rankmesh.it.program.Signal;
 import io.rankmesh.testing.ReservedPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The only {@code mesh system}, which ends and is started again. */
+/** A {@code mesh system} that can't use its store. */
 @Tag("faults")
 class ControlPlaneStoreIT {
   @TempDir private Path directory;
-
-  @Test
-  @DisplayName(
-      "SA-19: the only control plane finds its worlds after kill -9, and none after a stop")
-  void findsItsWorldsAfterItWasKilled() {
-    String store = directory.resolve("store").toString();
-    String port = Integer.toString(ReservedPorts.next());
-    try (Program system = Program.mesh("system", "--port", port, "--store", store)) {
-      String seed = RunningMesh.addressOf("system", system);
-      try (Program host = Program.mesh("host", "--seed", seed)) {
-        RunningMesh.addressOf("host", host);
-        RunningMesh.runAt(seed, "world", "create", "w", "--shape=slot=2", "--recovery=respawn")
-            .succeeds();
-      }
-      system.send(Signal.KILL);
-      assertThat(system.awaitExit()).isEqualTo(Signal.KILL.exitCode());
-    }
-    try (Program system = Program.mesh("system", "--port", port, "--store", store)) {
-      String seed = RunningMesh.addressOf("system", system);
-      assertThat(worlds(seed)).anyMatch(line -> line.startsWith("w "));
-      RunningMesh.runAt(seed, "shutdown").succeeds();
-      assertThat(system.awaitExit()).isZero();
-    }
-    try (Program system = Program.mesh("system", "--port", port, "--store", store)) {
-      assertThat(worlds(RunningMesh.addressOf("system", system)))
-          .noneMatch(line -> line.startsWith("w "));
-    }
-  }
-
-  private static List<String> worlds(String seed) {
-    return RunningMesh.runAt(seed, "world", "list").succeeds().stdout();
-  }
 
   @Test
   @DisplayName("SA-19: a control plane does not start with a damaged store, and names the file")

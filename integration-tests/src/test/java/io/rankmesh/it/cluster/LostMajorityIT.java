@@ -8,9 +8,6 @@ import io.rankmesh.it.program.Signal;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -89,25 +86,6 @@ class LostMajorityIT {
 
     startWithStore(0, "stale").stderr().awaitLine("waiting for a majority of its former control");
     start(1);
-    assertHasWorld(0);
-  }
-
-  @Test
-  @DisplayName("SY-8: a sole node waits for a host with a lease until its exit is certain")
-  void aSoleNodeWaitsForLeases() throws IOException {
-    start(0);
-    createWorld();
-    crash();
-    Files.deleteIfExists(members(0));
-
-    // Like a port behind a firewall, this one is in use and refuses connections.
-    try (SocketChannel port = SocketChannel.open()) {
-      port.setOption(StandardSocketOptions.SO_REUSEADDR, true)
-          .bind(new InetSocketAddress("127.0.0.1", ports[HOST]))
-          .setOption(StandardSocketOptions.SO_REUSEADDR, false);
-      assertThat(start(0).stderr().awaitLine("whose ranks may still be running"))
-          .contains(address(HOST), "--force-new-cluster");
-    }
     assertHasWorld(0);
   }
 

@@ -39,13 +39,30 @@ class NodeIT {
   };
 
   @Test
-  void endsAWatchWhenTheMeshHasEnded() {
+  @DisplayName(
+      "HA-4, SA-17: a killed proc is shown with its signal; a shutdown ends a watch, and leaves no "
+          + "process running")
+  void namesAKilledProcAndShutsDown() {
     try (RunningMesh mesh = new RunningMesh();
-        Program watch = Installation.current().start("watch", "--seed", mesh.seed())) {
+        Program watch = mesh.start("watch")) {
       watch.stdout().awaitLine("there are no worlds");
-      mesh.run("shutdown").succeeds();
+      mesh.run(WORLD).succeeds();
+      mesh.host().awaitChild("ProcMain").destroyForcibly();
+      Waiting.untilAsserted(
+          () ->
+              assertThat(mesh.run("world", "show", "hand").succeeds().stdout())
+                  .anyMatch(line -> line.matches("hand\\[0] .* was killed by signal 9.*")));
 
-      assertThat(watch.awaitExit()).isZero();
+      MainInThisJvm.Ran ended = mesh.run("shutdown").succeeds();
+
+      assertThat(ended.stdout()).last().isEqualTo("the hosts and the control plane have stopped");
+      assertThat(ended.stderr())
+          .containsExactly("stopping every world, every host and the control plane");
+      for (Program program : List.of(mesh.system(), mesh.host(), watch)) {
+        assertThat(program.awaitExit()).isZero();
+        assertThat(program.left()).isEmpty();
+      }
+      assertThat(mesh.system().stderr().lines()).isEmpty();
       assertThat(watch.stderr().lines()).containsExactly("mesh watch: the mesh has stopped");
     }
   }

@@ -2,147 +2,197 @@ package io.rankmesh.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.cli.MainInThisJvm.Ran;
 import io.rankmesh.it.RunningMesh;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
-import java.net.URI;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** The only control plane node is killed, and started again. */
+/** The only control plane node ends, and is started again. */
 @Tag("faults")
 class RestartedControlPlaneIT {
-  private static final String[] WORLD = {
-    "world", "create", "train", "--shape=slot=2", "--procs-per-host=2", "--procs=jvm"
-  };
+  private final int port = ReservedPorts.next();
+  private final int hostPort = ReservedPorts.next();
+  private final String seed = "akka://mesh@127.0.0.1:" + port;
+  private final List<Program> programs = new ArrayList<>();
+  private List<String> search = List.of();
 
   @TempDir private Path directory;
 
-  @ParameterizedTest(name = "with the store {0}")
+  @AfterEach
+  void killAll() {
+    programs.forEach(Program::close);
+  }
+
+  @Test
   @DisplayName("SY-8: hosts and procs continue without a control plane, which finds them again")
-  @ValueSource(strings = {"first", "empty"})
-  void findsItsWorlds(String nextStore) throws IOException {
+  void findsItsProcs() throws IOException {
+    assertFindsItsProcs("store", "empty");
+  }
+
+  @Test
+  @DisplayName("SY-8: so does a node that uses discovery, although its host is no contact point")
+  void findsItsProcsWithDiscovery() throws IOException {
+    String settings =
+        """
+        akka.discovery.config.services.sole.endpoints = [{ host = 127.0.0.1 }]
+        mesh.discovery.management-port-offset = %d
+        """
+            .formatted(ReservedPorts.next() - port);
+    Path file = Files.writeString(directory.resolve("discovery.conf"), settings);
+    search = List.of("--config=" + file, "--discover=config:sole:" + port, "--nodes=1");
+
+    assertFindsItsProcs("store");
+  }
+
+  /** Kills the node, and starts it with the next of these stores. */
+  private void assertFindsItsProcs(String... stores) throws IOException {
     // A control plane with an empty store restarts to join the host, and drops open requests.
     Path polling =
         Files.writeString(
             directory.resolve("polling.conf"),
             "mesh.client { attach-timeout = 3s, control-plane-timeout = 3s }");
-    try (Program first =
-        Program.mesh(
-            "system", "--port=" + ReservedPorts.next(), "--store=" + directory.resolve("first"))) {
-      String seed = RunningMesh.addressOf("system", first);
-      try (Program host = Program.mesh("host", "--port=" + ReservedPorts.next(), "--seed", seed)) {
-        RunningMesh.addressOf("host", host);
-        RunningMesh.runAt(seed, WORLD).succeeds();
-        List<String> procs = procs(seed);
-        assertThat(procs).hasSize(2);
+    Program system = startSystem("store");
+    Program host = startHost();
+    RunningMesh.addressOf("host", host);
+    run("world", "create", "train", "--shape=slot=2", "--procs=jvm").succeeds();
+    List<String> procs = procs();
+    assertThat(procs).hasSize(2);
 
-        first.send(Signal.KILL);
-        first.awaitExit();
-        host.stderr().awaitLine("is waiting for the control plane");
-
-        String store = directory.resolve(nextStore).toString();
-        try (Program next = Program.mesh("system", "--port", port(seed), "--store", store)) {
-          Waiting.until(
-              "the same procs as before", () -> procs(seed, "--config=" + polling).equals(procs));
-          Waiting.untilAsserted(
-              () ->
-                  assertThat(RunningMesh.runAt(seed, "world", "show", "train").stdout())
-                      .contains("world train is LIVE"));
-          RunningMesh.runAt(seed, "shutdown").succeeds();
-          assertThat(host.awaitExit()).isZero();
-          assertThat(next.awaitExit()).isZero();
-        }
-      }
+    for (String store : stores) {
+      long waits = waits(host);
+      kill(system);
+      Waiting.until("the host's wait", () -> waits(host) > waits);
+      system = startSystem(store);
+      Waiting.until("the same procs as before", () -> procs("--config=" + polling).equals(procs));
+      Waiting.untilAsserted(
+          () -> assertThat(run("world", "show", "train").stdout()).contains("world train is LIVE"));
     }
+    shutDown(system, host);
   }
 
   @Test
-  @DisplayName("SY-8: without surviving members, a control plane creates a new cluster")
+  @DisplayName(
+      "SA-19, SY-8: without surviving members, a node creates a cluster. It has its worlds after"
+          + " kill -9, and none after a shutdown")
   void createsAClusterWhenNobodyIsLeft() {
-    String store = "--store=" + directory;
-    try (Program first = Program.mesh("system", "--port=" + ReservedPorts.next(), store)) {
-      String seed = RunningMesh.addressOf("system", first);
-      try (Program host = Program.mesh("host", "--port=" + ReservedPorts.next(), "--seed", seed)) {
-        RunningMesh.addressOf("host", host);
-        first.send(Signal.KILL);
-        first.awaitExit();
-        host.stderr().awaitLine("is waiting for the control plane");
-      }
-      try (Program next = Program.mesh("system", "--port=" + ReservedPorts.next(), store)) {
-        RunningMesh.addressOf("system", next);
-      }
-    }
+    Program system = startSystem("store");
+    Program host = startHost();
+    createLeasedWorld(host);
+    kill(host, system);
+
+    host = startHostFirst();
+    system = startSystem("store");
+    RunningMesh.addressOf("host", host);
+    assertThat(run("world", "list").succeeds().stdout()).anyMatch(line -> line.startsWith("w "));
+    shutDown(system, host);
+
+    host = startHostFirst();
+    system = startSystem("store");
+    RunningMesh.addressOf("host", host);
+    assertThat(system.stdout().lines()).noneMatch(line -> line.contains("joins"));
+    assertThat(run("world", "list").succeeds().stdout()).containsExactly("there are no worlds");
+    kill(system, host);
+
+    String otherPort = "--port=" + ReservedPorts.next();
+    RunningMesh.addressOf("system", start("system", otherPort, "--store=" + store("store")));
   }
 
   @Test
-  @DisplayName("SY-8: after a shutdown, a control plane does not wait for hosts that wait for it")
-  void createsAClusterAfterAShutdown() {
-    String store = "--store=" + directory;
-    String seed;
-    String host;
-    try (Program system = Program.mesh("system", "--port=" + ReservedPorts.next(), store)) {
-      seed = RunningMesh.addressOf("system", system);
-      try (Program first = Program.mesh("host", "--port=" + ReservedPorts.next(), "--seed", seed)) {
-        host = port(RunningMesh.addressOf("host", first));
-        RunningMesh.runAt(seed, "shutdown").succeeds();
-        assertThat(first.awaitExit()).isZero();
-        assertThat(system.awaitExit()).isZero();
-      }
+  @DisplayName("SY-8: a node waits for a host with a lease until its exit is certain")
+  void waitsForLeases() throws IOException {
+    Program system = startSystem("store");
+    Program host = startHost();
+    createLeasedWorld(host);
+    kill(host, system);
+    Files.deleteIfExists(store("store").resolve("members"));
+
+    // Like a port behind a firewall, this one is in use and refuses connections.
+    try (SocketChannel refusing = SocketChannel.open()) {
+      refusing
+          .setOption(StandardSocketOptions.SO_REUSEADDR, true)
+          .bind(new InetSocketAddress("127.0.0.1", hostPort))
+          .setOption(StandardSocketOptions.SO_REUSEADDR, false);
+      system = startSystem("store");
+      assertThat(system.stderr().awaitLine("whose ranks may still be running"))
+          .contains("127.0.0.1:" + hostPort, "--force-new-cluster");
     }
-    assertThat(startHostFirst(host, seed, store)).noneMatch(line -> line.contains("joins"));
+    RunningMesh.addressOf("system", system);
+    assertThat(run("world", "list").succeeds().stdout()).anyMatch(line -> line.startsWith("w "));
   }
 
-  @Test
-  @DisplayName("SY-8: a control plane and hosts that were all killed form a new cluster at once")
-  void createsAClusterWhenAllNodesWereKilled() {
-    String store = "--store=" + directory;
-    String seed;
-    String host;
-    try (Program system = Program.mesh("system", "--port=" + ReservedPorts.next(), store)) {
-      seed = RunningMesh.addressOf("system", system);
-      try (Program first = Program.mesh("host", "--port=" + ReservedPorts.next(), "--seed", seed)) {
-        host = port(RunningMesh.addressOf("host", first));
-        first.send(Signal.KILL);
-        system.send(Signal.KILL);
-        first.awaitExit();
-        system.awaitExit();
-      }
-    }
-    startHostFirst(host, seed, store);
+  private Program startSystem(String store) {
+    Stream<String> own = Stream.of("system", "--port=" + port, "--store=" + store(store));
+    return start(Stream.concat(own, search.stream()).toArray(String[]::new));
   }
 
-  /** Waits until both are up again, and returns the output of the control plane. */
-  private static List<String> startHostFirst(String hostPort, String seed, String store) {
-    try (Program host = Program.mesh("host", "--port", hostPort, "--seed", seed)) {
-      host.stdout().awaitLine("host is listening at");
-      try (Program system = Program.mesh("system", "--port", port(seed), store)) {
-        RunningMesh.addressOf("system", system);
-        RunningMesh.addressOf("host", host);
-        return system.stdout().lines();
-      }
-    }
+  private Program startHost() {
+    return start("host", "--port=" + hostPort, "--seed", seed);
   }
 
-  private static String port(String address) {
-    return Integer.toString(URI.create(address).getPort());
+  private Program startHostFirst() {
+    Program host = startHost();
+    host.stdout().awaitLine("host is listening at");
+    return host;
+  }
+
+  private Program start(String... arguments) {
+    Program program = Program.mesh(arguments);
+    programs.add(program);
+    return program;
+  }
+
+  private Path store(String name) {
+    return directory.resolve(name);
+  }
+
+  private void createLeasedWorld(Program host) {
+    RunningMesh.addressOf("host", host);
+    run("world", "create", "w", "--shape=slot=1", "--recovery=respawn").succeeds();
+  }
+
+  /** Kills nodes, none of which sees the exit of another. */
+  private static void kill(Program... nodes) {
+    Stream.of(nodes).forEach(node -> node.send(Signal.STOP));
+    Stream.of(nodes).forEach(node -> node.send(Signal.KILL));
+    Stream.of(nodes).forEach(Program::awaitExit);
+  }
+
+  private void shutDown(Program system, Program host) {
+    run("shutdown").succeeds();
+    assertThat(host.awaitExit()).isZero();
+    assertThat(system.awaitExit()).isZero();
+  }
+
+  private static long waits(Program host) {
+    return host.stderr().lines().stream()
+        .filter(line -> line.contains("is waiting for the control plane"))
+        .count();
+  }
+
+  private Ran run(String... command) {
+    return RunningMesh.runAt(seed, command);
   }
 
   /** Returns the pid of each proc, as the control plane knows it. */
-  private static List<String> procs(String seed, String... options) {
+  private List<String> procs(String... options) {
     Stream<String> show = Stream.concat(Stream.of("world", "show", "train"), Stream.of(options));
-    return RunningMesh.runAt(seed, show.toArray(String[]::new)).stdout().stream()
+    return run(show.toArray(String[]::new)).stdout().stream()
         .takeWhile(line -> !line.contains("MEMORY")) // the table of usage
         .filter(line -> line.startsWith("train["))
         .map(line -> line.split(" +")[0] + " " + line.split(" +")[2])

@@ -40,6 +40,7 @@ class TlsIT {
   private static final char[] PASSWORD = "rankmesh".toCharArray();
 
   @Test
+  @Tag("slow")
   @DisplayName("SY-9: by default, a node accepts only peers with the user's keys")
   void acceptsOnlyTheKeysOfTheUser() throws Exception {
     try (Program system = DEFAULT.start("system", "--port=0")) {

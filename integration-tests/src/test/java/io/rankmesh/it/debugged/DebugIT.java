@@ -62,6 +62,7 @@ class DebugIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("on a running mesh too, and the exit of the debugged rank fails an ask at once")
   void survivesBreakpointsOnARunningMeshAndReportsAnExit() throws Exception {
     try (RunningMesh mesh = new RunningMesh(SHORT_TIMEOUTS);
@@ -81,6 +82,7 @@ class DebugIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("the driver can be debugged")
   void theDriverWaitsForADebugger() throws Exception {
     try (Program run = Program.mesh("run", "--port=0", "--debug=driver", classes.toString())) {
@@ -93,6 +95,7 @@ class DebugIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("a rank of a world that the application never creates is reported")
   void reportsAnUnknownWorld() {
     try (Program run = Program.mesh("run", "--port=0", "--debug=trian[1]", classes.toString())) {

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Applications outside this build that add the mesh as docs/how-to/embed.md describes. */
@@ -66,10 +65,20 @@ class DependencyIT {
   @TempDir static Path edition;
   @TempDir Path directory;
 
+  @Test
+  @DisplayName("an application keeps its logging and its Akka, even the oldest that is supported")
+  void runsOnTheAkkaOfTheApplication() throws Exception {
+    assertRunsOnAkka("2.6.21");
+  }
+
   @ParameterizedTest(name = "Akka {0}")
-  @ValueSource(strings = {"2.6.21", "2.8.5", "2.8.8"})
-  @DisplayName("an application keeps its Akka and its logging")
-  void runsOnTheAkkaOfTheApplication(String akka) throws Exception {
+  @Tag("nightly")
+  @ValueSource(strings = {"2.8.5", "2.8.8"})
+  void runsOnFurtherVersionsOfAkka(String akka) throws Exception {
+    assertRunsOnAkka(akka);
+  }
+
+  private void assertRunsOnAkka(String akka) throws Exception {
     ConsumerProject project =
         new ConsumerProject(CHECKOUT, directory, documented(CHECKOUT, akka, "2.13", LOGBACK));
 
@@ -84,9 +93,18 @@ class DependencyIT {
     succeeds(project.run(MAIN));
   }
 
-  @ParameterizedTest(name = "Pekko {0} for Scala {1}")
-  @CsvSource({"1.7.1, 2.13", "1.1.3, 3"})
-  void runsOnPekko(String pekko, String scala) throws Exception {
+  @Test
+  void runsOnPekko() throws Exception {
+    assertRunsOnPekko("1.7.1", "2.13");
+  }
+
+  @Test
+  @Tag("nightly")
+  void runsOnTheOldestPekkoWithScala3() throws Exception {
+    assertRunsOnPekko("1.1.3", "3");
+  }
+
+  private void assertRunsOnPekko(String pekko, String scala) throws Exception {
     buildEdition();
     String logback = dependency("ch.qos.logback", "logback-classic", "1.5.18");
     String pom = withJackson("2.22.1", documented(edition, pekko, scala, logback));
@@ -115,6 +133,7 @@ class DependencyIT {
   }
 
   @Test
+  @Tag("nightly")
   void runsFromASpringBootJar() throws Exception {
     String starter = dependency("org.springframework.boot", "spring-boot-starter", "4.2.0");
     String pom = BOOT_PARENT + documented(CHECKOUT, "2.8.5", "2.13", starter);
@@ -126,6 +145,7 @@ class DependencyIT {
   }
 
   @Test
+  @Tag("nightly")
   void runsFromAShadedJarWithTheOldestJackson() throws Exception {
     String pom = withJackson("2.18.2", documented(CHECKOUT, "2.8.5", "2.13", LOGBACK));
     ConsumerProject project = new ConsumerProject(CHECKOUT, directory, pom, SHADE_PLUGIN);
@@ -135,6 +155,7 @@ class DependencyIT {
   }
 
   @Test
+  @Tag("nightly")
   void anApplicationWithAJacksonThatIsTooOldLearnsHowToReplaceIt() throws Exception {
     String pom = withJackson("2.13.5", documented(CHECKOUT, "2.8.5", "2.13", LOGBACK));
     ConsumerProject project = new ConsumerProject(CHECKOUT, directory, pom);

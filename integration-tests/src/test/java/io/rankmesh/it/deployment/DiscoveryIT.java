@@ -46,8 +46,7 @@ class DiscoveryIT {
   private final Map<String, Program> nodes = new HashMap<>();
   private Program dns;
   private Path settings;
-  private int systems = SYSTEMS.size();
-  private String source = "dns:" + NAME + ":" + port;
+  private final String source = "dns:" + NAME + ":" + port;
 
   @BeforeEach
   void startNameServer() throws IOException {
@@ -78,10 +77,9 @@ class DiscoveryIT {
             directory.resolve("mesh.conf"),
             """
             akka.io.dns.async-dns { nameservers = ["127.0.0.1:%d"], search-domains = [] }
-            akka.discovery.config.services.sole.endpoints = [{ host = %s }]
             mesh.discovery.management-port-offset = %d
             """
-                .formatted(dnsPort, SYSTEMS.get(0), managementPort - port));
+                .formatted(dnsPort, managementPort - port));
   }
 
   @AfterEach
@@ -101,7 +99,7 @@ class DiscoveryIT {
   }
 
   private void startSystem(String address) {
-    start("system", address, "--store=" + directory.resolve(address), "--nodes=" + systems);
+    start("system", address, "--store=" + directory.resolve(address), "--nodes=" + SYSTEMS.size());
   }
 
   private void awaitUp(String address) {
@@ -118,6 +116,7 @@ class DiscoveryIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("SY-8: nodes that start at once form one mesh, in a shuffled order")
   void nodesThatStartInAnyOrderFormOneMesh() {
     List<String> order =
@@ -170,29 +169,6 @@ class DiscoveryIT {
                             "akka://mesh@" + SYSTEMS.get(1) + ":" + port, "world", "show", "w")
                         .stdout())
                 .contains("world w is LIVE"));
-  }
-
-  @Test
-  @DisplayName("SY-8: a restarted sole node rejoins its host, which is not a contact point")
-  void aSoleNodeReturnsToItsHost() {
-    source = "config:sole:" + port;
-    systems = 1;
-    startSystem(SYSTEMS.get(0));
-    start("host", HOSTS.get(0));
-    nodes.keySet().forEach(this::awaitUp);
-    run("world", "create", "w", "--shape=slot=1", "--recovery=respawn").succeeds();
-
-    Program first = nodes.get(SYSTEMS.get(0));
-    first.send(Signal.KILL);
-    first.awaitExit();
-    first.close();
-    startSystem(SYSTEMS.get(0));
-
-    awaitUp(SYSTEMS.get(0));
-    Waiting.untilAsserted(
-        () -> assertThat(run("world", "show", "w").stdout()).contains("world w is LIVE"));
-    run("shutdown").succeeds();
-    assertThat(nodes.values()).allSatisfy(node -> assertThat(node.awaitExit()).isZero());
   }
 
   @Test

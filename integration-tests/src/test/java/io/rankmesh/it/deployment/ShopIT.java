@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The application in examples/shop, from which docs/how-to/embed.md is taken. */
-@Tag("ecosystem")
 class ShopIT {
   private static final Path CHECKOUT = Path.of(System.getProperty("mesh.checkout"));
   private static final Path SOURCES = CHECKOUT.resolve("examples/shop/src/main");
@@ -54,6 +53,7 @@ class ShopIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("the shop restocks on three JVMs, and the mesh adds nothing alarming to its log")
   void runsQuietly() throws IOException {
     ConsumerProject shop = ConsumerProject.copyOf(CHECKOUT, "examples/shop", directory);

@@ -58,6 +58,7 @@ class ResumedJobIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("CO-10: a program that was killed with its own mesh resumes when it is run again")
   void resumesOnItsOwnMesh() throws IOException {
     try (Program first = run("--port=0")) {

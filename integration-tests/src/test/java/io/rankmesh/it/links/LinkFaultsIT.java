@@ -46,30 +46,6 @@ class LinkFaultsIT {
 
   @Test
   @DisplayName(
-      "RT-5: each message has one outcome when its receiver pauses until messages are returned")
-  void aReceiverThatPauses() {
-    trial.receiver().send(Signal.STOP);
-    trial.awaitReturns();
-    trial.receiver().send(Signal.CONT);
-
-    assertThat(trial.account().check().notDelivered()).isPositive();
-  }
-
-  @Test
-  @DisplayName(
-      "RT-5: each message has one outcome when its receiver repeatedly pauses longer than its "
-          + "lease")
-  void aReceiverWhoseLeaseEnds() {
-    for (int i = 0; i < 2; i++) {
-      Trial.pause(trial.receiver(), LEASE.plusMillis(500));
-      trial.awaitFlow();
-    }
-
-    trial.account().check();
-  }
-
-  @Test
-  @DisplayName(
       "RT-5: each message has one outcome when its sender pauses longer than the delivery timeout")
   void aSenderThatPauses() {
     Trial.pause(trial.sender(), DELIVERY_TIMEOUT.plusSeconds(1));

@@ -67,10 +67,11 @@ class LoggingIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("the file applies to procs with shipped code")
   void appliesOnARunningMesh() {
-    try (RunningMesh mesh = new RunningMesh();
-        Program run = Program.mesh("run", "--seed", mesh.seed(), jar, "jvm")) {
+    RunningMesh mesh = RunningMesh.shared();
+    try (Program run = Program.mesh("run", "--seed", mesh.seed(), jar, "jvm")) {
       assertThat(run.awaitExit()).isZero();
       assertThat(withoutProgress(run))
           .containsExactlyInAnyOrder("<app> in driver", "jvm[0] | <app> in jvm");

@@ -22,8 +22,8 @@ class TakeoverIT {
   @DisplayName("a driver continues with the world of a killed one, unless its code differs")
   void driversTakeOver() throws IOException {
     ConsumerProject.copyPackage(Service.class, classes);
-    try (RunningMesh mesh = new RunningMesh();
-        Program first = run(mesh)) {
+    RunningMesh mesh = RunningMesh.shared();
+    try (Program first = run(mesh)) {
       assertTotals(first, "none");
       killDriver(first);
       first.awaitExit();

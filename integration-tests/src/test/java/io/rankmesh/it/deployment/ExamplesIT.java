@@ -1,4 +1,4 @@
-package io.rankmesh.it.cli;
+package io.rankmesh.it.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of examples/README.md. The ranks run in JVMs of their own. */
-@Tag("ecosystem")
+/** The commands and projects of examples/README.md, whose ranks run in JVMs of their own. */
+@Tag("nightly")
 class ExamplesIT {
   @TempDir private Path directory;
 
@@ -43,6 +43,19 @@ class ExamplesIT {
 
     try (Program program = run("Training $jar killed")) {
       assertThat(output(program)).endsWith("attempt 2 started at step 500", result);
+    }
+  }
+
+  @Test
+  void kMeansFindsTheCentresOfThePointsOnAllRanks() throws IOException {
+    Path checkout = Path.of(System.getProperty("mesh.checkout"));
+    ConsumerProject project = ConsumerProject.copyOf(checkout, "examples/kmeans", directory);
+    project.build();
+
+    try (Program program = project.run("com.example.kmeans.KMeans", "-Duser.language=en")) {
+      assertThat(program.awaitExit()).isZero();
+      assertThat(program.stdout().lines())
+          .containsSubsequence("centre 10.0 20.0", "centre 20.0 40.0", "centre 30.0 60.0");
     }
   }
 
