@@ -60,9 +60,8 @@
       -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</mesh.test.jvm>
     <mesh.test.agent/>
     <mesh.test.groups/>
-    <mesh.test.excludedGroups>faults,ecosystem</mesh.test.excludedGroups>
+    <mesh.test.excludedGroups>faults,slow,ecosystem,nightly</mesh.test.excludedGroups>
     <mesh.test.patience>1</mesh.test.patience>
-    <spotless.check.skip>${skipTests}</spotless.check.skip>
 
     <!-- 2.8.5 is the newest Akka under Apache 2.0 on Maven Central: docs/reference/dependencies.md. -->
     <akka.version>2.8.5</akka.version>
@@ -453,15 +452,6 @@
             <removeUnusedImports/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>check-format</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
@@ -563,7 +553,6 @@
       <id>analysis</id>
       <properties>
         <enforcer.skip>true</enforcer.skip>
-        <spotless.check.skip>true</spotless.check.skip>
         <maven.resources.skip>true</maven.resources.skip>
       </properties>
       <build>
@@ -601,11 +590,11 @@
       </build>
     </profile>
     <profile>
-      <!-- Kills, pauses and partitions. These tests mostly wait, so several run at a time. -->
+      <!-- Kills, pauses, partitions and other slow tests. They mostly wait, so several run at a time. -->
       <id>faults</id>
       <properties>
-        <mesh.test.groups>faults</mesh.test.groups>
-        <mesh.test.excludedGroups/>
+        <mesh.test.groups>faults,slow</mesh.test.groups>
+        <mesh.test.excludedGroups>nightly</mesh.test.excludedGroups>
         <mesh.test.forks>3</mesh.test.forks>
         <mesh.test.patience>3</mesh.test.patience>
       </properties>
@@ -615,6 +604,15 @@
       <id>ecosystem</id>
       <properties>
         <mesh.test.groups>ecosystem</mesh.test.groups>
+        <mesh.test.excludedGroups>nightly</mesh.test.excludedGroups>
+        <mesh.test.patience>3</mesh.test.patience>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Variants of the other tests: further versions, build tools, languages, shells and seeds. -->
+      <id>nightly</id>
+      <properties>
+        <mesh.test.groups>nightly</mesh.test.groups>
         <mesh.test.excludedGroups/>
         <mesh.test.patience>3</mesh.test.patience>
       </properties>

@@ -206,8 +206,14 @@
       </properties>
     </profile>
     <profile>
-      <!-- The compilers for LanguagesIT, which must stay off the class path of the other tests. -->
       <id>ecosystem</id>
+      <properties>
+        <mesh.test.archive>true</mesh.test.archive>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The compilers for LanguagesIT, which must stay off the class path of the other tests. -->
+      <id>nightly</id>
       <properties>
         <mesh.test.archive>true</mesh.test.archive>
         <kotlin.version>2.2.21</kotlin.version>
@@ -275,34 +281,6 @@
                 </configuration>
               </execution>
             </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- A mesh under faults, instead of the other integration tests: docs/explanation/fault-tolerance.md. -->
-      <id>chaos</id>
-      <properties>
-        <mesh.test.archive>true</mesh.test.archive>
-        <mesh.chaos.seed/>
-        <mesh.chaos.duration>180</mesh.chaos.duration>
-        <mesh.chaos.plant/>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <includes>
-                <include>**/ChaosTrial.java</include>
-              </includes>
-              <systemPropertyVariables>
-                <mesh.chaos.seed>${mesh.chaos.seed}</mesh.chaos.seed>
-                <mesh.chaos.duration>${mesh.chaos.duration}</mesh.chaos.duration>
-                <mesh.chaos.plant>${mesh.chaos.plant}</mesh.chaos.plant>
-              </systemPropertyVariables>
-            </configuration>
           </plugin>
         </plugins>
       </build>

@@ -15,6 +15,7 @@
 
   <properties>
     <mesh.module>io.rankmesh.cli</mesh.module>
+    <mesh.test.forks>1</mesh.test.forks>
   </properties>
 
   <dependencies>

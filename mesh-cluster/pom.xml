@@ -15,8 +15,6 @@
 
   <properties>
     <mesh.module>io.rankmesh.cluster</mesh.module>
-    <!-- These tests wait for clusters to form. -->
-    <mesh.test.forks>3</mesh.test.forks>
   </properties>
 
   <dependencies>

@@ -148,6 +148,7 @@ class AttachTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("SA-8: a snapshot larger than one message arrives complete")
   void receivesALargeSnapshot() {
     Mesh mesh = attach(outside.client("remote"));

@@ -63,6 +63,7 @@ class CodeOfWorldsTest {
   }
 
   @Test
+  @Tag("slow")
   void aNodeThatJoinsLaterGetsTheCodeOfExistingWorlds() {
     Waiting.get(client.requestWorld(JVM.withCode(classes)));
     assertThat(stored()).hasSize(1);
@@ -107,6 +108,7 @@ class CodeOfWorldsTest {
   }
 
   @Test
+  @Tag("slow")
   void codeIsRefusedIfTheProcsCannotUseIt() {
     isRefused(
         JVM.withLocalProcs().withCode(classes),

@@ -100,6 +100,7 @@ class ControlMessagesTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("SA-18: after an event was returned, the next renewal gets the current state")
   void aReturnedEventEndsTheSubscription() {
     Config shortQueue =

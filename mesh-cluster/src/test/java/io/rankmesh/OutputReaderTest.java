@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The output of worlds that have an output reader. */
@@ -56,6 +57,7 @@ class OutputReaderTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("OU-1: a blocked consumer blocks the ranks, and then gets all bytes of all hosts")
   void aBlockedConsumerLosesNothing() {
     CountDownLatch isCalled = new CountDownLatch(1);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /** {@link Mesh#connect}, with actor types that are not registered. */
 class ProgramMeshTest {
   @Test
+  @Tag("slow")
   void aProgramWithoutSeedNodesRunsItsOwnMeshWithTheHostsThatItNeeds() {
     try (Mesh mesh = Mesh.connect()) {
       World world =
@@ -34,6 +35,7 @@ class ProgramMeshTest {
   }
 
   @Test
+  @Tag("slow")
   void aProgramWithSeedNodesUsesTheirMeshAndLeavesItRunning() {
     try (LocalMesh running = LocalMesh.start()) {
       try (Mesh mesh = ProgramMesh.connect(seed(running.mesh().address()))) {

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Applications that use the name "echo" in the same world, one after another. */
@@ -81,6 +82,7 @@ class SuccessiveOwnersTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("PA-12: messages to an orphan name its lease, and its name can be used again")
   void anExpiredLeaseIsNamed() {
     get(

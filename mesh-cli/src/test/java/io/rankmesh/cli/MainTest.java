@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -259,6 +260,7 @@ class MainTest {
   }
 
   @Test
+  @Tag("slow")
   void namesTheSourceThatListsNodesWithoutAnAnswer() throws IOException {
     Path settings = directory.resolve("mesh.conf");
     Files.writeString(

@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -114,6 +115,7 @@ class CollectivesTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @ValueSource(ints = {32, 77, 130})
   void combinesInRankOrderInLargeGroups(int size, TestMesh mesh) {
     World large = mesh.world("slot=" + size);
@@ -257,6 +259,7 @@ class CollectivesTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("each of 64 ranks sends about twice a large array, and nothing within its node")
   void sendsTwiceTheArray(TestMesh mesh) {
     World wide = mesh.world(WorldSpec.named("wide").withShape("host=2,slot=32"));

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @MeshTest
@@ -108,6 +109,7 @@ class MismatchTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("CO-6: ranks that wait for each other in different calls are in a deadlock")
   void findsDeadlocks() {
     var ring = Compute.on(world).execute(r -> r.receive(int.class, (r.index() + 1) % r.size()));

@@ -22,10 +22,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** The ranks run in this JVM, so the tasks share the static fields with the test. */
+@Tag("slow")
 class QuietRunTest {
   private static final Config SETTINGS =
       ConfigFactory.parseString(

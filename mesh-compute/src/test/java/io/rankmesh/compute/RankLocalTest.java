@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The ranks run in this JVM, so they share the static fields with the test. */
@@ -78,6 +79,7 @@ class RankLocalTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("a constant has one value, whether a function captures it or names it")
   void keepsOneValueForAConstant(TestMesh mesh) {
     Compute compute = Compute.on(mesh.world(WorldSpec.named("constant").withJvmProcs()));

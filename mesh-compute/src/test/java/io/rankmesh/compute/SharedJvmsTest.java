@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @MeshTest(hosts = 2, settings = "mesh.history.sample-interval = 500ms")
 class SharedJvmsTest {
   @Test
+  @Tag("slow")
   @DisplayName("HA-34: the ranks of a host share a JVM, and each has its own output and stack")
   void runsTheRanksOfAHostInOneJvm(TestMesh mesh) {
     World world = mesh.world(WorldSpec.named("one").withShape("slot=3").withSharedJvms());

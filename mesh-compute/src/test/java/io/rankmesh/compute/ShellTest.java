@@ -12,10 +12,12 @@ import jdk.jshell.SnippetEvent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The mesh starts outside the shell, so its ranks fetch the shell's classes, as JVM procs do. */
 @MeshTest
+@Tag("slow")
 public class ShellTest {
   public static volatile Compute compute;
 

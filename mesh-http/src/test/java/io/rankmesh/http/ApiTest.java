@@ -21,6 +21,7 @@ import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -46,6 +47,7 @@ class ApiTest extends HttpTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("every described path responds according to its schema")
   void everyDescribedPathRespondsAccordingToItsSchema() {
     World world =
@@ -114,6 +116,7 @@ class ApiTest extends HttpTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("serves the usage and the timeline of a world, also after it has finished")
   @EnabledOnOs(OS.LINUX)
   void servesUsageAndTimeline() {
@@ -213,6 +216,7 @@ class ApiTest extends HttpTest {
   }
 
   @Test
+  @Tag("slow")
   void sendsALargeDocumentInFull() {
     World world = mesh.world(WorldSpec.named("large").withShape("slot=600").withProcsPerHost(600));
 

@@ -16,6 +16,7 @@ import io.rankmesh.testkit.TestMesh;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The binder in an application's own registry. */
@@ -45,6 +46,7 @@ class MeshMetricsTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("the meters of a world follow its state, and disappear with it")
   void followsAWorld() {
     try (MeshMetrics metrics = MeshMetrics.polling(Mesh.get(system), Duration.ofSeconds(1))) {

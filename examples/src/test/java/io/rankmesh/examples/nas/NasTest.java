@@ -11,12 +11,14 @@ import io.rankmesh.testkit.TestMesh;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @MeshTest
+@Tag("slow")
 class NasTest {
   @Test
   void epComputesThePublishedSums(TestMesh mesh) {

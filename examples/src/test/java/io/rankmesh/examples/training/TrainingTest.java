@@ -11,10 +11,12 @@ import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @MeshTest
+@Tag("slow")
 class TrainingTest {
   @TempDir private Path directory;
 

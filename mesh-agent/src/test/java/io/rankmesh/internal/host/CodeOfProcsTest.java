@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,6 +70,7 @@ class CodeOfProcsTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("a proc starts when its code has arrived, however long that takes")
   void aProcStartsWithTheCodeWhenItHasArrived() throws IOException {
     CodeMessage.Read read = keeper.expectMessageClass(CodeMessage.Read.class);

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -148,6 +149,7 @@ class ExecProcsTest extends HostTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName(
       "HA-1: a JVM proc runs the main class with the options of its world and the settings of its host")
   void aJvmProcRunsTheMainClassWithTheWorldsOptions() {

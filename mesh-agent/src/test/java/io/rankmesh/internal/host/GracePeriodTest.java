@@ -28,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -108,6 +109,7 @@ class GracePeriodTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("HA-30: a helper that a handler starts gets no signal, and outlives its shell")
   void aHelperFinishesAfterItsShellHasExited(@TempDir Path directory) throws IOException {
     Path go = directory.resolve("go");

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -123,6 +124,7 @@ class HostEndTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName(
       "HA-5: the shutdown timeout of an application shortens the grace period of its procs")
   void killsItsProcsWithinTheTimeoutOfTheApplication() {

@@ -45,6 +45,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A host combines the messages of many LOCAL procs. */
@@ -181,6 +182,7 @@ class ManyLocalProcsTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("SA-12: the report of an end is repeated until the control plane acknowledges it")
   void aLostReportIsRepeated() {
     spawn();

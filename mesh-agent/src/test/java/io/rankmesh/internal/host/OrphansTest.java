@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -22,6 +23,7 @@ class OrphansTest extends HostTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("a filter may finish until the grace period or a stop, and others are killed")
   void onlyFiltersDelayTheExit() {
     host.outputReader = Optional.of("job");

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -131,6 +132,7 @@ class StartTimeoutTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @ValueSource(ints = {0, 1})
   @DisplayName("HA-34: if one rank does not join, its JVM is stopped with the grace period")
   void aSharedJvmIsGivenUpForAnyOfItsRanks(int joined) {

@@ -13,6 +13,7 @@ import io.rankmesh.testing.Waiting;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the caller of an ask learns about failed transfers. */
@@ -28,6 +29,7 @@ class AskTransfersTest {
   record Request(byte[] data, ActorRef<Object> replyTo) implements MeshSerializable {}
 
   @Test
+  @Tag("slow")
   @DisplayName("a reply that the link returns fails its member with the reason")
   void aReturnedReplyIsAFailure() {
     CastWorld world = world(THERE);

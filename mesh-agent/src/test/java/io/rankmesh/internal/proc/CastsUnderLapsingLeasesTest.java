@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -44,6 +45,7 @@ class CastsUnderLapsingLeasesTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("RT-5: while leases expire, each cast is handled once and in order, or returned")
   void eachCastIsHandledOnceOrReturned() {
     List<Integer> ranks = List.of(1, 3);

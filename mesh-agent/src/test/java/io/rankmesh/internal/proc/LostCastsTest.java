@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Casts to a node that is lost. The odd ranks run on that node. */
@@ -77,6 +78,7 @@ class LostCastsTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("RT-5: a cast that was returned because its link has failed is not handled later")
   void castsOfAFailedLinkAreNotHandledLater() {
     start("mesh.link.advanced.lease = 2s");

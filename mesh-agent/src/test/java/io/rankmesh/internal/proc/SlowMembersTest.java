@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,6 +54,7 @@ class SlowMembersTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @DisplayName("RT-5, RT-9: casts wait for a slow member up to the limit, and the others get all")
   @ValueSource(ints = {0, 1})
   void aSlowMemberCostsOnlyItself(int rank) {

@@ -53,6 +53,7 @@ class ChildGuardTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("HA-5: children and their descendants end when their host is killed")
   void noChildSurvivesWhenItsHostIsKilled() throws Exception {
     String[] command = Children.jvm(KilledHost.class).toArray(String[]::new);

@@ -21,6 +21,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -55,6 +56,7 @@ class ProcLauncherTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("HA-4: an exit has the last lines of stderr even if the host reads them late")
   @EnabledOnOs(OS.LINUX)
   void anExitWaitsForOutputThatIsReadLate() throws Exception {

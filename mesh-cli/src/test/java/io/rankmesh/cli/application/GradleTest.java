@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles a project with the installed Gradle, without a network. */
-@Tag("ecosystem")
+@Tag("nightly")
 class GradleTest {
   private static final String MAIN = "public static void main(String[] args) {}";
 

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NewClusterWatchTest {
@@ -54,6 +55,7 @@ class NewClusterWatchTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("SY-8: a host leaves a new cluster whose creator has gone without telling it")
   void aHostLeavesAnAbandonedCluster() {
     ActorSystem<Void> creator = node(MeshRoles.SYSTEM);

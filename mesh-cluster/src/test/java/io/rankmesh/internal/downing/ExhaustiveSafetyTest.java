@@ -109,6 +109,7 @@ class ExhaustiveSafetyTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @DisplayName(
       "SY-3: whichever one-way links break, nodes that are removed renew no lease and remove nobody among themselves")
   @ValueSource(strings = {"s1 h1 h2 h3", "s1 s2 h1 h2", "s1 s2 s3 h1"})

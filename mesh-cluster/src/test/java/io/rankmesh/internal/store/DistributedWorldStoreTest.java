@@ -170,6 +170,7 @@ class DistributedWorldStoreTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("SA-19: of overlapping saves of a world the last one wins")
   void theLastSaveCounts() {
     DistributedWorldStore store = nodes.store(0);

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,6 +78,7 @@ class StoreMajorityTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("SA-19: records of any size are saved, reach a new node, and survive a restart")
   void largeRecordsAreReplicated() {
     List<WorldRecord> large =

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  */
 class LinkHistoriesTest {
   private static final long MILLI = 1_000_000;
-  private static final int HISTORIES = Integer.getInteger("mesh.link.histories", 160);
+  private static final int HISTORIES = Integer.getInteger("mesh.link.histories", 40);
   private static final long SEED = Long.getLong("mesh.link.seed", 20_260_101);
 
   /** Settings of a link, from small limits to limits that every message reaches. */
@@ -57,11 +57,14 @@ class LinkHistoriesTest {
   @DisplayName(
       "RT-5: under random faults each message is delivered once, in order, or returned in time")
   void givesEachMessageOneOutcome() {
-    Map<String, Long> counts = Ledger.newCounts();
-    for (long seed = SEED; seed < SEED + HISTORIES; seed++) {
-      run(seed, counts, History::run);
-    }
-    assertThat(counts)
+    assertThat(run(SEED, HISTORIES, History::run)).containsKeys("delivered", "resent", "Unknown");
+  }
+
+  @Test
+  @Tag("faults")
+  @DisplayName("RT-5: the same holds in further histories, which include every outcome")
+  void givesEachMessageOneOutcomeInFurtherHistories() {
+    assertThat(run(SEED + HISTORIES, 3 * HISTORIES, History::run))
         .containsKeys(
             "delivered",
             "delivered with attachments",
@@ -91,11 +94,7 @@ class LinkHistoriesTest {
   @Tag("faults")
   @DisplayName("RT-5: while both nodes answer, each message with a receiver and room is delivered")
   void returnsNothingOnAHealthyLink() {
-    Map<String, Long> counts = Ledger.newCounts();
-    for (long seed = SEED; seed < SEED + HISTORIES / 4; seed++) {
-      run(seed, counts, History::runCalmly);
-    }
-    assertThat(counts)
+    assertThat(run(SEED, HISTORIES, History::runCalmly))
         .containsKeys("delivered", "forgotten", "CannotDeserialize", "NoSuchName", "Overflow");
   }
 
@@ -103,12 +102,26 @@ class LinkHistoriesTest {
   @Tag("faults")
   @DisplayName("PA-27: after a planned stop, each message has begun or is certainly undelivered")
   void leavesNoOutcomeUnknownAtAnExit() {
-    Map<String, Long> counts = Ledger.newCounts();
-    for (long seed = SEED; seed < SEED + HISTORIES; seed++) {
-      run(seed, counts, History::runUntilExit);
-    }
+    assertThat(run(SEED, 4 * HISTORIES, History::runUntilExit))
+        .containsKeys("delivered", "ProcLost", "goodbyes");
+  }
 
-    assertThat(counts).containsKeys("delivered", "ProcLost", "goodbyes");
+  @Test
+  @Tag("nightly")
+  @DisplayName("RT-5, PA-27: the same holds in many histories")
+  void holdsInManyHistories() {
+    long first = SEED + 4 * HISTORIES;
+    run(first, 25 * HISTORIES, History::run);
+    run(first, 25 * HISTORIES, History::runUntilExit);
+  }
+
+  /** Returns how often each event has occurred. */
+  private static Map<String, Long> run(long first, int histories, Consumer<History> course) {
+    Map<String, Long> counts = Ledger.newCounts();
+    for (long seed = first; seed < first + histories; seed++) {
+      run(seed, counts, course);
+    }
+    return counts;
   }
 
   private static void run(long seed, Map<String, Long> counts, Consumer<History> course) {

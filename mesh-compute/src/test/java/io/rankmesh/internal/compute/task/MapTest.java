@@ -44,6 +44,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -250,6 +251,7 @@ class MapTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("requested restarts cost an item no attempt, and do not wait for its task")
   void countsNoRequestedRestart() {
     World world =
@@ -294,6 +296,7 @@ class MapTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("a map ends at the restart limit, even if its world is never evicted")
   void endsAtTheRestartLimit() {
     WorldSpec spec =

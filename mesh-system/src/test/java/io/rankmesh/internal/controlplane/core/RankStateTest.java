@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The state machine of a rank, and overlaps of planned changes with failures. */
@@ -142,6 +143,7 @@ class RankStateTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("SA-19: the record does not grow with ranks that restart or fail at different times")
   void theRecordStaysSmall() {
     Scene scene = new Scene();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * -Dmesh.simulation.seed=7} runs only that one and prints its complete log.
  */
 class SimulationTest {
-  private static final int SCHEDULES = Integer.getInteger("mesh.simulation.schedules", 200);
+  private static final int SCHEDULES = Integer.getInteger("mesh.simulation.schedules", 50);
   private static final Long SEED = Long.getLong("mesh.simulation.seed");
   private static final int LINES = 60;
 
@@ -32,20 +32,9 @@ class SimulationTest {
 
   @Test
   @Tag("faults")
-  @DisplayName("SA-19, SA-26: the same holds in further histories")
+  @DisplayName("SA-19, SA-26: the same holds in further histories, which include every event")
   void changesComposeInFurtherHistories() {
-    assertThat(runSeeds(SCHEDULES, 3_500))
-        .contains(
-            "superseded", "records from hosts", "restart limit exceeded", "Completed", "Failed");
-  }
-
-  /** Returns the kinds of events that have occurred. */
-  private static Set<String> runSeeds(long first, int count) {
-    Set<String> seen = new TreeSet<>();
-
-    for (long seed = first; seed < first + count; seed++) {
-      seen.addAll(run(seed).seen());
-    }
+    Set<String> seen = runSeeds(SCHEDULES, 750);
 
     assertThat(seen)
         .contains("SpawnProcs", "FindPort", "TerminateProcs", "StopProc", "StopWorldOnHost")
@@ -61,6 +50,23 @@ class SimulationTest {
               change + " Failed",
               change + " refused",
               "takeover during " + change);
+    }
+  }
+
+  @Test
+  @Tag("nightly")
+  @DisplayName("SA-19, SA-26: the same holds in many histories, which include the rare events")
+  void changesComposeInManyHistories() {
+    assertThat(runSeeds(SCHEDULES + 750, 10_000))
+        .contains(
+            "superseded", "records from hosts", "restart limit exceeded", "Completed", "Failed");
+  }
+
+  /** Returns the kinds of events that have occurred. */
+  private static Set<String> runSeeds(long first, int count) {
+    Set<String> seen = new TreeSet<>();
+    for (long seed = first; seed < first + count; seed++) {
+      seen.addAll(run(seed).seen());
     }
     return seen;
   }
