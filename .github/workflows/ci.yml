@@ -13,9 +13,9 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  all-tests:
+  checks:
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 90
     # .ci/run needs root and Debian's packages. Its tests create network namespaces, and expect init to reap orphans.
     container:
       image: buildpack-deps:bookworm
@@ -28,31 +28,3 @@ jobs:
         with:
           init-shell: none
       - run: .ci/run
-
-  pekko:
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
-          cache: maven
-      - run: scripts/pekko-edition
-
-  coverage-on-jdk-25:
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-          cache: maven
-      - run: mvn -B verify -Pcoverage
-      - uses: actions/upload-artifact@v4
-        with:
-          name: coverage
-          path: integration-tests/target/site/jacoco-aggregate

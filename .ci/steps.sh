@@ -1,0 +1,70 @@
+# shellcheck shell=bash
+# What .ci/run and .ci/nightly share. They need a Debian machine with micromamba, and root.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+export CI=true # a missing prerequisite fails its test
+
+work=$(mktemp -d)
+touch "$work/output" "$work/times"
+
+report() {
+  echo
+  echo "Steps:"
+  cat "$work/times"
+  printf '%6d s  in all\n' "$SECONDS"
+  echo "Slowest test classes:"
+  sed -nE 's/.*Time elapsed: ([0-9]+)[0-9.]* s.* -- in (io\.rankmesh|com\.example)(.*)/\1 \2\3/p' "$work/output" |
+    sort -rn | awk 'NR <= 10 { printf "%6d s  %s\n", $1, $2 }'
+  rm -rf "$work"
+}
+trap report EXIT
+
+# Runs the functions with these names, and times them. The first failure ends the script.
+run_steps() {
+  local step start status
+  for step; do
+    echo "== $step"
+    start=$SECONDS
+    set +e # a step in a condition would continue after a failed command
+    (set -e; "$step") 2>&1 | tee -a "$work/output"
+    status=$?
+    set -e
+    printf '%6d s  %s\n' $((SECONDS - start)) "$step$([ $status = 0 ] || echo ' (FAILED)')" >>"$work/times"
+    [ $status = 0 ] || exit $status
+  done
+}
+
+install_from_debian() {
+  local package missing=()
+  for package; do
+    [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || missing+=("$package")
+  done
+  [ ${#missing[@]} -gt 0 ] || return 0
+  apt-get update -q
+  DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "${missing[@]}"
+}
+
+# Adds a program to the PATH of this step.
+install_from_conda_forge() {
+  command -v "$1" >/dev/null && return
+  micromamba create -y -q -p "$work/$1" -c conda-forge --no-deps "$1"
+  PATH=$PATH:$work/$1/bin
+}
+
+install_java() {
+  command -v javac >/dev/null || install_from_debian openjdk-17-jdk-headless
+  command -v mvn >/dev/null || install_from_debian maven
+}
+
+install_netlab() {
+  install_from_debian iproute2 iptables nftables python3
+}
+
+# Makes Maven use JDK 25 in this step.
+use_jdk_25() {
+  JAVA_HOME=$(compgen -G '/usr/lib/jvm/*-25-*/bin/javac' | sed -n '1s|/bin/javac$||p') || {
+    micromamba create -y -q -p "$work/openjdk" -c conda-forge openjdk=25
+    JAVA_HOME=$work/openjdk/lib/jvm
+  }
+  export JAVA_HOME
+}
