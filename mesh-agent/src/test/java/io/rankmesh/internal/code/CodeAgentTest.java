@@ -21,11 +21,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,7 +43,7 @@ class CodeAgentTest {
   private static ActorTestKit kit;
 
   @TempDir Path directory;
-  private final List<ActorRef<CodeMessage>> keepers = new ArrayList<>();
+  private final List<ActorRef<CodeMessage>> keepers = new CopyOnWriteArrayList<>();
   private final TestProbe<CodeMessage> client = kit.createTestProbe(CodeMessage.class);
   private final TestProbe<Kept> kept = kit.createTestProbe(Kept.class);
   private ActorRef<CodeMessage> keeper;

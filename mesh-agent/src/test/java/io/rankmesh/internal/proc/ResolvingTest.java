@@ -344,8 +344,16 @@ class ResolvingTest {
     ProcClient client = near.client();
     client.send(port, "1");
     near.expectAsks(far);
+    CountDownLatch blocked = new CountDownLatch(1);
     CountDownLatch released = new CountDownLatch(1);
-    near.agent.tell(new ProcMessage.Snapshot(here.callback(snapshot -> Waiting.await(released))));
+    near.agent.tell(
+        new ProcMessage.Snapshot(
+            here.callback(
+                snapshot -> {
+                  blocked.countDown();
+                  Waiting.await(released);
+                })));
+    Waiting.await(blocked); // or the agent may still route the first message to the predecessor
     NodeProc predecessor = here.proc(far.id.toString(), 0);
     client.send(port, "2");
     here.kit.stop(predecessor.agent);
