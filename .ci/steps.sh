@@ -23,7 +23,7 @@ trap report EXIT
 run_steps() {
   local step start status
   for step; do
-    echo "== $step"
+    printf '\n== %s\n' "$step"
     start=$SECONDS
     set +e # a step in a condition would continue after a failed command
     (set -e; "$step") 2>&1 | tee -a "$work/output"
