@@ -3,8 +3,6 @@ package io.rankmesh;
 import akka.Done;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.Cluster;
-import akka.cluster.Member;
-import akka.cluster.MemberStatus;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.Inspection;
 import io.rankmesh.admin.MeshCommands;
@@ -25,6 +23,7 @@ import io.rankmesh.internal.client.RankSignal;
 import io.rankmesh.internal.client.Rollouts;
 import io.rankmesh.internal.diagnosis.HostLookup;
 import io.rankmesh.internal.diagnosis.Inspector;
+import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.membership.ManualDowning;
 import io.rankmesh.internal.output.OutputFeed;
 import io.rankmesh.protocol.system.Change;
@@ -38,7 +37,6 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -62,23 +60,20 @@ public final class MeshAdmin {
   }
 
   /**
-   * Returns whether the control plane replies to this node. A control plane node is not ready while
-   * it is still joining: it does not count for a quorum yet, so an update must not stop the next
-   * one. Cheap enough for a readiness probe.
+   * Returns whether the control plane replies to this node. A control plane node is not ready until
+   * it has joined and received the state. It does not count for a quorum before, so an update must
+   * not stop the next one. Cheap enough for a readiness probe.
    *
    * @return never fails
    */
   public CompletableFuture<Boolean> isReady() {
-    return client.ping().handle((reply, failure) -> failure == null && !isJoiningControlPlane());
+    return client.ping().handle((reply, failure) -> failure == null && !isCatchingUp());
   }
 
-  private boolean isJoiningControlPlane() {
-    if (!Mesh.hasCluster(client.system())) {
-      return false;
-    }
-    Member self = Cluster.get(client.system()).selfMember();
-    return self.hasRole(MeshRoles.SYSTEM)
-        && Set.of(MemberStatus.joining(), MemberStatus.weaklyUp()).contains(self.status());
+  private boolean isCatchingUp() {
+    return Mesh.hasCluster(client.system())
+        && Cluster.get(client.system()).selfMember().hasRole(MeshRoles.SYSTEM)
+        && MeshNode.get(client.system()).isCatchingUp();
   }
 
   /**

@@ -4,6 +4,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
@@ -24,6 +25,8 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.cli.Main;
+import io.rankmesh.internal.controlplane.WorldStore;
+import io.rankmesh.internal.controlplane.core.NewerRecords;
 import io.rankmesh.internal.launch.ProcMain;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.ProtocolMessage;
@@ -76,7 +79,8 @@ class ArchitectureTest {
         "io.rankmesh.internal.stacks",
         "io.rankmesh.internal.host.core",
         "io.rankmesh.internal.link.core",
-        "io.rankmesh.internal.proc.core"
+        "io.rankmesh.internal.proc.core",
+        "io.rankmesh.internal.store.core"
       })
   void keepsDecisionsPlainJava(String core) {
     classes()
@@ -85,17 +89,18 @@ class ArchitectureTest {
         .should()
         .onlyDependOnClassesThat(
             resideInAnyPackage(
-                "java..",
-                "org.jspecify.annotations",
-                "io.rankmesh.protocol..",
-                "io.rankmesh.internal.protocol",
-                "io.rankmesh.internal.settings",
-                "io.rankmesh.internal.time",
-                "io.rankmesh.topology..",
-                "io.rankmesh.actor..",
-                "io.rankmesh.admin..",
-                "io.rankmesh.internal.rootcause",
-                core))
+                    "java..",
+                    "org.jspecify.annotations",
+                    "io.rankmesh.protocol..",
+                    "io.rankmesh.internal.protocol",
+                    "io.rankmesh.internal.settings",
+                    "io.rankmesh.internal.time",
+                    "io.rankmesh.topology..",
+                    "io.rankmesh.actor..",
+                    "io.rankmesh.admin..",
+                    "io.rankmesh.internal.rootcause",
+                    core)
+                .or(belongToAnyOf(WorldStore.class, NewerRecords.class)))
         .check(MAIN);
   }
 
@@ -121,7 +126,8 @@ class ArchitectureTest {
             "io.rankmesh.internal.controlplane.core",
             "io.rankmesh.internal.host.core",
             "io.rankmesh.internal.link.core",
-            "io.rankmesh.internal.proc.core");
+            "io.rankmesh.internal.proc.core",
+            "io.rankmesh.internal.store.core");
   }
 
   @ParameterizedTest

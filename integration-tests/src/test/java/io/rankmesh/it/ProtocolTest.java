@@ -74,7 +74,7 @@ class ProtocolTest {
             .importPackages(ROOT + "actor", ROOT + "admin", ROOT + "protocol", ROOT + "internal")
             .that(
                 assignableTo(MeshSerializable.class)
-                    .or(assignableTo(ROOT + "internal.store.StoredData"))
+                    .or(assignableTo(ROOT + "internal.protocol.StoredData"))
                     .or(assignableTo(ROOT + "internal.link.LinkMessage")))
             .stream()
             .map(JavaClass::reflect)

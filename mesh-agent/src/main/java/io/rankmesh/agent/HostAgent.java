@@ -94,7 +94,7 @@ public final class HostAgent {
   private Epoch lastIgnoredAnnounce = new Epoch(0);
 
   /** The run of the system that this host serves; empty before the first {@code Announce}. */
-  private Optional<String> servedSystem = Optional.empty();
+  private Optional<String> mesh = Optional.empty();
 
   private HostAgent(ActorContext<Command> context, Timers<Command> timers, HostSetup setup) {
     context.setLoggerName(HostAgent.class);
@@ -302,7 +302,7 @@ public final class HostAgent {
     } else if (message instanceof HostMessage.ProcReady ready) {
       children.onReady(ready);
     } else if (message instanceof HostMessage.Announce announce) {
-      servedSystem = Optional.of(announce.executionId());
+      mesh = Optional.of(announce.executionId());
       transport.send(
           announce.replyTo(),
           new HostMessage.Announcement(identity(), ProcStarts.of(table.procs())));
@@ -344,9 +344,8 @@ public final class HostAgent {
   }
 
   private HostMessage.KeptRecords keptRecords() {
-    Optional<String> served = table.procs().isEmpty() ? Optional.empty() : servedSystem;
     return new HostMessage.KeptRecords(
-        setup.node(), epochs.newest(), served, records.all(setup.now()));
+        setup.node(), epochs.newest(), mesh, records.all(setup.now()));
   }
 
   private HostNode identity() {

@@ -25,7 +25,6 @@ import io.rankmesh.internal.controlplane.Command.Received;
 import io.rankmesh.internal.controlplane.Command.RestoreTimeout;
 import io.rankmesh.internal.controlplane.Command.Stored;
 import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
-import io.rankmesh.internal.controlplane.Command.Unusable;
 import io.rankmesh.internal.controlplane.Command.WriteOverdue;
 import io.rankmesh.internal.controlplane.ControlPlaneSetup;
 import io.rankmesh.internal.controlplane.EffectRunner;
@@ -37,7 +36,6 @@ import io.rankmesh.internal.controlplane.Subscriptions;
 import io.rankmesh.internal.controlplane.WorldStore;
 import io.rankmesh.internal.controlplane.core.DurableCommits;
 import io.rankmesh.internal.controlplane.core.Worlds;
-import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.system.SystemMessage;
@@ -156,12 +154,6 @@ public final class SystemActor {
     load(context, setup);
     return ReceiveBuilder.<Command>create()
         .onMessage(
-            Unusable.class,
-            unusable -> {
-              setup.onFailure().accept(unusable.reason());
-              return Behaviors.ignore();
-            })
-        .onMessage(
             Loaded.class,
             loaded ->
                 waiting.unstashAll(
@@ -190,14 +182,7 @@ public final class SystemActor {
   private static Behavior<Command> load(ActorContext<Command> context, ControlPlaneSetup setup) {
     context.pipeToSelf(
         setup.store().takeOver(),
-        (state, error) -> {
-          if (error == null) {
-            return new Loaded(state);
-          }
-          return Throwables.unwrap(error) instanceof WorldStore.OtherSystem other
-              ? new Unusable(other)
-              : new LoadFailed();
-        });
+        (state, error) -> error == null ? new Loaded(state) : new LoadFailed());
     return Behaviors.same();
   }
 

@@ -25,7 +25,7 @@ class MemoryStore implements WorldStore {
   @Override
   public synchronized CompletionStage<Done> save(Epoch by, List<WorldRecord> worlds) {
     if (!by.equals(epoch)) {
-      return CompletableFuture.failedFuture(new Superseded(by, epoch));
+      return CompletableFuture.failedFuture(new Superseded(by));
     }
     worlds.forEach(record -> records.put(record.world(), record));
     return CompletableFuture.completedFuture(Done.getInstance());

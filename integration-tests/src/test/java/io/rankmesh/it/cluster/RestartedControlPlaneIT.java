@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.cli.MainInThisJvm.Ran;
 import io.rankmesh.it.RunningMesh;
+import io.rankmesh.it.program.Installation;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
 import io.rankmesh.testing.ReservedPorts;
@@ -30,6 +31,7 @@ class RestartedControlPlaneIT {
   private final int hostPort = ReservedPorts.next();
   private final String seed = "akka://mesh@127.0.0.1:" + port;
   private final List<Program> programs = new ArrayList<>();
+  private Installation installation = Installation.current();
   private List<String> search = List.of();
 
   @TempDir private Path directory;
@@ -136,6 +138,30 @@ class RestartedControlPlaneIT {
     assertThat(run("world", "list").succeeds().stdout()).anyMatch(line -> line.startsWith("w "));
   }
 
+  @Test
+  @DisplayName("SA-26: after a shutdown, a name stays taken while a silent host may run its ranks")
+  void remembersAHostThatHasMissedTheShutdown() {
+    installation =
+        installation.with(
+            "mesh.system.advanced.stop-margin=1s", "mesh.host.control-plane-grace=1000s");
+    Program system = startSystem("store");
+    Program host = startHost();
+    createLeasedWorld(host);
+    host.send(Signal.STOP);
+    run("shutdown");
+    system.awaitExit();
+
+    system = startSystem("store");
+    assertThat(system.stdout().awaitLine("for the lease of the host"))
+        .containsPattern("10\\d\\d s");
+    assertThat(run("world", "create", "w", "--shape=slot=1", "--no-wait").stderr().toString())
+        .contains("have not confirmed its stop");
+
+    kill(host);
+    Waiting.untilAsserted(
+        () -> run("world", "create", "w", "--shape=slot=1", "--no-wait").succeeds());
+  }
+
   private Program startSystem(String store) {
     Stream<String> own = Stream.of("system", "--port=" + port, "--store=" + store(store));
     return start(Stream.concat(own, search.stream()).toArray(String[]::new));
@@ -152,7 +178,7 @@ class RestartedControlPlaneIT {
   }
 
   private Program start(String... arguments) {
-    Program program = Program.mesh(arguments);
+    Program program = installation.start(arguments);
     programs.add(program);
     return program;
   }
@@ -163,7 +189,7 @@ class RestartedControlPlaneIT {
 
   private void createLeasedWorld(Program host) {
     RunningMesh.addressOf("host", host);
-    run("world", "create", "w", "--shape=slot=1", "--recovery=respawn").succeeds();
+    run("world", "create", "w", "--shape=slot=1", "--recovery=respawn", "--grace=1s").succeeds();
   }
 
   /** Kills nodes, none of which sees the exit of another. */

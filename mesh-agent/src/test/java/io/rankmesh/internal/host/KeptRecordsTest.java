@@ -3,7 +3,6 @@ package io.rankmesh.internal.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
-import io.rankmesh.admin.Environment;
 import io.rankmesh.protocol.Epoch.RecordVersion;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.KeptRecords;
@@ -27,15 +26,13 @@ class KeptRecordsTest extends HostTest {
   }
 
   @Test
-  @DisplayName("SA-19: a host names the system that it serves while it runs procs")
-  void namesItsSystemWhileItRunsProcs() {
+  @DisplayName("SA-19: a host names the mesh that it serves")
+  void namesItsMesh() {
+    assertThat(read().mesh()).isEmpty();
+
     host.announce(TestHost.EPOCH);
-    assertThat(read().servedSystem()).isEmpty();
 
-    host.spawn(new Environment.Local(), TestHost.TRAIN, 0);
-    host.joins.receiveMessage();
-
-    assertThat(read().servedSystem()).contains("run");
+    assertThat(read().mesh()).contains("run");
     assertThat(read().newest()).isEqualTo(TestHost.EPOCH);
   }
 
@@ -48,6 +45,6 @@ class KeptRecordsTest extends HostTest {
   private static RecordCopy large(int number) {
     RecordVersion version = new RecordVersion(TestHost.EPOCH, number);
     Payload content = new Payload(1, "record", new byte[40 * 1024]);
-    return new RecordCopy(new WorldId("w" + number), version, content);
+    return new RecordCopy("run", new WorldId("w" + number), version, content);
   }
 }

@@ -73,17 +73,24 @@ final class ContactPoints {
   private void forward(Object message, ActorContext<?> context) {
     long now = clock.millis();
     if (isSilent && now - askedAt > SILENCE.toMillis()) {
-      current = (current + 1) % nodes.size();
-      isSilent = false;
+      failOver(context);
     }
     if (!isSilent) {
       isSilent = true;
       askedAt = now;
     }
     identify(current, context);
-    if (hasReplied.contains(current)) {
-      NodeActors.receptionists(context.getSystem(), current()).tell(message, ActorRef.noSender());
+    NodeActors.receptionists(context.getSystem(), current()).tell(message, ActorRef.noSender());
+  }
+
+  /** Skips the nodes that have never replied, and asks them again. */
+  private void failOver(ActorContext<?> context) {
+    int next = (current + 1) % nodes.size();
+    for (; !hasReplied.contains(next); next = (next + 1) % nodes.size()) {
+      identify(next, context);
     }
+    current = next;
+    isSilent = false;
   }
 
   private void identify(int node, ActorContext<?> context) {

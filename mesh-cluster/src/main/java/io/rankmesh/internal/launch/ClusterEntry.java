@@ -13,9 +13,9 @@ import io.rankmesh.internal.discovery.FormerCluster;
 import io.rankmesh.internal.discovery.JoinReporter;
 import io.rankmesh.internal.discovery.NewClusterWatch;
 import io.rankmesh.internal.discovery.SeedJoiner;
+import io.rankmesh.internal.store.DiskStore;
 import io.rankmesh.internal.store.StoreDirectory;
 import io.rankmesh.internal.store.StoreSettings;
-import io.rankmesh.internal.store.StoredData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,6 @@ import org.slf4j.LoggerFactory;
  * that process through the {@link SeedJoiner}, so that it creates no cluster during a partition.
  */
 public final class ClusterEntry {
-  private static final String FORCE = "mesh.force-new-cluster";
   private static final Logger LOG = LoggerFactory.getLogger(ClusterEntry.class);
 
   private final Config config;
@@ -58,7 +57,7 @@ public final class ClusterEntry {
     this.isControlPlane = config.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM);
     this.config = config;
     this.settings = DiscoverySettings.from(config);
-    this.isForced = isControlPlane && config.getBoolean(FORCE);
+    this.isForced = isControlPlane && StoreSettings.from(config).isForced();
     this.store = StoreSettings.from(config).directory().filter(its -> isControlPlane);
     this.file = store.map(LastMembers::in);
     this.former = file.filter(its -> !isForced).map(LastMembers::read).orElse(FormerCluster.NONE);
@@ -69,7 +68,7 @@ public final class ClusterEntry {
 
   /** Returns the configuration for a restart in this JVM, which must not force another cluster. */
   public static Config forRestart(Config config) {
-    return config.withValue(FORCE, ConfigValueFactory.fromAnyRef(false));
+    return config.withValue(StoreSettings.FORCE, ConfigValueFactory.fromAnyRef(false));
   }
 
   /** Returns the configuration to start the node with. */
@@ -111,7 +110,7 @@ public final class ClusterEntry {
   public void forget() {
     if (isNew && store.isPresent()) {
       try {
-        StoreDirectory.clear(store.get(), StoredData.names());
+        StoreDirectory.clear(store.get(), DiskStore.FILES);
       } catch (IOException e) {
         throw new IllegalStateException(
             "store " + store.get() + ": can't be emptied: " + StoreDirectory.reason(e), e);
@@ -162,6 +161,7 @@ public final class ClusterEntry {
           settings.nodes());
     }
     if (usesSeedJoiner()) {
+      soleNode(system).ifPresent(ControlPlaneNode::awaitUnconfirmedHosts);
       SeedJoiner.Seeds seeds = new SeedJoiner.Seeds(settings.seeds(), !discovers() && isCreator());
       SeedJoiner.start(system, name, seeds, former, leaseHolders(system));
     } else if (isForced || (!discovers() && seeds().isEmpty())) {
@@ -184,8 +184,9 @@ public final class ClusterEntry {
         || DiscoverySettings.seedIndex(config) == seeds.indexOf(Collections.min(seeds));
   }
 
-  private boolean isSole() {
-    return settings.nodes() == 1 && former.controlPlane().isEmpty();
+  private Optional<ControlPlaneNode> soleNode(ActorSystem<?> system) {
+    boolean isSole = settings.nodes() == 1 && former.controlPlane().isEmpty();
+    return MeshNode.get(system).controlPlaneNode().filter(node -> isSole);
   }
 
   /**
@@ -193,10 +194,9 @@ public final class ClusterEntry {
    * worlds, which are stored before a rank starts, unlike the members.
    */
   private List<String> leaseHolders(ActorSystem<?> system) {
-    MeshNode self = MeshNode.get(system);
-    return self.controlPlaneNode().filter(node -> isSole()).stream()
-        .flatMap(node -> node.store().leaseHolders().toCompletableFuture().join().stream())
-        .filter(host -> !host.equals(self.address()))
+    return soleNode(system).stream()
+        .flatMap(node -> node.leaseHolders().stream())
+        .filter(host -> !host.equals(MeshNode.get(system).address()))
         .distinct()
         .toList();
   }

@@ -15,39 +15,48 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.controlplane.ControlPlaneSetup;
 import io.rankmesh.internal.controlplane.SystemSettings;
-import io.rankmesh.internal.controlplane.WorldStore;
 import io.rankmesh.internal.downing.MeshStopped;
-import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.membership.ClusterMembership;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
 import io.rankmesh.internal.proc.ProcSettings;
+import io.rankmesh.internal.protocol.StoredData.Bucket;
+import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.store.DistributedWorldStore;
-import io.rankmesh.internal.store.LeadershipTerm;
-import io.rankmesh.internal.store.RecordCopier;
-import io.rankmesh.internal.store.Replicas;
 import io.rankmesh.internal.store.StoreSettings;
 import io.rankmesh.internal.store.WorldCode;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.WallClock;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.WorldRequest.Recovery;
 import io.rankmesh.system.SystemActor;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node with role {@code mesh-system}. Stores the state that a control plane leaves to its
  * successor, runs the control plane when elected, and terminates when the system stops.
  */
-final class ControlPlaneNode {
+final class ControlPlaneNode implements DistributedWorldStore.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneNode.class);
   private static final String SINGLETON = "mesh-system";
 
   private final ActorSystem<?> system;
+  private final WorldCode code;
   private final DistributedWorldStore store;
   private final ControlPlaneMembers members;
+  private volatile Set<ClusterNode> unconfirmedHosts = Set.of();
   private final AtomicBoolean isTerminatingLast = new AtomicBoolean();
   private final CompletableFuture<Done> terminated = new CompletableFuture<>();
 
@@ -55,24 +64,37 @@ final class ControlPlaneNode {
     this.system = system;
     StoreSettings settings = StoreSettings.from(system.settings().config());
     this.members = new ControlPlaneMembers(system, settings.warningInterval());
-    Replicas replicas = new Replicas(system, settings, members);
-    this.store =
-        new DistributedWorldStore(
-            replicas,
-            system.systemActorOf(
-                RecordCopier.create(settings), "mesh-record-copier", ProcSettings.AGENT_DISPATCHER),
-            settings,
-            WallClock::now);
-    replicas.subscribe(LeadershipTerm.NAME, this::onTerm);
-    WorldCode.keep(replicas, codeAgent);
+    this.code = new WorldCode(codeAgent);
+    this.store = new DistributedWorldStore(system, settings, members, this);
   }
 
   ControlPlaneMembers members() {
     return members;
   }
 
-  DistributedWorldStore store() {
-    return store;
+  /** Returns the addresses of the hosts of respawning worlds, according to this node's disk. */
+  List<String> leaseHolders() {
+    return recordsAtStart(WorldRecord.Created.class)
+        .filter(world -> world.request().recovery() instanceof Recovery.Respawn)
+        .flatMap(world -> world.hosts().stream())
+        .map(host -> host.host().node())
+        .toList();
+  }
+
+  /**
+   * Makes the control plane wait out the grace period of the hosts that had not confirmed the stop
+   * of a world when this node ended. They extend their own leases while they wait for a sole node.
+   */
+  void awaitUnconfirmedHosts() {
+    unconfirmedHosts =
+        recordsAtStart(WorldRecord.Ended.class)
+            .flatMap(world -> world.remains().stream())
+            .flatMap(remains -> remains.hosts().stream())
+            .collect(Collectors.toSet());
+  }
+
+  private <T> Stream<T> recordsAtStart(Class<T> type) {
+    return store.recordsAtStart().stream().filter(type::isInstance).map(type::cast);
   }
 
   /**
@@ -108,26 +130,21 @@ final class ControlPlaneNode {
                     new ControlPlaneSetup(
                         store,
                         WallClock::now,
-                        new ClusterMembership(system, Cluster.get(system)),
+                        new ClusterMembership(system, Cluster.get(system), unconfirmedHosts),
                         LinkTransport.get(system),
                         settings,
                         this::terminateEverywhere,
-                        this::leave)));
-  }
-
-  /** The singleton then moves to the next node, unless this node has already been removed. */
-  private void leave(Throwable cause) {
-    CoordinatedShutdown.get(system)
-        .runAll(
-            cause instanceof WorldStore.OtherSystem
-                ? new NodeTermination.Refused(Throwables.message(cause))
-                : CoordinatedShutdown.clusterDowningReason());
+                        superseded -> leave(CoordinatedShutdown.clusterDowningReason()))));
   }
 
   private void terminateEverywhere() {
     isTerminatingLast.set(true);
-    Instant latest = AwakeClock.instant().plus(NodeTermination.phaseTimeout(system));
-    store.end().thenAccept(done -> terminateLast(latest));
+    Duration timeout = NodeTermination.phaseTimeout(system);
+    Instant latest = AwakeClock.instant().plus(timeout);
+    store
+        .stopMesh()
+        .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+        .whenComplete((stored, failure) -> terminateLast(latest));
   }
 
   /**
@@ -143,12 +160,27 @@ final class ControlPlaneNode {
     }
   }
 
-  private void onTerm(LeadershipTerm term) {
-    if (term.ended()) {
-      system.eventStream().tell(new EventStream.Publish<>(new MeshStopped()));
-      if (!isTerminatingLast.get()) {
-        terminated.completeAsync(Done::getInstance, system.executionContext());
-      }
+  @Override
+  public void onBucket(Bucket bucket) {
+    code.onBucket(bucket);
+  }
+
+  @Override
+  public void onMeshStopped() {
+    system.eventStream().tell(new EventStream.Publish<>(new MeshStopped()));
+    if (!isTerminatingLast.get()) {
+      terminated.completeAsync(Done::getInstance, system.executionContext());
     }
+  }
+
+  @Override
+  public void onRefused(String reason) {
+    LOG.error("system: this node is exiting, because {}", reason);
+    leave(new NodeTermination.Refused(reason));
+  }
+
+  /** The singleton then moves to the next node, unless this node has already been removed. */
+  private void leave(CoordinatedShutdown.Reason reason) {
+    CoordinatedShutdown.get(system).runAll(reason);
   }
 }

@@ -122,7 +122,7 @@ final class MemberRecorder {
                     Collectors.mapping(MemberRecorder::address, Collectors.toList())));
     boolean hasMajority =
         requireNonNull(byRole.get(true)).size() + 1 >= DiscoverySettings.majority(nodes);
-    if (missing.isEmpty() && isPresent() && hasMajority) {
+    if (missing.isEmpty() && isPresent() && hasMajority && members.isCaughtUp()) {
       former = FormerCluster.NONE;
       write(new FormerCluster(requireNonNull(byRole.get(true)), requireNonNull(byRole.get(false))));
     }

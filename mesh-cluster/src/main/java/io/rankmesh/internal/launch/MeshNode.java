@@ -184,6 +184,11 @@ public final class MeshNode implements Extension {
     return self.hasRole(MeshRoles.SYSTEM);
   }
 
+  /** Returns whether this is a control plane node that has not yet received the mesh's state. */
+  public boolean isCatchingUp() {
+    return controlPlaneNode.filter(node -> !node.members().isCaughtUp()).isPresent();
+  }
+
   /** Returns the address of this node, {@code akka://mesh@127.0.0.1:25520}. */
   public String address() {
     return self.address().toString();

@@ -12,6 +12,7 @@ import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.StreamSupport;
@@ -33,6 +34,7 @@ public final class ControlPlaneMembers {
   private final Duration interval;
   private final int nodes;
   private volatile List<String> awaited = List.of();
+  private volatile boolean isCaughtUp;
   private volatile long nextWarningNanos = AwakeClock.nanos();
 
   public ControlPlaneMembers(ActorSystem<?> system, Duration interval) {
@@ -48,12 +50,17 @@ public final class ControlPlaneMembers {
         controlPlane().stream().filter(member -> member.status().equals(MemberStatus.up())).count();
   }
 
+  /** Returns the number of nodes of the complete mesh. */
+  public int configured() {
+    return nodes;
+  }
+
   /**
-   * Returns how many nodes a read or write needs: a majority of the members, and of the configured
-   * number of nodes. So a minority gains nothing by removing the others.
+   * Returns how many nodes a write needs: a majority of these members, and of the configured number
+   * of nodes. So a minority gains nothing by removing the others.
    */
-  public int quorum() {
-    return Math.max(Math.max(nodes, admitted().size()) / 2 + 1, Leases.get(system).majority());
+  public int majority(List<ClusterNode> admitted) {
+    return Math.max(Math.max(nodes, admitted.size()) / 2 + 1, Leases.get(system).majority());
   }
 
   /** Returns the members that count for a majority. */
@@ -65,8 +72,13 @@ public final class ControlPlaneMembers {
         .toList();
   }
 
-  public boolean contains(ClusterNode node) {
-    return controlPlane().stream().map(ControlPlaneMembers::node).anyMatch(node::equals);
+  /** Notes that this node has received the state of the mesh since it was started. */
+  public void caughtUp() {
+    isCaughtUp = true;
+  }
+
+  public boolean isCaughtUp() {
+    return isCaughtUp;
   }
 
   public ClusterNode self() {
@@ -101,11 +113,16 @@ public final class ControlPlaneMembers {
    * Records an attempt that found no majority. A short wait is not logged, because it is normal on
    * a busy node and on one that is shutting down.
    *
-   * @param waited time since the first attempt of the same read or write
+   * @param waited time since the first attempt of the same write
+   * @param obstacle why a majority of replies does not suffice
    */
-  public void missed(Duration waited) {
+  public void missed(Duration waited, Optional<String> obstacle) {
     if (waited.compareTo(interval) >= 0 && AwakeClock.nanos() - nextWarningNanos >= 0) {
       nextWarningNanos = AwakeClock.nanos() + interval.toNanos();
+      if (obstacle.isPresent()) {
+        LOG.warn("system: {}", obstacle.get());
+        return;
+      }
       Set<Member> unreachable = cluster.state().getUnreachable();
       List<Member> all = controlPlane();
       boolean isNormal =
@@ -114,7 +131,7 @@ public final class ControlPlaneMembers {
       log.accept(
           "system: waiting until a majority of the control plane nodes is up and can write to disk; needed: %s; members: %s; unreachable: %s"
               .formatted(
-                  awaited.isEmpty() ? quorum() : "more of " + awaited,
+                  awaited.isEmpty() ? majority(admitted()) : "more of " + awaited,
                   all.stream().map(ControlPlaneMembers::text).toList(),
                   all.stream()
                       .filter(unreachable::contains)

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import scala.jdk.javaapi.DurationConverters;
@@ -44,6 +45,7 @@ final class MembershipFeed {
   private final ActorRef<MembershipEvent> subscriber;
   private final Leases leases;
   private final Duration expiry;
+  private final Duration grace;
 
   /** Hosts that are down or removed, and may still be running ranks. */
   private final Map<ClusterNode, ProcessProbe> lost = new HashMap<>();
@@ -63,25 +65,30 @@ final class MembershipFeed {
     Duration margin =
         DurationConverters.toJava(
             Cluster.get(context.getSystem()).downingProvider().downRemovalMargin());
-    this.expiry = LeaseSettings.from(context.getSystem().settings().config()).expiry().plus(margin);
+    LeaseSettings settings = LeaseSettings.from(context.getSystem().settings().config());
+    this.expiry = settings.expiry().plus(margin);
+    this.grace = settings.grace();
   }
 
   /**
    * Creates the behaviour, which expects the state of the cluster and then its events.
    *
    * @param stored the hosts of the stored worlds, which may just have been removed
+   * @param waiting hosts whose lease may last for the grace period, unless they are members
    */
-  static Behavior<Object> create(ActorRef<MembershipEvent> subscriber, Set<ClusterNode> stored) {
+  static Behavior<Object> create(
+      ActorRef<MembershipEvent> subscriber, Set<ClusterNode> stored, Set<ClusterNode> waiting) {
     return Behaviors.setup(
         context ->
             Timers.withTimers(
-                timers -> new MembershipFeed(context, timers, subscriber).running(stored)));
+                timers ->
+                    new MembershipFeed(context, timers, subscriber).running(stored, waiting)));
   }
 
-  private Behavior<Object> running(Set<ClusterNode> stored) {
+  private Behavior<Object> running(Set<ClusterNode> stored, Set<ClusterNode> waiting) {
     context.watch(subscriber);
     return Behaviors.receive(Object.class)
-        .onMessage(CurrentClusterState.class, state -> onState(state, stored))
+        .onMessage(CurrentClusterState.class, state -> onState(state, stored, waiting))
         .onMessage(ClusterEvent.MemberEvent.class, event -> onMember(event.member()))
         .onMessage(
             ClusterEvent.UnreachableMember.class,
@@ -94,10 +101,14 @@ final class MembershipFeed {
   }
 
   /** Reports lost nodes first, so that nothing starts on them. */
-  private Behavior<Object> onState(CurrentClusterState state, Set<ClusterNode> stored) {
+  private Behavior<Object> onState(
+      CurrentClusterState state, Set<ClusterNode> stored, Set<ClusterNode> waiting) {
     Set<ClusterNode> nodes = new HashSet<>();
     state.getMembers().forEach(member -> nodes.add(node(member)));
-    stored.stream().filter(nodes::add).forEach(host -> lose(host, true));
+    stored.stream()
+        .filter(nodes::add)
+        .forEach(
+            host -> lose(host, Optional.of(waiting.contains(host) ? expiry.plus(grace) : expiry)));
     state.getUnreachable().forEach(member -> report(new NodeUnreachable(node(member))));
     state.getMembers().forEach(this::onMember);
     return report(new MembershipEvent.Members(nodes));
@@ -109,7 +120,7 @@ final class MembershipFeed {
     boolean isHost = member.hasRole(MeshRoles.HOST);
     if (status.equals(MemberStatus.down()) || status.equals(MemberStatus.removed())) {
       return isHost
-          ? lose(node, status.equals(MemberStatus.removed()))
+          ? lose(node, Optional.of(expiry).filter(any -> status.equals(MemberStatus.removed())))
           : report(new NodeRemoved(node));
     }
     if (isHost
@@ -135,15 +146,16 @@ final class MembershipFeed {
   /**
    * Only the removal shows that all members have seen the host down, and no longer renew its lease.
    */
-  private Behavior<Object> lose(ClusterNode host, boolean isRemoved) {
+  private Behavior<Object> lose(ClusterNode host, Optional<Duration> leaseLeft) {
     lost.computeIfAbsent(
         host, first -> ProcessProbe.of(AddressFromURIString.parse(host.address())));
-    if (isRemoved) {
-      timers.startSingleTimer(new Expired(host), expiry);
-    }
+    leaseLeft.ifPresent(left -> timers.startSingleTimer(new Expired(host), left));
     onCheck();
     if (lost.containsKey(host)) {
-      context.getLog().info("system: waiting for the lease of the host on {} to expire", host);
+      String limit = leaseLeft.map(left -> " for up to " + left.toSeconds() + " s").orElse("");
+      context
+          .getLog()
+          .info("system: waiting{} for the lease of the host on {} to expire", limit, host);
       report(new NodeUnreachable(host));
     }
     return Behaviors.same();

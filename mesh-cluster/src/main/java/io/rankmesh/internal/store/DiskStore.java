@@ -3,22 +3,26 @@ package io.rankmesh.internal.store;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
 import io.rankmesh.MeshException;
 import io.rankmesh.internal.membership.MeshVersion;
+import io.rankmesh.internal.protocol.StoredData;
+import io.rankmesh.internal.protocol.StoredData.Bucket;
+import io.rankmesh.internal.store.core.Replica;
 import io.rankmesh.internal.time.Timers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.util.Try;
@@ -29,30 +33,44 @@ import scala.util.Try;
  * <p>While the disk can't be written, this node confirms no write. It writes the missing values
  * when the disk works again.
  */
-final class DiskStore {
+public final class DiskStore {
+  private static final String TERM = "mesh-term";
+  private static final String BUCKET = "mesh-worlds-";
+
+  /** The names of the files with values. */
+  public static final List<String> FILES =
+      Stream.concat(IntStream.range(0, Replica.BUCKETS).mapToObj(i -> BUCKET + i), Stream.of(TERM))
+          .toList();
+
   private static final Logger LOG = LoggerFactory.getLogger(DiskStore.class);
 
   private final ActorRef<Command> self;
+  private final Serialization serialization;
   private final Timers<Command> timers;
   private final StoreDirectory directory;
   private final Duration retryInterval;
+  private final Map<String, StoredData> changed = new LinkedHashMap<>();
   private final List<Runnable> waiting = new ArrayList<>();
   private Optional<String> failure = Optional.empty();
 
   sealed interface Command {}
 
-  /** Replaces a value. If the disk fails, {@code whenWritten} is never run. */
-  record Store(String name, byte[] value, Runnable whenWritten) implements Command {}
+  /** Replaces a file. */
+  record Store(StoredData data) implements Command {}
+
+  /** Runs a task when all earlier values are on the disk, or never if the disk fails. */
+  record WhenWritten(Runnable task) implements Command {}
 
   /** Writes everything that has changed. Writes that arrive together share one of these. */
   private record Flush() implements Command {}
 
   private DiskStore(
-      ActorRef<Command> self,
+      ActorContext<Command> context,
       Timers<Command> timers,
       StoreDirectory directory,
       Duration retryInterval) {
-    this.self = self;
+    this.self = context.getSelf();
+    this.serialization = SerializationExtension.get(context.getSystem());
     this.timers = timers;
     this.directory = directory;
     this.retryInterval = retryInterval;
@@ -62,8 +80,11 @@ final class DiskStore {
     return Behaviors.setup(
         context ->
             Timers.withTimers(
-                timers ->
-                    new DiskStore(context.getSelf(), timers, directory, retryInterval).running()));
+                timers -> new DiskStore(context, timers, directory, retryInterval).running()));
+  }
+
+  static String fileOf(StoredData data) {
+    return data instanceof Bucket bucket ? BUCKET + bucket.index() : TERM;
   }
 
   /**
@@ -74,7 +95,7 @@ final class DiskStore {
   static StoreDirectory open(ActorSystem<?> system, Path path) {
     StoreDirectory directory =
         StoreDirectory.open(
-            path.toAbsolutePath(), StoredData.names(), MeshVersion.of(system.settings().config()));
+            path.toAbsolutePath(), FILES, MeshVersion.of(system.settings().config()));
     system.classicSystem().registerOnTermination(directory::close);
     return directory;
   }
@@ -82,24 +103,27 @@ final class DiskStore {
   /**
    * Returns the values with which the node starts.
    *
-   * @throws MeshException if one of them can't be read
+   * @throws MeshException if one of them can't be read, or they are of several meshes
    */
-  static Map<String, StoredData> load(ActorSystem<?> system, StoreDirectory directory) {
+  static List<StoredData> load(ActorSystem<?> system, StoreDirectory directory) {
     Serialization serialization = SerializationExtension.get(system);
-    Map<String, StoredData> loaded = new HashMap<>();
+    List<StoredData> loaded = new ArrayList<>();
     directory
         .values()
         .forEach(
             (name, bytes) ->
-                loaded.put(name, read(serialization, directory.path().resolve(name), bytes)));
-    if (loaded.get(LeadershipTerm.NAME.id()) instanceof LeadershipTerm term && term.ended()) {
-      loaded.putAll(restart(term, directory, serialization));
+                loaded.add(read(serialization, directory.path().resolve(name), bytes)));
+    List<String> meshes =
+        loaded.stream().filter(Bucket.class::isInstance).map(StoredData::mesh).distinct().toList();
+    if (meshes.size() > 1) {
+      throw StoreDirectory.refusal(
+          directory.path(), "has files of the meshes " + meshes, "move the directory away");
     }
     return loaded;
   }
 
   private static StoredData read(Serialization serialization, Path file, byte[] bytes) {
-    Class<? extends StoredData> type = StoredData.type(file.getFileName().toString());
+    Class<? extends StoredData> type = file.endsWith(TERM) ? StoredData.Term.class : Bucket.class;
     Try<? extends StoredData> read = serialization.deserialize(bytes, type);
     if (read.isFailure()) {
       String reason =
@@ -110,52 +134,40 @@ final class DiskStore {
     return read.get();
   }
 
-  /**
-   * Replaces the values of a system that was stopped with those of a new system without worlds. The
-   * term is written last. The replacement is therefore repeated after a crash.
-   */
-  private static Map<String, StoredData> restart(
-      LeadershipTerm ended, StoreDirectory directory, Serialization serialization) {
-    LeadershipTerm next = ended.ofNextSystem(UUID.randomUUID().toString());
-    Map<String, StoredData> fresh = new LinkedHashMap<>();
-    Bucket.NAMES.forEach(name -> fresh.put(name.id(), new Bucket(next.epoch(), 0, List.of())));
-    fresh.put(LeadershipTerm.NAME.id(), next);
-    fresh.forEach((name, value) -> directory.put(name, serialization.serialize(value).get()));
-    try {
-      directory.flush();
-    } catch (IOException e) {
-      throw StoreDirectory.refusal(
-          directory.path(),
-          "can't be written: " + StoreDirectory.reason(e),
-          "make it writable, or use another directory");
-    }
-    return fresh;
-  }
-
   private Behavior<Command> running() {
     return Behaviors.receive(Command.class)
         .onMessage(Store.class, this::onStore)
+        .onMessage(WhenWritten.class, this::onWhenWritten)
         .onMessage(Flush.class, flush -> onFlush())
         .build();
   }
 
   private Behavior<Command> onStore(Store store) {
-    if (waiting.isEmpty()) {
-      self.tell(new Flush());
-    }
-    directory.put(store.name(), store.value());
-    waiting.add(store.whenWritten());
+    changed.put(fileOf(store.data()), store.data());
     return Behaviors.same();
   }
 
+  private Behavior<Command> onWhenWritten(WhenWritten request) {
+    if (waiting.isEmpty()) {
+      self.tell(new Flush());
+    }
+    waiting.add(request.task());
+    return Behaviors.same();
+  }
+
+  /** Survives any exception, because a node without this actor would never confirm a write. */
   private Behavior<Command> onFlush() {
     try {
+      changed.forEach((name, data) -> directory.put(name, serialization.serialize(data).get()));
+      changed.clear();
       directory.flush();
       failure.ifPresent(before -> LOG.info("store {}: is writable again", directory.path()));
       failure = Optional.empty();
       waiting.forEach(Runnable::run);
     } catch (IOException e) {
       onFailure(StoreDirectory.reason(e));
+    } catch (RuntimeException e) {
+      onFailure(e.toString());
     }
     waiting.clear();
     return Behaviors.same();

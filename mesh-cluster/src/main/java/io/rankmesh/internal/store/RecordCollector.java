@@ -19,10 +19,13 @@ import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.RecordCopy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,18 +41,18 @@ final class RecordCollector {
   private final PayloadCodec codec;
   private final CompletableFuture<Found> result;
   private final Set<String> waiting;
-  private final List<WorldRecord> records = new ArrayList<>();
-  private final Set<String> systems = new HashSet<>();
+  private final Map<String, List<WorldRecord>> copies = new HashMap<>();
+  private final Set<String> meshes = new TreeSet<>();
   private Epoch newest = new Epoch(0);
 
   /**
    * What the hosts know about the control plane.
    *
-   * @param records the copies, possibly several per world
+   * @param copies the records by the id of their mesh, possibly several per world
    * @param newest the newest epoch that any host has seen
-   * @param systems the runs of the system whose procs are running
+   * @param meshes the ids of the meshes that the hosts serve
    */
-  record Found(List<WorldRecord> records, Epoch newest, Set<String> systems) {}
+  record Found(Map<String, List<WorldRecord>> copies, Epoch newest, List<String> meshes) {}
 
   private record Timeout(Duration after, int attemptsLeft) implements DeadLetterSuppression {}
 
@@ -70,7 +73,7 @@ final class RecordCollector {
     Set<String> hosts = hosts(state, Set.of());
     Set<String> reachable = hosts(state, state.getUnreachable());
     if (hosts.isEmpty()) {
-      return CompletableFuture.completedFuture(new Found(List.of(), new Epoch(0), Set.of()));
+      return CompletableFuture.completedFuture(new Found(Map.of(), new Epoch(0), List.of()));
     }
     CompletableFuture<Found> result = new CompletableFuture<>();
     Behavior<Object> collector =
@@ -106,8 +109,10 @@ final class RecordCollector {
   }
 
   private Behavior<Object> onRecords(HostMessage.KeptRecords kept) {
-    kept.copies().forEach(copy -> read(copy).ifPresent(records::add));
-    kept.servedSystem().ifPresent(systems::add);
+    for (RecordCopy copy : kept.copies()) {
+      read(copy).ifPresent(copies.computeIfAbsent(copy.mesh(), first -> new ArrayList<>())::add);
+    }
+    kept.mesh().ifPresent(meshes::add);
     newest = kept.newest().compareTo(newest) > 0 ? kept.newest() : newest;
     waiting.remove(kept.node());
     return waiting.isEmpty() ? complete() : Behaviors.same();
@@ -131,7 +136,7 @@ final class RecordCollector {
   }
 
   private Behavior<Object> complete() {
-    result.complete(new Found(records, newest, systems));
+    result.complete(new Found(copies, newest, List.copyOf(meshes)));
     return Behaviors.stopped();
   }
 }

@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>A host keeps a copy for a limited time. Copies of running worlds are renewed after half of
  * that time. The last record of a stopped world goes to the hosts that have the previous one.
  */
-public final class RecordCopier {
+final class RecordCopier {
   private final ActorRefResolver resolver;
   private final PayloadCodec codec;
   private final ControlTransport transport;
@@ -45,7 +45,8 @@ public final class RecordCopier {
   sealed interface Command {}
 
   /** Copies records that are stored. {@code sent} completes when the messages have been sent. */
-  record Copy(List<WorldRecord> records, CompletableFuture<Done> sent) implements Command {}
+  record Copy(String mesh, List<WorldRecord> records, CompletableFuture<Done> sent)
+      implements Command {}
 
   private record Renew() implements Command {}
 
@@ -59,7 +60,7 @@ public final class RecordCopier {
   }
 
   /** Creates the actor, which survives a record that it can't copy. */
-  public static Behavior<Command> create(StoreSettings settings) {
+  static Behavior<Command> create(StoreSettings settings) {
     Behavior<Command> copier =
         Behaviors.setup(
             context ->
@@ -81,30 +82,30 @@ public final class RecordCopier {
 
   private Behavior<Command> onCopy(Copy copy) {
     try {
-      copy.records().forEach(this::copy);
+      copy.records().forEach(record -> copy(copy.mesh(), record));
     } finally {
       copy.sent().complete(Done.getInstance()); // the stored records are valid without copies
     }
     return Behaviors.same();
   }
 
-  private void copy(WorldRecord record) {
+  private void copy(String mesh, WorldRecord record) {
     List<ProcAddress> before =
         sent.containsKey(record.world()) ? sent.get(record.world()).hosts() : List.of();
     if (record instanceof WorldRecord.Created created) {
       List<ProcAddress> now =
           created.hosts().stream().limit(copies).map(host -> host.host().agent()).toList();
-      Sent next = new Sent(copyOf(record), now.isEmpty() ? before : now);
+      Sent next = new Sent(copyOf(mesh, record), now.isEmpty() ? before : now);
       sent.put(record.world(), next);
       send(next);
     } else if (!before.isEmpty()) {
       sent.remove(record.world());
-      send(new Sent(copyOf(record), before));
+      send(new Sent(copyOf(mesh, record), before));
     }
   }
 
-  private RecordCopy copyOf(WorldRecord record) {
-    return new RecordCopy(record.world(), record.version(), codec.encode(record));
+  private RecordCopy copyOf(String mesh, WorldRecord record) {
+    return new RecordCopy(mesh, record.world(), record.version(), codec.encode(record));
   }
 
   private void send(Sent copy) {

@@ -56,12 +56,26 @@ public final class StoreDirectory implements AutoCloseable {
   private final Path directory;
   private final List<String> names;
   private final MeshVersion version;
+  private final Disk disk;
   private final Map<String, byte[]> values = new LinkedHashMap<>();
   private final Set<String> unwritten = new LinkedHashSet<>();
   private Closeable lock;
   private boolean isReleaseWritten;
 
-  private StoreDirectory(Path directory, List<String> names, MeshVersion version, Closeable lock) {
+  /** The operations that change the files. Tests crash between them. */
+  interface Disk {
+    default void replace(Path target, ByteBuffer all) throws IOException {
+      StoreDirectory.replace(target, all);
+    }
+
+    default void force(Path directory) throws IOException {
+      StoreDirectory.force(directory);
+    }
+  }
+
+  private StoreDirectory(
+      Path directory, List<String> names, MeshVersion version, Disk disk, Closeable lock) {
+    this.disk = disk;
     this.directory = directory;
     this.names = names;
     this.version = version;
@@ -79,10 +93,14 @@ public final class StoreDirectory implements AutoCloseable {
    *     later protocol or from another program; the message states the reason and the remedy
    */
   static StoreDirectory open(Path directory, List<String> names, MeshVersion version) {
+    return open(directory, names, version, new Disk() {});
+  }
+
+  static StoreDirectory open(Path directory, List<String> names, MeshVersion version, Disk disk) {
     Closeable lock = null;
     try {
       lock = lock(directory);
-      StoreDirectory store = new StoreDirectory(directory, names, version, lock);
+      StoreDirectory store = new StoreDirectory(directory, names, version, disk, lock);
       store.read();
       return store;
     } catch (IOException e) {
@@ -196,8 +214,8 @@ public final class StoreDirectory implements AutoCloseable {
   }
 
   /**
-   * Writes the changed values, in the order of their changes. After a failure, the next call writes
-   * the rest. If the directory was deleted, it is created again with all values.
+   * Writes the changed values. A crash may keep any subset of them. After a failure, the next call
+   * writes the rest. If the directory was deleted, it is created again with all values.
    *
    * @throws IOException if not all values are on the disk
    */
@@ -218,10 +236,11 @@ public final class StoreDirectory implements AutoCloseable {
     for (String name : unwritten) {
       write(name, requireNonNull(values.get(name)));
     }
+    disk.force(directory);
     if (values.keySet().containsAll(names) && Files.notExists(directory.resolve(COMPLETE))) {
-      Files.createFile(directory.resolve(COMPLETE));
+      disk.replace(directory.resolve(COMPLETE), ByteBuffer.allocate(0));
+      disk.force(directory);
     }
-    force(directory);
     unwritten.clear();
   }
 
@@ -229,7 +248,7 @@ public final class StoreDirectory implements AutoCloseable {
     ByteBuffer all = ByteBuffer.allocate(HEADER + content.length);
     all.putLong(MAGIC).putInt(version.protocol()).putInt(content.length).putInt(checksum(content));
     all.put(content).flip();
-    replace(directory.resolve(name), all);
+    disk.replace(directory.resolve(name), all);
   }
 
   /** Replaces the content of a file atomically. */

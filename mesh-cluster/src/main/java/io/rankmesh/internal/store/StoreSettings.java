@@ -12,17 +12,19 @@ import java.util.Optional;
  * @param directory where this node stores its data on the disk; empty if only in memory
  * @param replyTimeout how long to wait for replies that are not essential
  * @param warningInterval interval between warnings while there is no majority
- * @param gossipInterval interval at which two nodes compare their data
  * @param endedKept how long the record of a stopped world is kept
  * @param hostCopies how many hosts of a world keep a copy of its record
+ * @param isForced whether the first takeover goes on with any majority
  */
 public record StoreSettings(
     Optional<Path> directory,
     Duration replyTimeout,
     Duration warningInterval,
-    Duration gossipInterval,
     Duration endedKept,
-    int hostCopies) {
+    int hostCopies,
+    boolean isForced) {
+  public static final String FORCE = "mesh.force-new-cluster";
+
   private static final String OFF = "off";
 
   /** Returns the interval at which unanswered requests are checked. */
@@ -42,8 +44,8 @@ public record StoreSettings(
         directory.equals(OFF) ? Optional.empty() : Optional.of(Path.of(directory)),
         in.positiveDuration("advanced.reply-timeout"),
         in.positiveDuration("advanced.warning-interval"),
-        in.positiveDuration("advanced.gossip-interval"),
         in.positiveDuration("advanced.tombstone-retention"),
-        in.integer("advanced.host-copies", 0, 100));
+        in.integer("advanced.host-copies", 0, 100),
+        root.getBoolean(FORCE));
   }
 }

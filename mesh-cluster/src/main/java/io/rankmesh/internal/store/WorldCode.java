@@ -3,6 +3,7 @@ package io.rankmesh.internal.store;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.Environment.CodeJar;
 import io.rankmesh.internal.code.CodeAgent;
+import io.rankmesh.internal.protocol.StoredData.Bucket;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.topology.WorldId;
 import java.util.HashMap;
@@ -19,21 +20,17 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class WorldCode {
   private final ActorRef<CodeAgent.Command> agent;
-  private Map<WorldId, List<CodeJar>> known = Map.of();
+  private final Map<Integer, Map<WorldId, List<CodeJar>>> byBucket = new HashMap<>();
 
-  private WorldCode(ActorRef<CodeAgent.Command> agent) {
+  public WorldCode(ActorRef<CodeAgent.Command> agent) {
     this.agent = agent;
   }
 
-  /** Follows the records on this node. */
-  public static void keep(Replicas replicas, ActorRef<CodeAgent.Command> agent) {
-    Bucket.NAMES.forEach(name -> replicas.subscribe(name, new WorldCode(agent)::onBucket));
-  }
-
-  private void onBucket(Bucket bucket) {
+  /** Follows the records on this node. Not thread-safe. */
+  public void onBucket(Bucket bucket) {
     Map<WorldId, List<CodeJar>> jars = jars(bucket);
-    update(known, jars);
-    known = jars;
+    update(byBucket.getOrDefault(bucket.index(), Map.of()), jars);
+    byBucket.put(bucket.index(), jars);
   }
 
   private static Map<WorldId, List<CodeJar>> jars(Bucket bucket) {

@@ -16,22 +16,18 @@ import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** An attached application with two contacts, of which only the second is running. */
+/** An attached application with two contacts, of which only one is running. */
 class ContactPointsTest {
   private final int port = ReservedPorts.next();
   private final AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
-
-  /** Its clock jumps once, after the first request. */
-  private final ContactPoints contacts =
-      new ContactPoints(
-          List.of(address(ReservedPorts.next()), address(port)),
-          () -> now.getAndSet(Instant.EPOCH.plusSeconds(2)));
+  private final Queue<SnapshotFilter> received = new ConcurrentLinkedQueue<>();
 
   @AutoClose("shutdownTestKit")
   private final ActorTestKit client = ActorTestKit.create("client", config(0));
@@ -56,39 +52,50 @@ class ContactPointsTest {
   @Test
   @DisplayName("a contact gets no request from before its first reply")
   void aContactGetsNoRequestBeforeItHasReplied() {
-    CompletableFuture<SnapshotFilter> first = firstRequestAtTheNode();
+    ActorRef<SystemMessage> forwarder = forwardTwoRequests(ReservedPorts.next(), port);
 
-    ActorRef<SystemMessage> forwarder =
-        client.spawn(
-            Behaviors.setup(
-                context -> {
-                  // Both are in the mailbox before any reply. The second causes the failover.
-                  context.getSelf().tell(request("old"));
-                  context.getSelf().tell(request("old"));
-                  return contacts.behavior();
-                }));
-    Waiting.until("the failover", () -> contacts.current().equals(address(port)));
     Waiting.until(
         "a request at the node",
         () -> {
-          forwarder.tell(request("new"));
-          return first.isDone();
+          forwarder.tell(request("later"));
+          return !received.isEmpty();
         });
 
-    assertThat(first.join()).isEqualTo(request("new").filter());
+    assertThat(received.peek()).isEqualTo(request("later").filter());
   }
 
-  private CompletableFuture<SnapshotFilter> firstRequestAtTheNode() {
-    CompletableFuture<SnapshotFilter> first = new CompletableFuture<>();
+  @Test
+  @DisplayName("no message is dropped for a contact that has never replied")
+  void aSlowContactKeepsTheMessages() {
+    forwardTwoRequests(port, ReservedPorts.next());
+
+    Waiting.untilAsserted(
+        () ->
+            assertThat(received)
+                .containsExactly(request("first").filter(), request("second").filter()));
+  }
+
+  /** Both requests precede any reply, and the first contact is overdue at the second. */
+  private ActorRef<SystemMessage> forwardTwoRequests(int firstPort, int secondPort) {
     node.system()
         .systemActorOf(
             Behaviors.<SystemMessage.Snapshot>receiveMessage(
                 request -> {
-                  first.complete(request.filter());
+                  received.add(request.filter());
                   return Behaviors.same();
                 }),
             NodeActors.RECEPTIONIST,
             Props.empty());
-    return first;
+    ContactPoints contacts =
+        new ContactPoints(
+            List.of(address(firstPort), address(secondPort)),
+            () -> now.updateAndGet(before -> before.plusSeconds(2)));
+    return client.spawn(
+        Behaviors.setup(
+            context -> {
+              context.getSelf().tell(request("first"));
+              context.getSelf().tell(request("second"));
+              return contacts.behavior();
+            }));
   }
 }

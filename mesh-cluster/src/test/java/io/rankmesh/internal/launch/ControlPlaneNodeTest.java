@@ -18,7 +18,6 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
-import io.rankmesh.internal.store.StoreNodes;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.StopReply;
 import io.rankmesh.protocol.system.SystemMessage.StopScope;
@@ -78,7 +77,7 @@ class ControlPlaneNodeTest {
     node(1);
     MeshNode second = node(1);
     SystemSnapshot before = snapshot(second);
-    Waiting.until("the second node was gossiped to", () -> knowsOfTheReign(systems.get(1)));
+    Waiting.until("the state on the second node", () -> !second.isCatchingUp());
 
     leave(0);
 
@@ -117,13 +116,5 @@ class ControlPlaneNodeTest {
     Cluster cluster = Cluster.get(systems.get(node));
     cluster.manager().tell(Leave.create(cluster.selfMember().address()));
     get(systems.get(node).getWhenTerminated());
-  }
-
-  /**
-   * Returns whether the node has received the leadership term. A new node does not know earlier
-   * data: docs/adr/0015.
-   */
-  private static boolean knowsOfTheReign(ActorSystem<?> system) {
-    return StoreNodes.hasTerm(system);
   }
 }

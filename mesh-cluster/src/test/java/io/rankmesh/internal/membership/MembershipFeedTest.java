@@ -28,7 +28,9 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
@@ -122,6 +124,31 @@ class MembershipFeedTest {
 
   @Test
   @DisplayName(
+      "SA-26: a host that waits for a sole control plane is lost only after its grace period")
+  void aWaitingHost() throws IOException {
+    node(
+        MeshRoles.SYSTEM,
+        """
+        akka.cluster.failure-detector.acceptable-heartbeat-pause = 100ms
+        akka.cluster.split-brain-resolver.stable-after = 100ms
+        """);
+    try (ServerSocket one = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        ServerSocket other = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+      ClusterNode waiting = new ClusterNode("akka://mesh@127.0.0.1:" + one.getLocalPort(), 1);
+      ClusterNode removed = new ClusterNode("akka://mesh@127.0.0.1:" + other.getLocalPort(), 2);
+
+      // The timer of the first host starts first.
+      TestProbe<MembershipEvent> events =
+          subscribe(new LinkedHashSet<>(List.of(waiting, removed)), Set.of(waiting));
+
+      assertThat(until(events, new NodeRemoved(removed)::equals))
+          .contains(new NodeUnreachable(waiting))
+          .doesNotContain(new NodeRemoved(waiting));
+    }
+  }
+
+  @Test
+  @DisplayName(
       "SY-3: a control plane that has grown to three nodes needs two, even after two have left")
   void aGrownControlPlane() {
     ActorSystem<Void> first = node(MeshRoles.SYSTEM, "");
@@ -132,7 +159,7 @@ class MembershipFeedTest {
     others.forEach(node -> Cluster.get(node).leave(Cluster.get(node).selfAddress()));
     Waiting.until("the removal", () -> Cluster.get(first).state().members().size() == 1);
 
-    assertThat(new ControlPlaneMembers(first, Duration.ofDays(1)).quorum()).isEqualTo(2);
+    assertThat(new ControlPlaneMembers(first, Duration.ofDays(1)).majority(List.of())).isEqualTo(2);
   }
 
   @ParameterizedTest
@@ -141,7 +168,8 @@ class MembershipFeedTest {
     ActorSystem<Void> node = node(MeshRoles.SYSTEM, "");
     ControlPlaneMembers members = new ControlPlaneMembers(node, Duration.ofDays(1));
 
-    members.missed(Duration.ofSeconds(1)); // a message would suppress the next one
+    members.missed(
+        Duration.ofSeconds(1), Optional.empty()); // a message would suppress the next one
 
     LoggingTestKit.messageContains("waiting until a majority")
         .withLogLevel(level)
@@ -149,7 +177,7 @@ class MembershipFeedTest {
         .expect(
             node,
             () -> {
-              members.missed(Duration.ofDays(intervals));
+              members.missed(Duration.ofDays(intervals), Optional.empty());
               return members;
             });
   }
@@ -169,9 +197,13 @@ class MembershipFeedTest {
   }
 
   private TestProbe<MembershipEvent> subscribe(Set<ClusterNode> stored) {
+    return subscribe(stored, Set.of());
+  }
+
+  private TestProbe<MembershipEvent> subscribe(Set<ClusterNode> stored, Set<ClusterNode> waiting) {
     ActorSystem<Void> control = kits.get(0).system();
     TestProbe<MembershipEvent> events = TestProbe.create(control);
-    new ClusterMembership(control, Cluster.get(control)).subscribe(events.ref(), stored);
+    new ClusterMembership(control, Cluster.get(control), waiting).subscribe(events.ref(), stored);
     return events;
   }
 

@@ -1,10 +1,12 @@
 package io.rankmesh.internal.store;
 
 import static io.rankmesh.testing.Waiting.get;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.Done;
+import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Props;
@@ -20,52 +22,117 @@ import io.rankmesh.protocol.host.HostMessage.KeptRecords;
 import io.rankmesh.protocol.host.HostMessage.ReadRecords;
 import io.rankmesh.protocol.host.HostMessage.RecordCopy;
 import io.rankmesh.testing.Waiting;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Control-plane nodes in one JVM that store records. Their network can be cut. Each test uses its
- * own worlds.
- */
+/** The store with real clusters and disks. The tests of its protocol are in {@code core}. */
 class DistributedWorldStoreTest {
-  @AutoClose private static StoreNodes nodes;
+  private static final WorldRecord TRAIN = Records.world("train", 2);
+  private static final String BUCKET_OF_TRAIN = "mesh-worlds-8";
 
-  @BeforeAll
-  static void start() {
-    nodes = new StoreNodes(3);
+  @TempDir private Path directory;
+
+  @Test
+  @DisplayName("SA-19: a sole node confirms no write while its disk is full, and keeps its worlds")
+  void aSoleNodeWaitsForItsDisk() throws IOException {
+    StoredState first;
+    try (StoreNodes nodes = start(1)) {
+      first = get(nodes.store(0).takeOver());
+      fillDisk(0);
+      CompletionStage<Done> save =
+          waits(nodes, () -> nodes.store(0).save(first.epoch(), List.of(TRAIN)));
+      freeDisk(0);
+      get(save);
+    }
+    try (StoreNodes nodes = start(1)) {
+      StoredState second = get(nodes.store(0).takeOver());
+
+      assertThat(second.worlds()).containsExactly(TRAIN);
+      assertThat(second.executionId()).isEqualTo(first.executionId());
+      assertThatThrownBy(() -> get(nodes.store(0).save(first.epoch(), List.of(TRAIN))))
+          .isInstanceOf(Superseded.class);
+    }
   }
 
-  @AfterEach
-  void heal() {
-    nodes.heal(0);
+  @Test
+  @DisplayName("SA-19: a write needs two of three disks, which need not include that of the writer")
+  void aWriteNeedsAMajorityOfTheDisks() throws IOException {
+    try (StoreNodes nodes = start(3)) {
+      Epoch epoch = get(nodes.store(0).takeOver()).epoch();
+      for (int node = 0; node < 3; node++) {
+        Path complete = store(node).resolve("complete");
+        Waiting.until("the first write", () -> Files.exists(complete));
+      }
+      fillDisk(0);
+      fillDisk(1);
+      CompletionStage<Done> save = waits(nodes, () -> nodes.store(0).save(epoch, List.of(TRAIN)));
+      freeDisk(1);
+      get(save);
+
+      for (int node : List.of(1, 2)) {
+        assertThat(store(node).resolve(BUCKET_OF_TRAIN)).content(ISO_8859_1).contains("train");
+      }
+      assertThat(get(nodes.store(1).takeOver()).worlds()).containsExactly(TRAIN);
+    }
+  }
+
+  @Test
+  @DisplayName("SA-19, SY-3: one of two nodes is no majority, even if it is the only member")
+  void theMajorityDoesNotShrink() {
+    try (StoreNodes nodes = new StoreNodes(1, node -> Map.of("mesh.control-plane-nodes", 2))) {
+      CompletionStage<StoredState> takeover = waits(nodes, nodes.store(0)::takeOver);
+      nodes.add();
+      Epoch epoch = get(takeover).epoch();
+
+      nodes.removeOthers(0);
+      waits(nodes, () -> nodes.store(0).save(epoch, List.of(TRAIN)));
+    }
+  }
+
+  @Test
+  @DisplayName(
+      "SA-19: a node of another mesh that joins a sole node is refused, and names its store")
+  void aSoleNodeKeepsItsMesh() {
+    try (StoreNodes other = new StoreNodes(1, node -> onDisk(1))) {
+      get(other.store(0).takeOver());
+    }
+    try (StoreNodes nodes = start(1)) {
+      Epoch epoch = get(nodes.store(0).takeOver()).epoch();
+
+      nodes.add();
+
+      assertThat(get(nodes.refusal)).startsWith("its store " + store(1) + " belongs to mesh ");
+      nodes.removeOthers(0);
+      get(nodes.store(0).save(epoch, List.of(TRAIN)));
+    }
   }
 
   @Test
   @DisplayName("SA-19: a takeover with an empty store asks a silent host for its copies again")
   void anEmptyStoreWaitsForASlowHost() {
-    WorldRecord train = Records.world("kept", 2);
     List<String> roles = List.of(MeshRoles.HOST);
     try (StoreNodes sole = new StoreNodes(1, node -> Map.of("akka.cluster.roles", roles))) {
-      ActorSystem<?> system = sole.replicas(0).system();
+      ActorSystem<?> system = sole.system(0);
       TestProbe<ReadRecords> host = TestProbe.create(system);
       system.systemActorOf(
           Behaviors.monitor(ReadRecords.class, host.ref(), Behaviors.ignore()),
           NodeActors.HOST_AGENT,
           Props.empty());
       var copy =
-          new RecordCopy(train.world(), train.version(), new PayloadCodec(system).encode(train));
+          new RecordCopy(
+              "id", TRAIN.world(), TRAIN.version(), new PayloadCodec(system).encode(TRAIN));
 
       CompletionStage<StoredState> takeover = sole.store(0).takeOver();
       host.receiveMessage(Waiting.LIMIT);
@@ -73,134 +140,64 @@ class DistributedWorldStoreTest {
           .replyTo()
           .tell(
               new KeptRecords(
-                  system.address().toString(), new Epoch(1), Optional.empty(), List.of(copy)));
+                  system.address().toString(), new Epoch(1), Optional.of("id"), List.of(copy)));
 
-      assertThat(get(takeover).worlds()).containsExactly(train);
-    }
-  }
-
-  @Test
-  @DisplayName(
-      "SA-19: records survive the loss of the active control-plane node, and saves continue")
-  void recordsSurviveTheLossOfANode() {
-    WorldRecord train = Records.world("survivor", 2);
-    WorldRecord eval = Records.world("survivor-too", 3);
-    StoredState first = get(nodes.store(0).takeOver());
-    get(nodes.store(0).save(first.epoch(), List.of(train)));
-
-    nodes.cut(0);
-    StoredState second = get(nodes.store(1).takeOver());
-    get(nodes.store(1).save(second.epoch(), List.of(eval)));
-    StoredState third = get(nodes.store(2).takeOver());
-
-    assertThat(first.worlds()).doesNotContain(train);
-    assertThat(second.worlds()).contains(train);
-    assertThat(second.epoch()).isGreaterThan(first.epoch());
-    assertThat(second.executionId()).isEqualTo(first.executionId());
-    assertThat(third.worlds()).contains(train, eval);
-  }
-
-  @Test
-  @DisplayName("SA-19: the epoch grows with each takeover, even if the wall clock goes back")
-  void theEpochGrowsWithEveryTakeOver() {
-    long now = get(nodes.store(0).takeOver()).epoch().value() + Duration.ofDays(1).toMillis();
-    long hour = Duration.ofHours(1).toMillis();
-
-    assertThat(takeOver(0, now)).isEqualTo(new Epoch(now));
-    assertThat(takeOver(1, now - hour)).isEqualTo(new Epoch(now + 1));
-    assertThat(takeOver(1, now - hour)).isEqualTo(new Epoch(now + 2));
-    assertThat(takeOver(2, now + hour)).isEqualTo(new Epoch(now + hour));
-  }
-
-  @Test
-  @DisplayName(
-      "SA-19, SY-3: a minority can neither save nor take over until it has a majority again")
-  void aMinorityCanDoNothing() {
-    WorldRecord train = Records.world("kept", 2);
-    WorldRecord eval = Records.world("unheard", 3);
-    WorldRecord other = Records.world("newer", 2);
-    Epoch old = get(nodes.store(0).takeOver()).epoch();
-    get(nodes.store(0).save(old, List.of(train)));
-
-    nodes.cut(0);
-    CompletionStage<Done> save = nodes.store(0).save(old, List.of(eval));
-    CompletionStage<StoredState> takeOver = nodes.store(0).takeOver();
-    Epoch epoch = get(nodes.store(1).takeOver()).epoch();
-    get(nodes.store(1).save(epoch, List.of(other)));
-    assertThat(save.toCompletableFuture()).isNotDone();
-    assertThat(takeOver.toCompletableFuture()).isNotDone();
-
-    nodes.heal(0);
-    assertThatThrownBy(() -> get(save)).isInstanceOf(Superseded.class);
-    assertThat(get(takeOver).epoch()).isGreaterThan(epoch);
-    assertThat(get(takeOver).worlds()).contains(train, other).doesNotContain(eval);
-    assertThatThrownBy(() -> get(nodes.store(0).save(old, List.of(eval))))
-        .isInstanceOf(Superseded.class);
-  }
-
-  @Test
-  @DisplayName("SA-19: a late record of an older control plane is never restored")
-  void aLateOldWriteLoses() {
-    WorldRecord train = Records.world("punctual", 2);
-    WorldRecord late = Records.world("late", 2);
-    Epoch old = get(nodes.store(0).takeOver()).epoch();
-    get(nodes.store(0).save(old, List.of(train)));
-    get(nodes.store(1).takeOver());
-
-    Bucket stale = new Bucket(old, 99, List.of(late));
-    get(
-        nodes
-            .replicas(2)
-            .write(Bucket.of(late.world()), Bucket.empty(), bucket -> bucket.merge(stale)));
-
-    assertThat(get(nodes.store(2).takeOver()).worlds()).contains(train).doesNotContain(late);
-  }
-
-  @Test
-  @Tag("faults")
-  @DisplayName("SA-19: simultaneous takeovers have different epochs")
-  void simultaneousTakeOversDiffer() {
-    InstantSource clock = InstantSource.fixed(Instant.parse("2026-02-03T05:00:00Z"));
-    for (int i = 0; i < 3; i++) {
-      List<CompletionStage<StoredState>> all =
-          IntStream.range(0, 3).mapToObj(node -> nodes.store(node, clock).takeOver()).toList();
-      assertThat(all.stream().map(estate -> get(estate).epoch())).doesNotHaveDuplicates();
-      assertThat(all.stream().map(estate -> get(estate).executionId()).distinct()).hasSize(1);
+      assertThat(get(takeover).worlds()).containsExactly(TRAIN);
     }
   }
 
   @Test
   @Tag("slow")
-  @DisplayName("SA-19: of overlapping saves of a world the last one wins")
-  void theLastSaveCounts() {
-    DistributedWorldStore store = nodes.store(0);
-    Epoch epoch = get(store.takeOver()).epoch();
-    // Few enough that their queue does not outlast the reply timeout on a busy machine.
-    IntStream.rangeClosed(1, 10)
-        .mapToObj(i -> store.save(epoch, List.of(Records.world("busy", i))))
-        .toList()
-        .forEach(save -> get(save));
+  @DisplayName("SA-19: records of any size are saved, reach a new node, and survive a restart")
+  void largeRecordsAreReplicated() {
+    List<WorldRecord> large =
+        Stream.concat(
+                Stream.of(Records.world("a-job", 1000)),
+                IntStream.range(0, 200).mapToObj(i -> Records.withJars("job-" + i, 300)))
+            .map(WorldRecord.class::cast)
+            .toList();
+    try (StoreNodes nodes = start(2)) {
+      Epoch epoch = get(nodes.store(0).takeOver()).epoch();
+      get(nodes.store(0).save(epoch, large));
 
-    nodes.cut(0);
-    assertThat(get(nodes.store(1).takeOver()).worlds())
-        .filteredOn(record -> record.world().name().equals("busy"))
-        .containsExactly(Records.world("busy", 10));
+      nodes.awaitCaughtUp(nodes.add());
+
+      assertThat(get(nodes.store(2).takeOver()).worlds()).hasSameElementsAs(large);
+    }
+    try (StoreNodes nodes = new StoreNodes(3, node -> node == 0 ? Map.of() : onDisk(node))) {
+      assertThat(get(nodes.store(0).takeOver()).worlds()).hasSameElementsAs(large);
+    }
   }
 
-  @Test
-  @DisplayName("SA-19: a node that joins later can take over")
-  void aNodeThatJoinsLaterCanTakeOver() {
-    WorldRecord train = Records.world("older", 2);
-    Epoch epoch = get(nodes.store(0).takeOver()).epoch();
-    get(nodes.store(0).save(epoch, List.of(train)));
-
-    int latest = nodes.add();
-
-    assertThat(get(nodes.store(latest).takeOver()).worlds()).contains(train);
+  /** Starts an operation of node 0, and returns when an attempt has failed. */
+  private static <T> CompletionStage<T> waits(
+      StoreNodes nodes, Supplier<CompletionStage<T>> operation) {
+    CompletionStage<T> result =
+        LoggingTestKit.warn("waiting until a majority")
+            .withCheckExcess(false)
+            .expect(nodes.system(0), operation);
+    assertThat(result.toCompletableFuture()).isNotDone();
+    return result;
   }
 
-  private static Epoch takeOver(int node, long clockMs) {
-    return get(nodes.store(node, InstantSource.fixed(Instant.ofEpochMilli(clockMs))).takeOver())
-        .epoch();
+  private StoreNodes start(int count) {
+    return new StoreNodes(count, this::onDisk);
+  }
+
+  private Map<String, ?> onDisk(int node) {
+    return Map.of("mesh.store.directory", store(node).toString());
+  }
+
+  private Path store(int node) {
+    return directory.resolve("store-" + node);
+  }
+
+  /** Makes the writes of a node fail. */
+  private void fillDisk(int node) throws IOException {
+    Files.createDirectory(store(node).resolve(BUCKET_OF_TRAIN + ".tmp"));
+  }
+
+  private void freeDisk(int node) throws IOException {
+    Files.delete(store(node).resolve(BUCKET_OF_TRAIN + ".tmp"));
   }
 }

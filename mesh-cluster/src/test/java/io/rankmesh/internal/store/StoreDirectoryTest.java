@@ -7,9 +7,12 @@ import io.rankmesh.MeshException;
 import io.rankmesh.internal.membership.MeshVersion;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -20,6 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files on a real disk, some of them damaged. */
 class StoreDirectoryTest {
@@ -55,6 +60,71 @@ class StoreDirectoryTest {
 
     assertThat(texts()).isEqualTo(Map.of("one", "old", "two", "old"));
     assertThat(path.resolve("one.tmp")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @DisplayName("SA-19: a power failure between any two file operations leaves old or new values")
+  void survivesAPowerFailureAtAnyPoint(boolean hasOldValues) throws IOException {
+    for (int operations = 0; operations <= 5; operations++) {
+      for (int lostRenames = 0; lostRenames < 8; lostRenames++) {
+        path = parent.resolve(operations + "-" + lostRenames);
+        if (hasOldValues) {
+          write("old", "old");
+        }
+        FailingDisk disk = new FailingDisk(operations);
+        List<String> allowed = List.of("new");
+        try (StoreDirectory store = StoreDirectory.open(path, NAMES, VERSION, disk)) {
+          NAMES.forEach(name -> store.put(name, bytes("new")));
+          store.flush();
+        } catch (ClosedChannelException powerFailure) {
+          allowed = hasOldValues ? List.of("old", "new") : List.of("none", "new");
+        }
+        disk.restart(lostRenames);
+
+        for (String name : NAMES) {
+          assertThat(texts().getOrDefault(name, "none")).isIn(allowed);
+        }
+      }
+    }
+  }
+
+  /** Fails after some operations. Until a directory is forced, any of its renames may be lost. */
+  private static final class FailingDisk implements StoreDirectory.Disk {
+    private final List<Map.Entry<Path, byte[]>> renames = new ArrayList<>();
+    private int operationsLeft;
+
+    FailingDisk(int operations) {
+      operationsLeft = operations;
+    }
+
+    @Override
+    public void replace(Path target, ByteBuffer all) throws IOException {
+      count();
+      renames.add(Map.entry(target, all.array()));
+    }
+
+    @Override
+    public void force(Path directory) throws IOException {
+      count();
+      restart(0);
+    }
+
+    private void count() throws IOException {
+      if (operationsLeft-- == 0) {
+        throw new ClosedChannelException();
+      }
+    }
+
+    /** Applies the renames whose bits are not set. */
+    void restart(int lost) throws IOException {
+      for (int i = 0; i < renames.size(); i++) {
+        if ((lost >> i & 1) == 0) {
+          Files.write(renames.get(i).getKey(), renames.get(i).getValue());
+        }
+      }
+      renames.clear();
+    }
   }
 
   @Test

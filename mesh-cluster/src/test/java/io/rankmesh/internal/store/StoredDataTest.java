@@ -9,12 +9,13 @@ import akka.serialization.jackson.JacksonObjectMapperProvider;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import io.rankmesh.internal.protocol.StoredData;
+import io.rankmesh.internal.protocol.StoredData.Bucket;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldUid;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 class StoredDataTest {
   private static final int MESH_STORE = 7370621;
   private static final Epoch EPOCH = new Epoch(1_770_000_000_000L);
+  private static final ClusterNode NODE = new ClusterNode("akka://mesh@h:1", 1);
   private static final WorldRecord ENDED =
       Records.ended("gone", Instant.parse("2026-02-03T04:05:06Z"));
   private static final WorldRecord ENDING =
@@ -51,7 +53,7 @@ class StoredDataTest {
   void everyRecordIsReadAsItWasWritten() {
     verify(bucket(Records.world("train", 2), ENDED, ENDING));
     verify(bucket(Records.world("large", 1000)));
-    verify(new LeadershipTerm(EPOCH, "owner", "execution", true));
+    verify(new StoredData.Term("id", EPOCH, NODE, List.of(NODE)));
   }
 
   @Test
@@ -67,29 +69,8 @@ class StoredDataTest {
     assertThat(read(tree)).isEqualTo(bucket);
   }
 
-  @Test
-  void keepsAnOldEndedWorldWhoseProcsMayStillRun() {
-    WorldRecord.Remains remains =
-        new WorldRecord.Remains(
-            List.of(new ClusterNode("akka://mesh@h:1", 1)), Duration.ZERO, false);
-    WorldRecord unconfirmed =
-        new WorldRecord.Ended(
-            Records.VERSION,
-            new WorldId("silent"),
-            WorldUid.NONE,
-            9,
-            Instant.EPOCH,
-            List.of(),
-            Optional.of(remains));
-
-    Bucket bucket = bucket(ENDED, unconfirmed).with(EPOCH, List.of(), Instant.MAX);
-
-    assertThat(bucket.worlds()).containsExactly(unconfirmed);
-    verify(bucket);
-  }
-
   private static Bucket bucket(WorldRecord... worlds) {
-    return new Bucket(EPOCH, 1, List.of(worlds));
+    return new Bucket("id", 1, Records.VERSION, List.of(worlds));
   }
 
   private static void verify(StoredData data) {

@@ -1,33 +1,57 @@
 package io.rankmesh.internal.protocol;
 
+import io.rankmesh.internal.protocol.StoredData.Bucket;
+import io.rankmesh.internal.protocol.StoredData.Term;
 import io.rankmesh.protocol.Epoch.RecordVersion;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.protocol.routing.Payload;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * The messages with which the control plane's nodes replicate their store. A request is repeated
- * until it has a reply, and a repetition changes nothing. Messages from non-members are ignored.
+ * The messages with which the control plane's nodes replicate their store (docs/adr/0015). The
+ * reply to each request is a {@link Status}, also if the node has rejected it. Any message may be
+ * lost, repeated or late. Messages from non-members are ignored.
  */
 public sealed interface ReplicaMessage extends ProtocolMessage {
   ClusterNode from();
 
-  /** A serialized value. Its version saves the transfer and decoding of one that is known. */
-  record Value(RecordVersion version, Payload content) {}
+  /** Only asks for the status. */
+  record Probe(ClusterNode from) implements ReplicaMessage {}
 
-  /** Requests a value, if it may add to the {@code known} one. The reply is a {@link Reply}. */
-  record Read(ClusterNode from, long round, String name, RecordVersion known)
+  /**
+   * Asks a node to promise a term, and to send the buckets that are newer than the known ones.
+   *
+   * @param known the versions that the leader has, by the index of their bucket
+   */
+  record Prepare(ClusterNode from, Term term, Map<Integer, RecordVersion> known)
       implements ReplicaMessage {}
 
-  /** Merges a value. The {@link Reply} is sent when the result is on the disk. */
-  record Write(ClusterNode from, long round, String name, Value value) implements ReplicaMessage {}
+  /**
+   * Gives a node all buckets that it lacks, once the term is won.
+   *
+   * @param hasMeshStopped whether the node is to exit
+   */
+  record Accept(ClusterNode from, Term term, List<Bucket> buckets, boolean hasMeshStopped)
+      implements ReplicaMessage {}
 
-  /** Requests the values that are newer than these, each as a {@link Reply} of round 0. */
-  record Gossip(ClusterNode from, Map<String, RecordVersion> known) implements ReplicaMessage {}
-
-  /** Confirms a request, with the value if the receiver may lack it. */
-  record Reply(ClusterNode from, long round, String name, Optional<Value> value)
+  /**
+   * What a node has stored. It is sent when all of that is on the disk.
+   *
+   * @param number increases with each status of this incarnation
+   * @param mesh the id in its buckets; empty if it has none
+   * @param versions by the index of their bucket
+   * @param isCaughtUp whether it has received the state from a leader since it was started
+   * @param buckets those that a {@link Prepare} has asked for
+   */
+  record Status(
+      ClusterNode from,
+      long number,
+      Optional<String> mesh,
+      Optional<Term> promised,
+      Map<Integer, RecordVersion> versions,
+      boolean isCaughtUp,
+      List<Bucket> buckets)
       implements ReplicaMessage {}
 }

@@ -49,8 +49,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * <p>The host does not reply to a message with an older epoch. When a host first sees a newer
    * epoch, in this message or in any other command, it makes its joined procs rejoin.
    *
-   * @param executionId identifies this run of the system; the host remembers it for {@link
-   *     ReadRecords}
+   * @param executionId the id of the mesh; the host remembers it for {@link ReadRecords}
    */
   record Announce(Epoch epoch, String executionId, ActorRef<Announcement> replyTo)
       implements HostMessage, OfEpoch {}
@@ -66,7 +65,8 @@ public sealed interface HostMessage extends ProtocolMessage {
    * Gives the host a copy of the record of a world, in case the control plane loses its own
    * records. The control plane sends this message to a few hosts of the world after each change of
    * the record, and repeats it at intervals. There is no reply. If it is lost, the host has an
-   * older copy or none until the next one. The host ignores a copy that is older than its own.
+   * older copy or none until the next one. The host ignores a copy that is older than its own of
+   * that mesh.
    *
    * @param time how long the host keeps the copy
    */
@@ -83,10 +83,9 @@ public sealed interface HostMessage extends ProtocolMessage {
    *
    * @param node address of the host
    * @param newest the newest epoch that the host has seen
-   * @param servedSystem the run of the system whose procs the host runs; empty if it runs none
+   * @param mesh the id in the last {@link Announce}; empty before the first
    */
-  record KeptRecords(
-      String node, Epoch newest, Optional<String> servedSystem, List<RecordCopy> copies)
+  record KeptRecords(String node, Epoch newest, Optional<String> mesh, List<RecordCopy> copies)
       implements ProtocolMessage {}
 
   /**
@@ -546,7 +545,8 @@ public sealed interface HostMessage extends ProtocolMessage {
   /**
    * A copy of the record of a world, which a host keeps for the control plane.
    *
+   * @param mesh the id of the mesh
    * @param content the record, which only the control plane reads
    */
-  record RecordCopy(WorldId world, RecordVersion version, Payload content) {}
+  record RecordCopy(String mesh, WorldId world, RecordVersion version, Payload content) {}
 }

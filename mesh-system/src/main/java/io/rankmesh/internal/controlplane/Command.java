@@ -43,9 +43,6 @@ public sealed interface Command extends DeadLetterSuppression {
 
   record Load() implements Command {}
 
-  /** The stored state can't be used. */
-  record Unusable(Throwable reason) implements Command {}
-
   /** Asks a host to announce itself and its procs. */
   record Greet(MembershipEvent.HostUp host) implements Command {}
 

@@ -12,9 +12,8 @@ import java.util.function.Consumer;
  * @param clock the source of time for deadlines
  * @param transport sends events, and messages that grow with the size of a world
  * @param onTerminated called once when the whole mesh has stopped
- * @param onFailure called once with the reason if this control plane can't act: another one has
- *     taken over, or the stored state belongs to another mesh. The node must then terminate, so
- *     that only one control plane is left.
+ * @param onFailure called once with the reason if this control plane can't act, because another one
+ *     has taken over. The node must then terminate, so that only one control plane is left.
  */
 public record ControlPlaneSetup(
     WorldStore store,

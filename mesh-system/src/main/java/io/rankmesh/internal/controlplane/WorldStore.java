@@ -17,7 +17,7 @@ public interface WorldStore {
    * The state that a new control plane starts with.
    *
    * @param epoch larger than the epoch of every earlier control plane
-   * @param executionId identifies this run of the system; unchanged by a failover
+   * @param executionId the unique id of the mesh
    */
   record StoredState(Epoch epoch, String executionId, List<WorldRecord> worlds) {
     public StoredState {
@@ -27,7 +27,7 @@ public interface WorldStore {
 
   /**
    * Begins a new epoch. Completes when a majority has accepted the epoch. Fails with {@link
-   * OtherSystem} if the state does not belong to the procs that are running.
+   * Superseded} if another node takes over at the same time.
    */
   CompletionStage<StoredState> takeOver();
 
@@ -41,28 +41,8 @@ public interface WorldStore {
   final class Superseded extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    public Superseded(Epoch mine, Epoch newest) {
-      super("control plane of epoch " + mine + ": epoch " + newest + " has taken over");
-    }
-  }
-
-  /**
-   * The stored state and the running procs belong to different meshes. A control plane must not act
-   * on it.
-   */
-  final class OtherSystem extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    /**
-     * @param place the directory of the stored state
-     * @param stored the execution ID in the stored state
-     * @param running the execution ID of the running procs
-     */
-    public OtherSystem(String place, String stored, String running) {
-      super(
-          "its store %s belongs to run %s of another mesh, but the hosts run procs of run %s;"
-                  .formatted(place, stored, running)
-              + " use the store of this mesh, or an empty one to recover the worlds from the hosts");
+    public Superseded(Epoch mine) {
+      super("control plane of epoch " + mine + ": a newer one has taken over");
     }
   }
 }

@@ -17,11 +17,13 @@ public final class RecordCopies {
 
   private record Kept(RecordCopy copy, Instant until) {}
 
-  /** Adds or renews a copy, unless a newer one of the same world is known. */
+  /** Adds or renews a copy, unless a newer one of the same world and mesh is known. */
   public void keep(RecordCopy copy, Duration time, Instant now) {
     removeExpired(now);
     Kept known = copies.get(copy.world());
-    if (known == null || known.copy().version().compareTo(copy.version()) <= 0) {
+    if (known == null
+        || !known.copy().mesh().equals(copy.mesh())
+        || known.copy().version().compareTo(copy.version()) <= 0) {
       copies.put(copy.world(), new Kept(copy, now.plus(time)));
     }
   }

@@ -30,6 +30,18 @@ class RecordCopiesTest {
   }
 
   @Test
+  @DisplayName("SA-19: the versions of different meshes are not compared")
+  void aCopyOfAnotherMeshIsReplaced() {
+    RecordCopy old = copy("a", 5, 1);
+    RecordCopy other = new RecordCopy("other", old.world(), old.version(), old.content());
+
+    copies.keep(copy("a", 6, 1), HOUR, NOW);
+    copies.keep(other, HOUR, NOW);
+
+    assertThat(copies.all(NOW)).containsExactly(other);
+  }
+
+  @Test
   @DisplayName("SA-19: a copy that is not renewed expires")
   void onlyRenewedCopiesStay() {
     copies.keep(copy("a", 5, 1), HOUR, NOW);
@@ -43,6 +55,7 @@ class RecordCopiesTest {
 
   private static RecordCopy copy(String world, long epoch, long revision) {
     RecordVersion version = new RecordVersion(new Epoch(epoch), revision);
-    return new RecordCopy(new WorldId(world), version, new Payload(1, "record", new byte[0]));
+    return new RecordCopy(
+        "mesh", new WorldId(world), version, new Payload(1, "record", new byte[0]));
   }
 }

@@ -1,0 +1,226 @@
+package io.rankmesh.internal.store;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.internal.controlplane.WorldStore.StoredState;
+import io.rankmesh.internal.controlplane.WorldStore.Superseded;
+import io.rankmesh.internal.link.LinkTransport;
+import io.rankmesh.internal.membership.ControlPlaneMembers;
+import io.rankmesh.internal.protocol.ReplicaMessage;
+import io.rankmesh.internal.protocol.StoredData;
+import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.internal.store.core.Leader;
+import io.rankmesh.internal.store.core.Quorum;
+import io.rankmesh.internal.store.core.Replica;
+import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the {@link Replica} of a node. Its messages may exceed a frame, because {@link
+ * LinkTransport} carries them. Nothing has a timeout, so a slow transfer or disk delays a write,
+ * but can't starve it.
+ */
+final class ReplicaActor implements Replica.Context {
+  static final String NAME = "mesh-store";
+
+  /** Gives the replica and its disk a thread each. */
+  static final DispatcherSelector DISPATCHER =
+      DispatcherSelector.fromConfig("mesh.store-dispatcher");
+
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaActor.class);
+
+  private final ActorContext<Object> context;
+  private final ControlPlaneMembers members;
+  private final DistributedWorldStore.Listener listener;
+  private final Optional<ActorRef<DiskStore.Command>> disk;
+  private final String place;
+  private final LinkTransport transport;
+  private final Replica replica;
+  private Optional<Leader> leader = Optional.empty();
+  private CompletableFuture<?> lastReply = CompletableFuture.completedFuture(null);
+  private long waitingSinceNanos;
+
+  record TakeOver(Leader.Takeover takeover, CompletableFuture<StoredState> reply) {}
+
+  /** The reply is the state with which the epoch began. */
+  record Save(
+      Epoch epoch,
+      List<WorldRecord> worlds,
+      Instant expired,
+      CompletableFuture<StoredState> reply) {}
+
+  record StopMesh(CompletableFuture<StoredState> reply) {}
+
+  private enum Tick {
+    NOW
+  }
+
+  private ReplicaActor(
+      ActorContext<Object> context,
+      StoreSettings settings,
+      ControlPlaneMembers members,
+      DistributedWorldStore.Listener listener,
+      Optional<StoreDirectory> directory,
+      List<StoredData> stored) {
+    this.context = context;
+    this.members = members;
+    this.listener = listener;
+    this.disk =
+        directory
+            .map(its -> DiskStore.create(its, settings.warningInterval()))
+            .map(behavior -> context.spawn(behavior, "disk", DISPATCHER));
+    this.place = directory.map(its -> its.path().toString()).orElse("in memory");
+    this.transport = LinkTransport.get(context.getSystem());
+    this.replica = new Replica(members.self(), stored, this);
+  }
+
+  static Behavior<Object> create(
+      StoreSettings settings,
+      ControlPlaneMembers members,
+      DistributedWorldStore.Listener listener,
+      Optional<StoreDirectory> directory,
+      List<StoredData> stored) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> {
+                  timers.startTimerWithFixedDelay(Tick.NOW, settings.retryInterval());
+                  return new ReplicaActor(context, settings, members, listener, directory, stored)
+                      .running();
+                }));
+  }
+
+  /** A bucket is replaced as a whole, so the state is intact after an exception. */
+  private Behavior<Object> running() {
+    Behavior<Object> running =
+        Behaviors.receive(Object.class)
+            .onMessage(ReplicaMessage.class, message -> same(() -> replica.onMessage(message)))
+            .onMessage(TakeOver.class, takeOver -> same(() -> onTakeOver(takeOver)))
+            .onMessage(Save.class, save -> same(() -> onSave(save)))
+            .onMessage(StopMesh.class, stop -> same(() -> write(Leader::stopMesh, stop.reply())))
+            .onMessageEquals(Tick.NOW, () -> same(this::onTick))
+            .build();
+    return Behaviors.supervise(running).onFailure(SupervisorStrategy.resume());
+  }
+
+  private static Behavior<Object> same(Runnable handler) {
+    handler.run();
+    return Behaviors.same();
+  }
+
+  private void onTakeOver(TakeOver takeOver) {
+    leader = Optional.of(replica.lead(takeOver.takeover()));
+    write(Leader::state, takeOver.reply());
+  }
+
+  private void onSave(Save save) {
+    boolean isCurrent =
+        leader
+            .map(its -> its.state().exceptionally(superseded -> null).getNow(null))
+            .filter(state -> state.epoch().equals(save.epoch()))
+            .isPresent();
+    if (isCurrent) {
+      write(its -> its.save(save.worlds(), save.expired()), save.reply());
+    } else {
+      save.reply().completeExceptionally(new Superseded(save.epoch()));
+    }
+  }
+
+  private void write(
+      Function<Leader, CompletableFuture<?>> operation, CompletableFuture<StoredState> reply) {
+    waitingSinceNanos = AwakeClock.nanos();
+    lastReply = reply;
+    Leader writer = leader.orElseThrow();
+    operation
+        .apply(writer)
+        .whenComplete(
+            (stored, failure) -> {
+              if (failure == null) {
+                reply.complete(writer.state().join());
+              } else {
+                reply.completeExceptionally(failure);
+              }
+            });
+  }
+
+  private void onTick() {
+    replica.onTick();
+    if (!lastReply.isDone()) {
+      members.missed(AwakeClock.since(waitingSinceNanos), leader.flatMap(Leader::obstacle));
+    }
+  }
+
+  @Override
+  public Quorum quorum() {
+    List<ClusterNode> admitted = members.admitted();
+    return new Quorum(
+        admitted, members.configured(), members.majority(admitted), !members.isComplete());
+  }
+
+  /** Drops a probe while a large message is in transit, so that probes do not pile up. */
+  @Override
+  public void send(ClusterNode to, ReplicaMessage request) {
+    ActorRef<ReplicaMessage> other = replicaOn(to);
+    if (!(request instanceof ReplicaMessage.Probe && transport.isSendingTo(other))) {
+      transport.send(other, request);
+    }
+  }
+
+  @Override
+  public void store(StoredData data) {
+    disk.ifPresent(its -> its.tell(new DiskStore.Store(data)));
+    if (data instanceof StoredData.Bucket bucket) {
+      listener.onBucket(bucket);
+    }
+  }
+
+  @Override
+  public void reply(ClusterNode to, ReplicaMessage.Status status) {
+    ActorRef<ReplicaMessage> other = replicaOn(to);
+    Runnable send = () -> transport.send(other, status);
+    disk.ifPresentOrElse(its -> its.tell(new DiskStore.WhenWritten(send)), send);
+  }
+
+  private ActorRef<ReplicaMessage> replicaOn(ClusterNode node) {
+    return node.equals(members.self())
+        ? context.getSelf().narrow()
+        : ActorRefResolver.get(context.getSystem())
+            .resolveActorRef(node.address() + "/system/" + NAME);
+  }
+
+  @Override
+  public void warn(String text) {
+    LOG.warn("store {}: {}", place, text);
+  }
+
+  @Override
+  public void onCaughtUp() {
+    members.caughtUp();
+  }
+
+  @Override
+  public void onMeshStopped() {
+    listener.onMeshStopped();
+  }
+
+  @Override
+  public void onRefused(String ownMesh, String otherMesh) {
+    listener.onRefused(
+        ("its store %s belongs to mesh %s, but the cluster that it has joined runs mesh %s; if that"
+                + " is the right cluster, move the directory away")
+            .formatted(place, ownMesh, otherMesh));
+  }
+}

@@ -1,0 +1,218 @@
+package io.rankmesh.internal.store.core;
+
+import io.rankmesh.internal.protocol.ReplicaMessage;
+import io.rankmesh.internal.protocol.StoredData;
+import io.rankmesh.internal.protocol.StoredData.Bucket;
+import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.Epoch.RecordVersion;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldId.WorldUid;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Real replicas, whose network, disks and membership move only when a test says so. */
+final class SimulatedNodes {
+  private static final int TERM = -1;
+
+  final List<Node> all;
+  final List<Packet> network = new ArrayList<>();
+  private long lastNumber;
+
+  /** A message for whichever incarnation runs at an address. */
+  record Packet(String to, ReplicaMessage message) {}
+
+  /** An address and its disk. */
+  final class Node implements Replica.Context {
+    final String address;
+
+    /** The files, by the index of their bucket. */
+    final Map<Integer, StoredData> disk = new TreeMap<>();
+
+    final Set<ClusterNode> members = new LinkedHashSet<>();
+    final List<String> warnings = new ArrayList<>();
+    private final Map<Integer, StoredData> unwritten = new TreeMap<>();
+    private final List<Packet> replies = new ArrayList<>();
+    ClusterNode id;
+    Replica replica;
+    boolean isRunning;
+    boolean isCaughtUp;
+    boolean isRefused;
+    boolean hasMeshStopped;
+
+    private Node(String address) {
+      this.address = address;
+    }
+
+    /** As in Akka Cluster, all nodes remove the previous incarnation first. */
+    void start() {
+      all.forEach(node -> node.members.remove(id));
+      id = new ClusterNode(address, ++lastNumber);
+      members.clear();
+      members.add(id);
+      replica = new Replica(id, List.copyOf(disk.values()), this);
+      isRunning = true;
+      isCaughtUp = false;
+      isRefused = false;
+      hasMeshStopped = false;
+    }
+
+    void crash() {
+      crash(() -> false);
+    }
+
+    /** Any of the files that were being written may be on the disk: see StoreDirectoryTest. */
+    void crash(BooleanSupplier isWritten) {
+      unwritten.values().removeIf(file -> !isWritten.getAsBoolean());
+      replies.clear();
+      flush();
+      isRunning = false;
+    }
+
+    void flush() {
+      disk.putAll(unwritten);
+      unwritten.clear();
+      network.addAll(replies);
+      replies.clear();
+    }
+
+    Leader lead() {
+      return lead(Instant.EPOCH, false);
+    }
+
+    Leader lead(Instant now, boolean isForced) {
+      String mesh = "mesh-" + ++lastNumber;
+      return replica.lead(
+          new Leader.Takeover(mesh, now, List.of(), new Epoch(0), Map.of(), isForced));
+    }
+
+    Stream<Bucket> buckets() {
+      return disk.values().stream().filter(Bucket.class::isInstance).map(Bucket.class::cast);
+    }
+
+    List<String> worldsOnDisk() {
+      return names(buckets().flatMap(bucket -> bucket.worlds().stream()).toList());
+    }
+
+    @Override
+    public Quorum quorum() {
+      return new Quorum(List.copyOf(members), all.size(), all.size() / 2 + 1, false);
+    }
+
+    @Override
+    public void send(ClusterNode to, ReplicaMessage request) {
+      network.add(new Packet(to.address(), request));
+    }
+
+    @Override
+    public void store(StoredData data) {
+      unwritten.put(data instanceof Bucket bucket ? bucket.index() : TERM, data);
+    }
+
+    @Override
+    public void reply(ClusterNode to, ReplicaMessage.Status status) {
+      replies.add(new Packet(to.address(), status));
+    }
+
+    @Override
+    public void warn(String text) {
+      warnings.add(text);
+    }
+
+    @Override
+    public void onCaughtUp() {
+      isCaughtUp = true;
+    }
+
+    @Override
+    public void onMeshStopped() {
+      hasMeshStopped = true;
+    }
+
+    @Override
+    public void onRefused(String ownMesh, String otherMesh) {
+      isRefused = true;
+    }
+  }
+
+  /** Creates the nodes {@code node-0}, {@code node-1} and so on, and starts them. */
+  SimulatedNodes(int count) {
+    all = IntStream.range(0, count).mapToObj(i -> new Node("node-" + i)).toList();
+    all.forEach(Node::start);
+  }
+
+  /** Returns the files of a sole node that has created its own mesh at this time. */
+  static Map<Integer, StoredData> otherMesh(String id, Instant created) {
+    SimulatedNodes other = new SimulatedNodes(1);
+    Node sole = other.all.get(0);
+    Leader leader =
+        sole.replica.lead(
+            new Leader.Takeover(id, created, List.of(), new Epoch(0), Map.of(), false));
+    other.settle();
+    leader.save(List.of(world("of-" + id)), Instant.EPOCH);
+    other.settle();
+    return sole.disk;
+  }
+
+  static WorldRecord world(String name) {
+    return world(name, 0);
+  }
+
+  static WorldRecord world(String name, long revision) {
+    RecordVersion version = new RecordVersion(new Epoch(1), revision);
+    return new WorldRecord.Ended(
+        version, new WorldId(name), WorldUid.NONE, 0, Instant.EPOCH, List.of(), Optional.empty());
+  }
+
+  static List<String> names(List<WorldRecord> records) {
+    return records.stream().map(record -> record.world().name()).toList();
+  }
+
+  List<Node> running() {
+    return all.stream().filter(node -> node.isRunning).toList();
+  }
+
+  void deliver(Packet packet) {
+    running().stream()
+        .filter(node -> node.address.equals(packet.to()))
+        .forEach(node -> node.replica.onMessage(packet.message()));
+  }
+
+  /** Lets the running nodes find each other, and work without faults. */
+  void settle() {
+    settle(running());
+  }
+
+  /** Lets these nodes work without faults, while they are cut off from all others. */
+  void settle(List<Node> side) {
+    for (Node node : side) {
+      node.members.clear();
+      side.forEach(member -> node.members.add(member.id));
+    }
+    for (int tick = 0; tick < 20; tick++) {
+      side.forEach(node -> node.replica.onTick());
+      side.forEach(Node::flush);
+      for (int hop = 0; !network.isEmpty(); hop++) {
+        if (hop == 100) {
+          throw new AssertionError("the nodes send messages without end: " + network);
+        }
+        List<Packet> packets = List.copyOf(network);
+        network.clear();
+        packets.stream()
+            .filter(packet -> side.stream().anyMatch(node -> node.address.equals(packet.to())))
+            .forEach(this::deliver);
+        side.forEach(Node::flush);
+      }
+    }
+  }
+}
