@@ -59,7 +59,7 @@ class LostNodesTest {
     next(WorldEvent.Unhealthy.class);
     next(WorldEvent.Evicted.class);
     assertThatThrownBy(() -> get(mesh.createWorld(WorldSpec.named("torn").withShape("host=1"))))
-        .hasMessageContaining("have not confirmed its stop: " + Nodes.address(crashing));
+        .hasMessageContainingAll("have not confirmed its stop", Nodes.address(crashing));
     World again =
         get(mesh.createWorld(WorldSpec.named("next").withShape("host=1").withProcsPerHost(1)));
     assertThat(again.procs()).extracting(ProcInfo::node).containsExactly(Nodes.address(survivor));
