@@ -37,7 +37,7 @@ class SettingNamesTest {
 
   /** The system properties of the link simulation. */
   private static final Set<String> NOT_SETTINGS =
-      Set.of("mesh.link.histories", "mesh.link.seed", "mesh.link.steps");
+      Set.of("mesh.link.histories", "mesh.link.seed", "mesh.link.steps", "mesh.store.seed");
 
   private static final Map<String, String> FILES = new TreeMap<>();
 
