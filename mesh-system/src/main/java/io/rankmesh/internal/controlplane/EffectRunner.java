@@ -3,6 +3,7 @@ package io.rankmesh.internal.controlplane;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.scaladsl.AskPattern;
 import akka.util.Timeout;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.Command.DeadlineExpired;
@@ -21,7 +22,7 @@ import io.rankmesh.topology.ProcId.ProcAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
-import scala.reflect.ClassTag;
+import scala.concurrent.ExecutionContext;
 
 /** Runs the effects that the core has decided on, and sends their outcomes to SystemActor. */
 public final class EffectRunner {
@@ -88,13 +89,13 @@ public final class EffectRunner {
     if (effect instanceof Effect.SpawnProcs spawn) {
       spawn(spawn);
     } else if (effect instanceof Effect.FindPort find) {
-      ask(find, FindPortReply.class, reply -> new HostMessage.FindPort(epoch, find.world(), reply));
+      this.<FindPortReply>ask(find, reply -> new HostMessage.FindPort(epoch, find.world(), reply));
     } else if (effect instanceof Effect.RefuseHost refuse) {
       context.getLog().error("{}", refuse.refusal());
       host(refuse.host().agent()).tell(new HostMessage.Refused(epoch, refuse.refusal()));
     } else if (effect instanceof Effect.TerminateProcs end) {
       // The reply says nothing: the host reports each exit.
-      ask(end, Ack.class, reply -> new HostMessage.TerminateProcs(epoch, end.procs(), reply));
+      this.<Ack>ask(end, reply -> new HostMessage.TerminateProcs(epoch, end.procs(), reply));
     } else if (effect instanceof Effect.StopProc stop) {
       stopProc(stop);
     } else if (effect instanceof Effect.StopLocalProcs stop) {
@@ -104,16 +105,14 @@ public final class EffectRunner {
       host(output.host().agent())
           .tell(new HostMessage.AbandonOutput(epoch, output.world(), output.reader()));
     } else if (effect instanceof Effect.StopWorldOnHost stop) {
-      ask(
+      this.<HostStopResult>ask(
           stop,
-          HostStopResult.class,
           reply ->
               new HostMessage.StopWorld(
                   epoch, stop.world(), stop.newestStart(), stop.gracePeriod(), REASON, reply));
     } else if (effect instanceof Effect.StopHost stop) {
-      ask(
+      this.<HostStopResult>ask(
           stop,
-          HostStopResult.class,
           reply -> new HostMessage.Stop(epoch, stop.extent(), stop.gracePeriod(), REASON, reply));
     } else if (effect instanceof Effect.StartDeadline start) {
       timers.startSingleTimer(start.deadline(), new DeadlineExpired(start), start.after());
@@ -140,9 +139,8 @@ public final class EffectRunner {
   }
 
   private void spawn(Effect.SpawnProcs spawn) {
-    ask(
+    this.<SpawnProcReply>ask(
         spawn,
-        SpawnProcReply.class,
         reply ->
             new HostMessage.SpawnProc(
                 epoch,
@@ -178,21 +176,23 @@ public final class EffectRunner {
 
   /**
    * Asks a host. Akka's Java API would pass the reply through the JVM's common pool, where later
-   * messages and timers can overtake it.
+   * messages and timers can overtake it. The ask of an ActorContext would log a reply that arrives
+   * after the control plane has stopped.
    */
   private <R extends ProtocolMessage> void ask(
-      Effect.HostRequest request, Class<R> type, Function<ActorRef<R>, HostMessage> message) {
-    context
-        .asScala()
-        .<HostMessage, R>ask(
-            host(request.host().agent()),
-            message::apply,
-            reply ->
-                reply.isSuccess()
-                    ? new Command.HostReplied(request, reply.get())
-                    : new Command.HostTimedOut(request),
-            Timeout.create(timeout(request)),
-            ClassTag.apply(type));
+      Effect.HostRequest request, Function<ActorRef<R>, HostMessage> message) {
+    ActorRef<Command> self = context.getSelf();
+    new AskPattern.Askable<>(host(request.host().agent()))
+        .<R>ask(message::apply, Timeout.create(timeout(request)), context.getSystem().scheduler())
+        .onComplete(
+            reply -> {
+              self.tell(
+                  reply.isSuccess()
+                      ? new Command.HostReplied(request, reply.get())
+                      : new Command.HostTimedOut(request));
+              return request;
+            },
+            ExecutionContext.fromExecutor(Runnable::run));
   }
 
   private Duration timeout(Effect.HostRequest request) {
