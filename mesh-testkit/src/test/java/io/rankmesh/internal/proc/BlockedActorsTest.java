@@ -34,7 +34,7 @@ class BlockedActorsTest {
     kit =
         TestKits.create(
             ConfigFactory.parseString(
-                    "mesh.proc.default-actor-dispatcher.elastic-executor {threads-min = 2,"
+                    "mesh.proc.actor-dispatcher-pool {threads-min = 2,"
                         + " threads-max = 2, blocked-after = 20ms}")
                 .withFallback(TestProc.config()));
   }

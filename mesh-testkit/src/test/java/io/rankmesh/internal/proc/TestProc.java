@@ -86,7 +86,7 @@ final class TestProc implements AutoCloseable {
         .withFallback(
             ConfigFactory.parseString(
                 """
-                mesh.proc.default-actor-dispatcher.elastic-executor.threads-min = 8
+                mesh.proc.actor-dispatcher-pool.threads-min = 8
                 # Links drain during a coordinated shutdown, which needs a running clock.
                 akka.coordinated-shutdown.run-by-actor-system-terminate = off
                 mesh.proc.advanced { join-interval-max = 1s, terminated-retention = 2 }

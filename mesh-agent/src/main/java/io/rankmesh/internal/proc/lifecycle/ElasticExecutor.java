@@ -9,8 +9,8 @@ import io.rankmesh.internal.settings.Settings;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * Runs a dispatcher on an {@link ElasticPool}. Set the dispatcher's {@code executor} to this class,
- * and configure {@code elastic-executor} as in this module's reference.conf.
+ * Runs a dispatcher on an {@link ElasticPool}. Its settings are outside the dispatcher's section,
+ * where Akka's diagnostics would take them for typos.
  */
 public final class ElasticExecutor extends ExecutorServiceConfigurator {
   private final ElasticPool.Size size;
@@ -18,7 +18,10 @@ public final class ElasticExecutor extends ExecutorServiceConfigurator {
 
   /** Called by Akka with the dispatcher's own configuration. */
   public ElasticExecutor(Config dispatcher, DispatcherPrerequisites prerequisites) {
-    this(dispatcher, prerequisites, Settings.at(dispatcher, "elastic-executor"));
+    this(
+        dispatcher,
+        prerequisites,
+        Settings.at(prerequisites.settings().config(), "mesh.proc.actor-dispatcher-pool"));
   }
 
   ElasticExecutor(Config dispatcher, DispatcherPrerequisites prerequisites, Settings in) {
