@@ -84,7 +84,8 @@ final class OwnMesh implements RunMesh {
                   MeshSetup.withActorTypes(),
                   tls::applyTo));
     } catch (RuntimeException e) {
-      Throwable cause = e.getCause() == null ? e : e.getCause();
+      boolean isOwn = e instanceof IllegalArgumentException || e instanceof MeshException;
+      Throwable cause = isOwn || e.getCause() == null ? e : e.getCause();
       throw new MeshException("can't start a mesh at " + address() + ": " + cause.getMessage());
     }
     if (hosts.isEmpty()) {
