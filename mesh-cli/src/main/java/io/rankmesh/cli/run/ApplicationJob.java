@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ApplicationJob implements Job {
   private final Application application;
+  private final List<String> driverOptions;
   private final List<String> arguments;
   private final Map<String, String> settings;
   private final Map<String, String> variables = new HashMap<>(UserEnvironment.forJvms());
@@ -48,12 +49,14 @@ final class ApplicationJob implements Job {
    */
   ApplicationJob(
       Application application,
+      List<String> driverOptions,
       List<String> arguments,
       Map<String, String> settings,
       Map<String, String> variables,
       Optional<DebugSession> debug,
       Messages messages) {
     this.application = application;
+    this.driverOptions = driverOptions;
     this.arguments = arguments;
     this.settings = settings;
     this.variables.putAll(variables);
@@ -68,6 +71,7 @@ final class ApplicationJob implements Job {
     command.addAll(jvmOptions());
     debug.ifPresent(session -> command.addAll(session.driverOptions()));
     command.add("@" + writeOptions(client));
+    command.addAll(driverOptions); // the last of two values wins
     command.add(application.mainClass());
     command.addAll(arguments);
     driver =

@@ -96,6 +96,7 @@ public final class DemoCommand implements Callable<Integer> {
     Job job =
         new ApplicationJob(
             wordCount,
+            List.of(),
             arguments,
             worlds.driverSettings(),
             Map.of(),

@@ -99,6 +99,13 @@ public final class RunCommand implements Callable<Integer> {
   private Optional<String> mainClass = Optional.empty();
 
   @Option(
+      names = "--driver-option",
+      paramLabel = "OPTION",
+      description =
+          "JVM option for the main class of APP alone, such as --driver-option=-Xmx8g. Repeatable.")
+  private List<String> driverOptions = List.of();
+
+  @Option(
       names = "--debug",
       paramLabel = "RANK",
       description =
@@ -203,7 +210,13 @@ public final class RunCommand implements Callable<Integer> {
     application.hiddenLibraries().ifPresent(warning -> printer.report("warning: " + warning));
     Job job =
         new ApplicationJob(
-            application, arguments, properties, variables, debug, Messages.of(printer));
+            application,
+            driverOptions,
+            arguments,
+            properties,
+            variables,
+            debug,
+            Messages.of(printer));
     return new Run(job, worlds, printer).execute(mesh(settings, printer), timeLimit);
   }
 
@@ -217,6 +230,9 @@ public final class RunCommand implements Callable<Integer> {
     if (debug.isPresent()) {
       throw invalid(
           "--debug is for Java applications; start a program after -- under its own debugger");
+    }
+    if (!driverOptions.isEmpty()) {
+      throw invalid("--driver-option is for Java applications; a program after -- has no driver");
     }
     JobWorlds worlds = worlds(settings);
     String name = ProgramJob.worldName(program, arguments) + (isShared ? "-" + worlds.id() : "");
