@@ -81,6 +81,7 @@ public final class Mesh implements Extension, AutoCloseable {
    *
    * @return the mesh; close it before the program exits
    * @throws MeshException if no seed node replies within {@code mesh.client.attach-timeout}
+   * @throws IllegalStateException if a rank calls it, and it would start a second mesh
    */
   public static Mesh connect() {
     return ProgramMesh.connect(ConfigFactory.defaultApplication());
@@ -209,7 +210,7 @@ public final class Mesh implements Extension, AutoCloseable {
       throw new IllegalArgumentException(
           "world "
               + spec.id()
-              + ": no other application can take over a world that stops with its creator; remove stopWithCreator(), or use createWorld");
+              + ": no other application can take over a world that stops with its creator; remove withStopOnCreatorExit(), or use createWorld");
     }
     return shipCode(client.settings().isOwnMesh() ? client.settings().applyTo(spec) : spec)
         .thenCompose(new WorldCreator(client)::getOrCreate)

@@ -4,6 +4,8 @@ import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.internal.launch.Halt;
+import io.rankmesh.internal.proc.lifecycle.LocalProcs;
+import io.rankmesh.topology.ActorId;
 import java.io.File;
 import java.util.List;
 import java.util.Optional;
@@ -69,6 +71,13 @@ final class ProgramMesh {
   }
 
   private static Mesh start() {
+    Optional<ActorId> caller = LocalProcs.currentActor();
+    if (caller.isPresent()) {
+      throw new IllegalStateException(
+          caller.get().owner()
+              + ": Mesh.connect() would start a second mesh on this rank; call it in main and not in"
+              + " a static initializer, or use Mesh.get(system) in an actor");
+    }
     LocalMesh local = LocalMesh.start();
     local.addHostsOnDemand();
     return local.mesh().onClose(local::close);

@@ -19,7 +19,9 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldRef;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +68,16 @@ public sealed class WorldSlice permits World {
    */
   public boolean restartsLostRanks() {
     return client.restartsLostRanks();
+  }
+
+  /** Returns the {@linkplain Ownership#lease lease} that actors get here, unless they set one. */
+  public Duration defaultLease() {
+    return client.controlPlaneClient().actorLease(ref());
+  }
+
+  /** Returns the SHA-256 digests of the {@linkplain WorldSpec#withFile shipped files}, by name. */
+  public Map<String, String> files() {
+    return client.files();
   }
 
   /** Returns the selected ranks, as a slice of the shape of the whole world. */

@@ -145,7 +145,8 @@ class SuggestedCommandsTest {
         List.of(),
         WorldProblems.none(),
         respawns,
-        Duration.ZERO);
+        Duration.ZERO,
+        Map.of());
   }
 
   private static FinishedWorld finished(String id) {

@@ -7,6 +7,7 @@ import akka.NotUsed;
 import akka.stream.javadsl.Flow;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.internal.client.UnfinishedWork;
+import io.rankmesh.internal.compute.checkpoint.CheckpointLocation;
 import io.rankmesh.internal.compute.code.CodeServer;
 import io.rankmesh.internal.compute.code.CodeServer.Prepared;
 import io.rankmesh.internal.compute.graph.GraphCodec;
@@ -18,10 +19,13 @@ import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.topology.ValueMesh;
 import java.io.Serializable;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -37,13 +41,13 @@ import java.util.stream.Stream;
  */
 public final class Compute {
   private final WorldSlice ranks;
-  private final Optional<Path> checkpoints;
+  private final Optional<CheckpointLocation> checkpoints;
   private final boolean isOrdered;
   private final Consumer<TaskProgress> listener;
 
   private Compute(
       WorldSlice ranks,
-      Optional<Path> checkpoints,
+      Optional<CheckpointLocation> checkpoints,
       boolean isOrdered,
       Consumer<TaskProgress> listener) {
     this.ranks = ranks;
@@ -58,7 +62,8 @@ public final class Compute {
   }
 
   /**
-   * Returns a copy that can resume its work from a directory, which is created if necessary.
+   * Returns a copy that can resume its work from a directory, which is created if necessary. One
+   * that other users can write to is refused.
    *
    * <p>A job keeps its last two {@linkplain RankContext#checkpoint checkpoints} there, and takes
    * the directory over from any earlier one. All ranks must see it under the same absolute path. If
@@ -66,12 +71,14 @@ public final class Compute {
    * it}, or a rank is restarted or moved on request, the function is called again on all ranks.
    *
    * <p>A {@linkplain #map map} stores its results there, on this node. A later run yields them
-   * without computing them, and fails with {@link CheckpointException} at the first item that has
-   * changed. Give each map its own directory.
+   * without computing them. Its stream throws {@link CheckpointException} if the function, its
+   * classes, its captured values or the files of the world have changed, and otherwise at the first
+   * item that has changed. Give each map its own directory.
    */
-  public Compute withCheckpoints(Path directory) {
-    return new Compute(
-        ranks, Optional.of(directory.toAbsolutePath().normalize()), isOrdered, listener);
+  public Compute withCheckpoints(Path directory, CheckpointOption... options) {
+    var location =
+        new CheckpointLocation(directory.toAbsolutePath().normalize().toString(), List.of(options));
+    return new Compute(ranks, Optional.of(location), isOrdered, listener);
   }
 
   /**
@@ -135,12 +142,11 @@ public final class Compute {
   private <T> CompletableFuture<T> start(
       Object function, boolean hasResult, BiFunction<GraphCodec, List<byte[]>, T> read) {
     Prepared prepared = prepare(function);
-    CompletableFuture<T> result = new CompletableFuture<>();
+    CompletableFuture<T> result =
+        prepared.closure().isOfShell() ? new CancelledByCtrlC<>() : new CompletableFuture<>();
     CodeServer.get(ranks.system()).begin(prepared, result);
     CompletableFuture<List<byte[]>> job =
-        JobLaunch.start(
-            ranks,
-            new JobMember.Params(prepared.closure(), hasResult, checkpoints.map(Path::toString)));
+        JobLaunch.start(ranks, new JobMember.Params(prepared.closure(), hasResult, checkpoints));
     UnfinishedWork.get(ranks.system())
         .add(
             job,
@@ -174,8 +180,7 @@ public final class Compute {
    * @return the results, in the order of the items. At the first item that has failed, the stream
    *     throws its {@linkplain TaskResult.Failure#error error}.
    * @throws IllegalArgumentException as {@link #run}
-   * @throws IllegalStateException as {@link #run}, or if another function has used the checkpoint
-   *     directory on this node
+   * @throws IllegalStateException as {@link #run}
    */
   public <T, R> Stream<R> map(Stream<T> items, TaskFunction<? super T, R> function) {
     return this.<T, R>taskMap(function).stream(items, TaskResult::orThrow);
@@ -196,13 +201,41 @@ public final class Compute {
 
   private <T, R> TaskMap<T, R> taskMap(TaskFunction<? super T, R> function) {
     Prepared prepared = prepare(function);
-    checkpoints.ifPresent(directory -> CodeServer.get(ranks.system()).reserve(directory, prepared));
+    Map<String, String> provenance = new HashMap<>();
+    if (checkpoints.isPresent()) {
+      provenance.putAll(CodeServer.get(ranks.system()).provenance(prepared));
+      ranks.files().forEach((name, digest) -> provenance.put("file " + name, digest));
+    }
     return new TaskMap<>(
-        ranks, prepared, checkpoints, isOrdered || checkpoints.isPresent(), listener);
+        ranks, prepared, checkpoints, provenance, isOrdered || checkpoints.isPresent(), listener);
   }
 
   private Prepared prepare(Object function) {
-    return CodeServer.get(ranks.system()).prepare(requireNonNull(function, "function"));
+    return CodeServer.get(ranks.system()).prepare(requireNonNull(function, "function"), ranks);
+  }
+
+  /** After Ctrl-C in JShell, the user usually has no reference to the job that was awaited. */
+  private static final class CancelledByCtrlC<T> extends CompletableFuture<T> {
+    @Override
+    public T get() throws InterruptedException, ExecutionException {
+      try {
+        return super.get();
+      } finally { // before Java 20, JShell stops the thread instead of interrupting it
+        cancel(true);
+      }
+    }
+
+    @Override
+    public T join() {
+      try {
+        return get();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return super.join();
+      } catch (ExecutionException e) {
+        return super.join();
+      }
+    }
   }
 
   /** A {@link RankFunction} without a result, for {@link Compute#execute}. */

@@ -18,7 +18,8 @@ import java.util.Optional;
  *
  * <p>A rank creates its value on first use, and again after a restart, so <b>later changes to the
  * value are lost at a restart</b>. Functions and tasks share the value, also if they run at the
- * same time. One that is {@link AutoCloseable} is closed when its proc stops.
+ * same time. The ranks drop it when the program that made the calls exits, or no longer has this
+ * object. One that is {@link AutoCloseable} is then closed, as it is when its proc stops.
  *
  * <p>The initializer is serialized once, by the first call that captures this object, and each rank
  * fetches it once. {@code RankLocal.of(rank -> table)} therefore sends a large value only once.
@@ -55,10 +56,12 @@ public final class RankLocal<T> implements Serializable {
    * whole map fails with the cause. The next call tries again.
    *
    * @param rank the argument of the function, task or initializer that is running
+   * @throws IllegalStateException if the initializer has read the rank's index or size, and this
+   *     call is on a slice where that differs
    */
   @SuppressWarnings("unchecked") // the initializer has returned a T
   public T get(TaskContext rank) {
-    return (T) RankScope.of(rank).get(key);
+    return (T) RankScope.get(rank, key);
   }
 
   /** Discards and closes the value of a rank, if it has one. No other call may be using it. */

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.rankmesh.Mesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.FinishedWorld;
@@ -206,6 +207,22 @@ class ComputeTest {
         rank -> catchThrowable(() -> rank.allReduce("text", (left, right) -> defect.raise()));
 
     assertThat(failureOf(Compute.on(world).execute(function))).hasMessageContaining(defect.text());
+  }
+
+  private static final class Broken {
+    static final int VALUE = Integer.parseInt("no number");
+  }
+
+  @Test
+  void namesTheCauseOfAnExceptionThatOnlyWrapsIt() {
+    assertThat(failureOf(Compute.on(world).run(rank -> Broken.VALUE)))
+        .hasMessageContaining("no number");
+  }
+
+  @Test
+  void startsNoMeshOnARank() {
+    assertThat(failureOf(Compute.on(world).execute(rank -> Mesh.connect().close())))
+        .hasMessageContaining("second mesh");
   }
 
   private static void barrierOrRecord(RankContext rank) {

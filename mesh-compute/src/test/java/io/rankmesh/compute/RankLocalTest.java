@@ -6,17 +6,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.testing.Defect;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import java.io.IOException;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The ranks run in this JVM, so they share the static fields with the test. */
 @MeshTest
@@ -122,5 +127,40 @@ class RankLocalTest {
         .isInstanceOf(RankException.class)
         .hasMessageEndingWith(cause);
     assertThat(EVENTS).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Defect.class)
+  void closesTheOtherValuesWhateverOneThrows(Defect defect, TestMesh mesh) {
+    World world = mesh.world("slot=1");
+    RankLocal<Resource> older = RankLocal.of(Resource::new);
+    RankLocal<AutoCloseable> newer = RankLocal.of(rank -> () -> defect.<Object, Exception>raise());
+    get(Compute.on(world).execute(rank -> List.of(older.get(rank), newer.get(rank))));
+
+    get(world.stop());
+
+    Waiting.until("the close", () -> EVENTS.contains("close 0"));
+  }
+
+  @Test
+  @DisplayName("CO-23: a value that depends on its slice is refused on another one")
+  void refusesAValueOfAnotherSlice(TestMesh mesh) {
+    World world = mesh.world("slot=2");
+    RankLocal<Integer> size = RankLocal.of(TaskContext::size);
+    RankLocal<Integer> derived = RankLocal.of(size::get);
+    RankLocal<IntSupplier> lazy = RankLocal.of(rank -> rank::index);
+    RankLocal<int[]> plain = RankLocal.of(rank -> new int[1]);
+    get(
+        Compute.on(world.at(1))
+            .execute(rank -> List.of(derived.get(rank), lazy.get(rank), plain.get(rank)[0]++)));
+    Compute all = Compute.on(world);
+
+    assertThat(get(all.run(rank -> plain.get(rank)[0])).values()).containsExactly(0, 1);
+    assertThat(Failures.failureOf(all.run(size::get))).hasMessageContaining("RankLocalTest.java:");
+    assertThat(Failures.failureOf(all.run(derived::get))).hasMessageContaining("rank.size()");
+    assertThat(Failures.failureOf(all.run(rank -> lazy.get(rank).getAsInt())))
+        .hasMessageContaining("rank.index()");
+    get(all.execute(size::remove));
+    assertThat(get(all.run(size::get)).values()).containsExactly(2, 2);
   }
 }

@@ -6,6 +6,7 @@ import static io.rankmesh.compute.Relaxation.SMALL;
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Props;
 import io.rankmesh.Ownership;
@@ -14,6 +15,7 @@ import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.compute.Relaxation.State;
+import io.rankmesh.internal.compute.checkpoint.CheckpointLocation;
 import io.rankmesh.internal.compute.code.CodeServer;
 import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.internal.compute.job.Job;
@@ -26,6 +28,7 @@ import io.rankmesh.topology.ValueMesh;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -143,6 +146,21 @@ class RecoveryTest {
     subscription.close();
   }
 
+  @Test
+  @DisplayName(
+      "a second run says that it resumes, and refuses a directory that others can write to")
+  void checksTheDirectoryOfASecondRun() throws IOException {
+    world = mesh.world(WORLD);
+    Compute.RankProcedure job = rank -> rank.checkpoint(1);
+    get(compute().execute(job));
+
+    LoggingTestKit.info("checkpoint 1 in " + directory)
+        .expect(mesh.system(), () -> get(compute().execute(job)));
+    Files.setPosixFilePermissions(
+        directory.resolve("job"), PosixFilePermissions.fromString("rwxrwxrwx"));
+    assertThat(failureOf(compute().execute(job))).hasMessageContaining("ALLOW_OTHER_WRITERS");
+  }
+
   private WorldEvent checkpointed(int number) {
     Path checkpoint = directory.resolve("job/checkpoint-" + number);
     return new WorldEvent.Checkpointed(world.id().proc(0), checkpoint.toString());
@@ -196,10 +214,15 @@ class RecoveryTest {
         };
     var params =
         new JobMember.Params(
-            CodeServer.get(world.system()).prepare(function).closure(), true, Optional.empty());
+            CodeServer.get(world.system()).prepare(function, world).closure(),
+            true,
+            Optional.empty());
     var results = new CompletableFuture<List<byte[]>>();
+    var unused = new CheckpointLocation(directory.toString(), List.of());
     ActorRef<Job.Command> job =
-        world.system().systemActorOf(Job.create(world, true, results), "job", Props.empty());
+        world
+            .system()
+            .systemActorOf(Job.create(world, Optional.of(unused), results), "job", Props.empty());
 
     // This listener blocks the supervisor before and after it tells the job that rank 1 is back.
     Ownership ownership =

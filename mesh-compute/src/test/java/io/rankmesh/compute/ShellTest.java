@@ -1,10 +1,17 @@
 package io.rankmesh.compute;
 
+import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.testkit.typed.javadsl.LoggingTestKit;
+import akka.actor.typed.ActorSystem;
+import io.rankmesh.World;
+import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import java.io.File;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import jdk.jshell.JShell;
 import jdk.jshell.Snippet;
@@ -14,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The mesh starts outside the shell, so its ranks fetch the shell's classes, as JVM procs do. */
 @MeshTest
@@ -21,11 +29,18 @@ import org.junit.jupiter.api.Test;
 public class ShellTest {
   public static volatile Compute compute;
 
+  public static final AtomicInteger CLOSED = new AtomicInteger();
+
+  private ActorSystem<?> system;
+  private World world;
   private JShell shell;
 
   @BeforeEach
   void startShell(TestMesh mesh) {
-    compute = Compute.on(mesh.world("slot=2"));
+    world = mesh.world("slot=2");
+    compute = Compute.on(world);
+    system = mesh.system();
+    CLOSED.set(0);
     shell = JShell.builder().executionEngine("local").build();
     Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
         .forEach(shell::addToClasspath);
@@ -34,6 +49,7 @@ public class ShellTest {
 
   @AfterEach
   void closeShell() {
+    get(world.stop());
     shell.close();
   }
 
@@ -136,6 +152,83 @@ public class ShellTest {
   @Test
   void refusesAFunctionOfALibraryWithCodeOfTheShell() {
     assertThat(run("compute.run(ShellTest.wrap(rank -> 1))")).contains("typed into JShell");
+  }
+
+  @Test
+  @DisplayName("CO-23: a value survives an edit, unless it has an object of a class that changed")
+  void keepsValuesOfUnchangedClasses() {
+    run(
+        "int edited() { return 1; }",
+        "class Counter { int count; }",
+        "record Part() implements AutoCloseable { int id() { return 1; }"
+            + " public void close() { ShellTest.CLOSED.incrementAndGet(); } }",
+        "var counter = RankLocal.of(rank -> new Counter());",
+        "var parts = RankLocal.of(rank -> new java.util.ArrayList<Object>());",
+        "var part = RankLocal.of(rank -> new Part());",
+        "compute.run(rank -> part.get(rank).id() + (parts.get(rank).add(new Part()) ? 1 : 0)).join()");
+    String count = "compute.run(rank -> counter.get(rank).count += edited()).join().values()";
+    String size = "compute.run(rank -> parts.get(rank).size()).join().values()";
+
+    assertThat(run(count)).isEqualTo("[1, 1]");
+    assertThat(run("int edited() { return 10; }", count)).isEqualTo("[11, 11]");
+    assertThat(run(size)).isEqualTo("[1, 1]");
+    assertThat(CLOSED).hasValue(0);
+
+    LoggingTestKit.warn("Part")
+        .withOccurrences(2)
+        .expect(
+            system,
+            () ->
+                run(
+                    "record Part() implements AutoCloseable { int id() { return 2; }"
+                        + " public void close() { ShellTest.CLOSED.incrementAndGet(); } }",
+                    size));
+    assertThat(run(size)).isEqualTo("[0, 0]");
+    assertThat(CLOSED).hasValue(2);
+    assertThat(run(count)).isEqualTo("[21, 21]");
+  }
+
+  @Test
+  void freesTheValuesOfAVariableThatWasAssignedAgain() {
+    String create = "RankLocal.of(rank -> ShellTest.CLOSED::incrementAndGet);";
+    String use = "compute.execute(rank -> data.get(rank)).join()";
+    run("RankLocal<AutoCloseable> data = " + create, use);
+
+    run("RankLocal<AutoCloseable> data = " + create, use);
+
+    Waiting.untilAsserted(() -> assertThat(CLOSED).hasValue(2));
+  }
+
+  @Test
+  void sendsObjectsOfTheShellBothWays() {
+    shell.eval("sealed interface Shape extends java.io.Serializable permits Square {}");
+    run(
+        "final class Square implements Shape { int side = 2; int area() { return side * side; } }",
+        "var square = new Square();");
+
+    assertThat(run("compute.run(rank -> { square.side++; return square; }).join().get(0).area()"))
+        .isEqualTo("9");
+  }
+
+  @Test
+  @DisplayName("CO-22: a map that is entered again resumes, unless its code has changed")
+  void resumesAMap(@TempDir Path directory) {
+    String map =
+        "compute.withCheckpoints(java.nio.file.Path.of(\"%s\")).map(java.util.stream.Stream.of(1), (rank, item) -> f()).toList()"
+            .formatted(directory);
+    String first = run("long f() { return System.nanoTime(); }", map);
+
+    assertThat(run(map)).isEqualTo(first).startsWith("[");
+    assertThat(run("long f() { return 0; }", map)).contains("the code in JShell");
+  }
+
+  @Test
+  void cancelsAJobWhoseWaitIsInterrupted() {
+    run(
+        "var endless = compute.run(rank -> { Thread.sleep(Long.MAX_VALUE); return 1; });",
+        "{ Thread.currentThread().interrupt(); endless.join(); }");
+
+    assertThat(run("endless.isCancelled()")).isEqualTo("true");
   }
 
   public static RankFunction<Integer> first(RankLocal<int[]> state) {

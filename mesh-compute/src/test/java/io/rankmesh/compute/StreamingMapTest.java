@@ -2,13 +2,15 @@ package io.rankmesh.compute;
 
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.Done;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import io.rankmesh.World;
+import io.rankmesh.WorldSpec;
 import io.rankmesh.compute.Compute.TaskFunction;
+import io.rankmesh.internal.os.PrivateDirectory;
 import io.rankmesh.testing.Documentation;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
@@ -21,7 +23,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -32,8 +37,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @MeshTest
 class StreamingMapTest {
@@ -54,6 +62,10 @@ class StreamingMapTest {
   @TempDir Path directory;
 
   record Embedder(int dimensions) {
+    static Embedder load(Path file) throws IOException {
+      return new Embedder(Integer.parseInt(Files.readString(file)));
+    }
+
     String embed(String line) {
       return line + ":" + dimensions;
     }
@@ -92,11 +104,36 @@ class StreamingMapTest {
   }
 
   @Test
+  @Tag("slow")
+  void runsTheGuidesExampleWithFiles(TestMesh mesh) throws IOException {
+    Path weights = Files.writeString(directory.resolve("model.onnx"), "384");
+    World world = mesh.world(WorldSpec.named("files").withSharedJvms().withFile(weights));
+    Path inputs = Files.createDirectory(directory.resolve("inputs"));
+    Path outputs = Files.createDirectory(directory.resolve("outputs"));
+    Files.writeString(inputs.resolve("first"), "a");
+    PrintWriter out = new PrintWriter(new StringWriter());
+
+    RankLocal<Embedder> model = RankLocal.of(rank -> Embedder.load(rank.file("model.onnx")));
+    try (Stream<Path> files = Files.list(inputs.toAbsolutePath()).sorted()) {
+      Compute.on(world)
+          .map(
+              files,
+              (rank, file) -> {
+                String embedding = model.get(rank).embed(Files.readString(file));
+                return Files.writeString(outputs.resolve(file.getFileName()), embedding);
+              })
+          .forEach(out::println);
+    }
+
+    assertThat(outputs.resolve("first")).hasContent("a:384");
+  }
+
+  @Test
   @DisplayName("an endless input is read only a little ahead of the results")
   void readsLazily() {
     AtomicInteger read = new AtomicInteger();
-    try (Stream<Integer> results =
-        Compute.on(world).map(Stream.generate(read::getAndIncrement), (rank, item) -> item)) {
+    Stream<Integer> items = Stream.of(1).flatMap(file -> Stream.generate(read::getAndIncrement));
+    try (Stream<Integer> results = Compute.on(world).map(items, (rank, item) -> item)) {
       assertThat(read).hasValue(0);
       assertThat(
               results.limit(60_000).peek(item -> assertThat(read.get() - item).isLessThan(30_000)))
@@ -171,16 +208,15 @@ class StreamingMapTest {
     assertThat(compute.tryMap(numbers(6), SQUARE).toList())
         .filteredOn(TaskResult.Failure.class::isInstance)
         .hasSize(1);
-    try (Stream<Path> files = Files.list(directory);
-        FileChannel file =
-            FileChannel.open(files.findAny().orElseThrow(), StandardOpenOption.WRITE)) {
+    Path results = PrivateDirectory.list(directory, "*.results").get(0);
+    try (FileChannel file = FileChannel.open(results, StandardOpenOption.WRITE)) {
       file.truncate(file.size() - 1); // as if the driver had been killed while it wrote
     }
     forget();
 
     assertThat(compute.map(numbers(7), SQUARE).toList()).containsExactly(0, 1, 4, 9, 16, 25, 36);
     assertThat(compute.map(numbers(7), SQUARE).toList()).containsExactly(0, 1, 4, 9, 16, 25, 36);
-    assertThat(CALLS).containsExactlyInAnyOrder(2, 5, 6);
+    assertThat(CALLS).hasSize(3).contains(2, 6).doesNotHaveDuplicates();
   }
 
   @Test
@@ -194,8 +230,9 @@ class StreamingMapTest {
         .isInstanceOf(CheckpointException.class)
         .hasMessageStartingWith("item 2 ");
     assertThat(results).containsExactly(0, 1);
-    assertThatIllegalStateException()
-        .isThrownBy(() -> compute.map(numbers(5), (rank, item) -> item));
+    assertThatThrownBy(() -> compute.map(numbers(5), (rank, item) -> item).toList())
+        .isInstanceOf(CheckpointException.class)
+        .hasMessageContaining("the function");
   }
 
   @Test
@@ -206,6 +243,89 @@ class StreamingMapTest {
     Files.move(results, directory.resolve("trash"));
 
     assertThat(compute.map(numbers(3), (rank, item) -> -item).toList()).containsExactly(0, -1, -2);
+  }
+
+  @Test
+  void capturesAnItemWhenItIsProduced() {
+    int[] buffer = {0};
+    Stream<int[]> items =
+        Stream.of(1).flatMap(file -> numbers(3).peek(i -> buffer[0] = i).map(i -> buffer));
+
+    assertThat(Compute.on(world).map(items, (rank, item) -> item[0])).containsExactly(0, 1, 2);
+  }
+
+  @Test
+  @DisplayName("CO-22: captured values are compared, also in a RankLocal, but not their order")
+  void comparesCapturedValues() {
+    Map<String, Integer> colliding = new HashMap<>();
+    List.of("Aa", "BB").forEach(key -> colliding.put(key, key.equals("Aa") ? 2 : 3));
+    Map<String, Integer> reversed = new HashMap<>();
+    List.of("BB", "Aa").forEach(key -> reversed.put(key, colliding.get(key)));
+
+    for (var same :
+        List.of(colliding, reversed, Map.of("Aa", 2, "BB", 3), Map.of("BB", 3, "Aa", 2))) {
+      assertThat(scaled(same)).containsExactly(0, 2);
+    }
+    assertThat(CALLS).hasSize(2);
+    assertThatThrownBy(() -> scaled(Map.of("Aa", 3, "BB", 2)))
+        .hasMessageContaining("the captured values");
+  }
+
+  private List<Integer> scaled(Map<String, Integer> factors) {
+    RankLocal<Integer> factor = RankLocal.of(rank -> factors.get("Aa"));
+    return Compute.on(world)
+        .withCheckpoints(directory)
+        .map(numbers(2), (rank, item) -> CALLS.add(item) ? factor.get(rank) * item : 0)
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @DisplayName("large results that wait for a slow item don't stop the other items")
+  void goesOnPastASlowItem(boolean hasCheckpoints) {
+    Compute compute = Compute.on(world);
+    Stream<byte[]> results =
+        (hasCheckpoints ? compute.withCheckpoints(directory) : compute)
+            .map(
+                numbers(30),
+                (rank, item) -> {
+                  Waiting.until("the other items", () -> item > 0 || CALLS.size() == 29);
+                  CALLS.add(item);
+                  return Arrays.copyOf(new byte[] {item.byteValue()}, 1 << 20);
+                });
+
+    assertThat(results.map(result -> (int) result[0])).isEqualTo(numbers(30).toList());
+  }
+
+  @Test
+  @DisplayName("CO-22: a result is stored although an earlier item never ends")
+  void storesResultsBehindASlowItem() {
+    TaskFunction<Integer, Integer> function =
+        (rank, item) -> {
+          if (item == failing) {
+            new CountDownLatch(1).await();
+          }
+          return SQUARE.apply(rank, item);
+        };
+    CompletableFuture<Done> others = new CompletableFuture<>();
+    Compute compute = Compute.on(world).withCheckpoints(directory);
+    failing = 0;
+    try (Stream<Integer> results =
+        compute
+            .withProgressListener(
+                progress -> {
+                  if (progress.completed() == 99) {
+                    others.complete(Done.getInstance());
+                  }
+                })
+            .map(numbers(100), function)) {
+      CompletableFuture.supplyAsync(results::toList, task -> new Thread(task).start());
+      get(others);
+    }
+    forget();
+
+    assertThat(compute.map(numbers(100), function)).hasSize(100);
+    assertThat(CALLS).containsExactly(0);
   }
 
   private static Stream<Integer> numbers(int count) {

@@ -14,6 +14,7 @@ import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -30,6 +31,8 @@ import java.util.TreeMap;
  * @param restartsLostRanks whether the world was created with {@code respawn} or {@code
  *     withRestartAll}; false in a state that was derived from events
  * @param gracePeriod how long each rank may take to stop; 0 in a state that was derived from events
+ * @param files the SHA-256 digests of the files that were shipped to its procs, by name; empty in a
+ *     state that was derived from events
  */
 public record WorldSnapshot(
     WorldId world,
@@ -42,11 +45,13 @@ public record WorldSnapshot(
     List<PendingRanks> pending,
     WorldProblems problems,
     boolean restartsLostRanks,
-    Duration gracePeriod) {
+    Duration gracePeriod,
+    Map<String, String> files) {
   public WorldSnapshot {
     hosts = List.copyOf(hosts);
     procs = List.copyOf(procs);
     pending = List.copyOf(pending);
+    files = Map.copyOf(files);
   }
 
   /** Creates the state of a world that does not restart lost ranks. */
@@ -70,7 +75,8 @@ public record WorldSnapshot(
         pending,
         problems,
         false,
-        Duration.ZERO);
+        Duration.ZERO,
+        Map.of());
   }
 
   /** Creates the state of a world without failures. */
@@ -120,7 +126,8 @@ public record WorldSnapshot(
         otherPending,
         WorldProblems.none(),
         restartsLostRanks,
-        gracePeriod);
+        gracePeriod,
+        files);
   }
 
   /** Returns the same world with other problems. */
@@ -141,7 +148,8 @@ public record WorldSnapshot(
         pending,
         otherProblems,
         restartsLostRanks,
-        gracePeriod);
+        gracePeriod,
+        files);
   }
 
   /**

@@ -48,13 +48,18 @@ public final class PrivateDirectory {
    *     states the reason
    */
   public static void create(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      Files.createDirectories(directory, permissions("rwx------"));
-    }
-    if (POSIX && !(isTrusted(directory) && allowsAtMost(directory, "rwxr-xr-x"))) {
+    if (!createOrCheck(directory)) {
       throw new IOException(directory + " is owned or writable by other users");
     }
     restrict(directory);
+  }
+
+  /** Creates the directory if it does not exist. Returns false if others can write to it. */
+  public static boolean createOrCheck(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      Files.createDirectories(directory, permissions("rwx------"));
+    }
+    return !POSIX || (isTrusted(directory) && allowsAtMost(directory, "rwxr-xr-x"));
   }
 
   /** Removes all permissions of other users from a file or directory. */

@@ -20,6 +20,7 @@ import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueMesh;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldRef;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +43,7 @@ public final class WorldClient {
   private final WorldRef ref;
   private final Shape shape;
   private final boolean restartsLostRanks;
+  private final Map<String, String> files;
   private volatile Placement placement; // many threads read, the watch updates
   private volatile WorldWatch.@Nullable Handle watch; // null until it is started
 
@@ -51,6 +53,7 @@ public final class WorldClient {
     this.ref = snapshot.ref();
     this.shape = snapshot.shape();
     this.restartsLostRanks = snapshot.restartsLostRanks();
+    this.files = snapshot.files();
     this.placement = new Placement(snapshot);
   }
 
@@ -80,6 +83,10 @@ public final class WorldClient {
 
   public boolean restartsLostRanks() {
     return restartsLostRanks;
+  }
+
+  public Map<String, String> files() {
+    return files;
   }
 
   /** Returns where the procs run. The object stays the same until a rank has moved or is lost. */

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -219,7 +220,8 @@ class WorldViewTest {
             List.of(),
             WorldProblems.none(),
             false,
-            Duration.ZERO);
+            Duration.ZERO,
+            Map.of());
     SystemSnapshot now =
         new SystemSnapshot(
             List.of(),

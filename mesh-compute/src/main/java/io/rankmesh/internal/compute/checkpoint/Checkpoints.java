@@ -59,11 +59,12 @@ public final class Checkpoints {
 
   /** Takes over a directory. A collective. */
   public static Checkpoints open(
-      GroupCommunicator ranks, Endpoint endpoint, Path path, Driver driver) {
-    CheckpointDirectory directory = new CheckpointDirectory(path);
+      GroupCommunicator ranks, Endpoint endpoint, CheckpointLocation location, Driver driver) {
+    CheckpointDirectory directory = new CheckpointDirectory(Path.of(location.path()));
     ranks.synchronize("the start of the job"); // no rank is still in an earlier attempt
     List<Start> starts = List.of();
     if (ranks.index() == ROOT) {
+      location.create();
       Claim claim = directory.claim(ranks.size());
       driver.known().ifPresent(known -> directory.requireLast(known, claim));
       starts = starts(claim, ranks.size());

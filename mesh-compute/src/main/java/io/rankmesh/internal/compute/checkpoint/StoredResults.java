@@ -1,23 +1,32 @@
 package io.rankmesh.internal.compute.checkpoint;
 
 import io.rankmesh.compute.CheckpointException;
+import io.rankmesh.compute.CheckpointOption;
+import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,160 +34,254 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The results of a map in its checkpoint directory. Thread-safe; all methods may block, and throw
- * {@link CheckpointException}.
+ * {@link CheckpointException}, as do the suppliers that they return.
  *
- * <p>Each run that computes something writes a file of its own, with records in the order of their
- * items: the index, a digest of the item, the result and a checksum. A later run reads all files
- * side by side. A file ends at its first incomplete or damaged record, so the items from there on
- * are computed again.
+ * <p>Each run that computes something writes a file of its own, and next to it the provenance of
+ * its results. A record has the index of an item, a digest of the item, a watermark, the result and
+ * a checksum. Records are in the order in which they were finished, and no later one has an index
+ * below the watermark. So a later run reads all files side by side, and never far ahead. A file
+ * ends at its first incomplete or damaged record, so the items from there on are computed again.
  */
 public final class StoredResults {
   private static final Logger LOG = LoggerFactory.getLogger(StoredResults.class);
-  private static final String PREFIX = "map-results-";
-  private static final int HEADER_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES;
+  private static final String RESULTS = ".results";
+  private static final int HEADER_BYTES = 3 * Long.BYTES + 2 * Integer.BYTES;
   private static final int BUFFER_BYTES = 64 << 10;
+  private static final int MAX_NAMED_CHANGES = 5;
 
-  private final Path directory;
-  private final MessageDigest sha256;
+  private final CheckpointLocation location;
+  private final Properties provenance = new Properties();
+  private final List<Closeable> opened = new ArrayList<>();
   private @Nullable List<Reader> readers; // from the first item on
-  private @Nullable DataOutputStream out; // from the first new result on
+  private @Nullable Writer writer; // from the first new result on
   private boolean isClosed;
 
-  private static final class Reader {
-    private final DataInputStream in;
-    private long remaining;
-    private long index = -1;
-    private long digest;
-    private byte[] result = {};
+  private record Found(long digest, Supplier<byte[]> result) {}
 
-    Reader(Path file) throws IOException {
-      this.remaining = Files.size(file);
+  private final class Reader {
+    private final RandomAccessFile file;
+    private final DataInputStream in;
+    private final long size;
+    private final Map<Long, Found> ahead = new HashMap<>();
+    private long position;
+    private long watermark;
+
+    Reader(Path path) throws IOException {
+      this.file = keep(new RandomAccessFile(path.toFile(), "r"));
       this.in =
-          new DataInputStream(
-              new BufferedInputStream(new FileInputStream(file.toFile()), BUFFER_BYTES));
+          keep(
+              new DataInputStream(
+                  new BufferedInputStream(new FileInputStream(path.toFile()), BUFFER_BYTES)));
+      this.size = file.length();
     }
 
-    void advanceTo(long item) throws IOException {
-      while (index < item) {
-        if (!readRecord()) {
-          index = Long.MAX_VALUE;
-          result = new byte[0];
-          in.close();
+    @Nullable Found take(long index) throws IOException {
+      while (watermark <= index && !ahead.containsKey(index)) {
+        if (!readRecord(index)) {
+          watermark = Long.MAX_VALUE;
         }
       }
+      return ahead.remove(index);
     }
 
-    private boolean readRecord() throws IOException {
-      remaining -= HEADER_BYTES + Integer.BYTES;
-      if (remaining < 0) {
+    private boolean readRecord(long wanted) throws IOException {
+      long start = position + HEADER_BYTES;
+      if (start > size) {
         return false;
       }
-      index = in.readLong();
-      digest = in.readLong();
+      long index = in.readLong();
+      long digest = in.readLong();
+      watermark = in.readLong();
       int length = in.readInt();
-      remaining -= length;
-      if (in.readInt() != ~length || length < 0 || remaining < 0) {
+      position = start + length + Integer.BYTES;
+      if (in.readInt() != ~length || length < 0 || position > size) {
         return false;
       }
-      result = new byte[length];
+      byte[] result = new byte[length];
       in.readFully(result);
-      return in.readInt() == checksum(header(index, digest, result), result);
+      if (in.readInt() != checksum(header(index, digest, watermark, result), result)) {
+        return false;
+      }
+      if (index >= wanted) {
+        ahead.put(index, new Found(digest, () -> read(file, start, length)));
+      }
+      return true;
     }
   }
 
-  /** Does not touch the directory yet. */
-  public StoredResults(Path directory) {
-    this.directory = directory;
-    try {
-      this.sha256 = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("each JDK has SHA-256", e);
+  private final class Writer {
+    private final RandomAccessFile file;
+    private final DataOutputStream out;
+    private long position;
+
+    Writer() throws IOException {
+      Path path = Path.of(location.path(), "map-" + UUID.randomUUID() + RESULTS);
+      writeProvenance(path);
+      this.out =
+          keep(
+              new DataOutputStream(
+                  new BufferedOutputStream(new FileOutputStream(path.toFile()), BUFFER_BYTES)));
+      this.file = keep(new RandomAccessFile(path.toFile(), "r"));
+    }
+
+    Supplier<byte[]> add(byte[] header, byte[] result) throws IOException {
+      out.write(header);
+      out.write(result);
+      out.writeInt(checksum(header, result));
+      long start = position + HEADER_BYTES;
+      int length = result.length;
+      position = start + length + Integer.BYTES;
+      return () -> read(file, start, length);
     }
   }
 
-  /** Returns what identifies a serialized item. */
-  public synchronized long digest(byte[] item) {
-    return ByteBuffer.wrap(sha256.digest(item)).getLong();
+  /**
+   * Does not touch the directory yet.
+   *
+   * @param provenance the digests of what produces the results, by a description for the user
+   */
+  public StoredResults(CheckpointLocation location, Map<String, String> provenance) {
+    this.location = location;
+    this.provenance.putAll(provenance);
   }
 
   /** Returns the stored result of an item. Call it in the order of the items. */
-  public synchronized Optional<byte[]> find(long index, long digest) {
+  public synchronized Optional<Supplier<byte[]>> find(long index, long digest) {
     try {
+      Optional<Supplier<byte[]>> result = Optional.empty();
       for (Reader reader : isClosed ? List.<Reader>of() : readers()) {
-        reader.advanceTo(index);
-        if (reader.index == index && reader.digest != digest) {
+        Found found = reader.take(index);
+        if (found != null && found.digest() != digest) {
           throw new CheckpointException(
               "item %s is not the one whose result is stored in %s; give the map the same items as before, or another directory"
-                  .formatted(index, directory));
-        } else if (reader.index == index) {
-          return Optional.of(reader.result);
+                  .formatted(index, location.path()));
+        } else if (found != null) {
+          result = Optional.of(found.result());
         }
       }
-      return Optional.empty();
+      return result;
     } catch (IOException e) {
-      throw unusable(e);
+      throw location.unusable(e);
     }
   }
 
   private List<Reader> readers() throws IOException {
     if (readers == null) {
-      readers = new ArrayList<>();
-      try (DirectoryStream<Path> files =
-          Files.newDirectoryStream(Files.createDirectories(directory), PREFIX + "*")) {
-        for (Path stored : files) {
-          readers.add(new Reader(stored));
-        }
+      List<Reader> all = new ArrayList<>();
+      for (Path file : PrivateDirectory.list(location.create(), "map-*" + RESULTS)) {
+        requireSameProvenance(file);
+        all.add(new Reader(file));
       }
+      if (!all.isEmpty()) {
+        location.logResumption("the stored results of a map");
+      }
+      readers = all;
     }
     return readers;
   }
 
-  /** Adds a result. Call it in the order of the items. */
-  public synchronized void add(long index, long digest, byte[] result) {
-    try {
-      if (out == null) {
-        var file = new FileOutputStream(directory.resolve(PREFIX + UUID.randomUUID()).toFile());
-        out = new DataOutputStream(new BufferedOutputStream(file, BUFFER_BYTES));
+  private void requireSameProvenance(Path results) throws IOException {
+    Properties stored = new Properties();
+    if (Files.exists(provenanceOf(results))) {
+      try (InputStream in = Files.newInputStream(provenanceOf(results))) {
+        stored.load(in);
       }
-      byte[] header = header(index, digest, result);
-      out.write(header);
-      out.write(result);
-      out.writeInt(checksum(header, result));
+    }
+    List<String> changes =
+        Stream.of(provenance, stored)
+            .flatMap(digests -> digests.stringPropertyNames().stream())
+            .distinct()
+            .filter(what -> !Objects.equals(stored.get(what), provenance.get(what)))
+            .sorted(
+                Comparator.<String, Boolean>comparing(
+                        what -> !stored.containsKey(what) || !provenance.containsKey(what))
+                    .thenComparing(Comparator.reverseOrder()))
+            .limit(MAX_NAMED_CHANGES)
+            .toList();
+    if (changes.isEmpty()) {
+      return;
+    }
+    if (!location.options().contains(CheckpointOption.KEEP_OLD_RESULTS)) {
+      throw new CheckpointException(
+          "%s has the results of a map that differs in %s; delete it or use another directory, or pass CheckpointOption.KEEP_OLD_RESULTS if they are still valid"
+              .formatted(location.path(), String.join(", ", changes)));
+    }
+    writeProvenance(results);
+  }
+
+  /** A file that a crash has cut short matches no map. */
+  private void writeProvenance(Path results) throws IOException {
+    try (FileOutputStream out = new FileOutputStream(provenanceOf(results).toFile())) {
+      provenance.store(out, null);
+      out.getFD().sync();
+    }
+  }
+
+  private static Path provenanceOf(Path results) {
+    return results.resolveSibling(results.getFileName() + ".provenance");
+  }
+
+  /**
+   * Adds a result.
+   *
+   * @param watermark no later call has a lower index
+   * @return reads the result again, after {@link #flush}
+   */
+  public synchronized Supplier<byte[]> add(long index, long digest, long watermark, byte[] result) {
+    try {
+      if (writer == null) {
+        writer = new Writer();
+      }
+      return writer.add(header(index, digest, watermark, result), result);
     } catch (IOException e) {
-      throw unusable(e);
+      throw location.unusable(e);
     }
   }
 
   /** Passes the added results to the operating system, so that they outlast this process. */
   public synchronized void flush() {
     try {
-      if (out != null) {
-        out.flush();
+      if (writer != null) {
+        writer.out.flush();
       }
     } catch (IOException e) {
-      throw unusable(e);
+      throw location.unusable(e);
     }
+  }
+
+  private synchronized byte[] read(RandomAccessFile file, long start, int length) {
+    try {
+      byte[] result = new byte[length];
+      file.seek(start);
+      file.readFully(result);
+      return result;
+    } catch (IOException e) {
+      throw location.unusable(e);
+    }
+  }
+
+  private <T extends Closeable> T keep(T file) {
+    opened.add(file);
+    return file;
   }
 
   /** Closes the files. */
   public synchronized void close() {
     isClosed = true;
-    try {
-      for (Reader reader : readers == null ? List.<Reader>of() : readers) {
-        reader.in.close();
+    for (Closeable file : opened) {
+      try {
+        file.close();
+      } catch (IOException e) {
+        LOG.warn("{}", location.unusable(e).getMessage());
       }
-      if (out != null) {
-        out.close();
-      }
-    } catch (IOException e) {
-      LOG.warn("{}", unusable(e).getMessage());
     }
   }
 
-  private static byte[] header(long index, long digest, byte[] result) {
+  private static byte[] header(long index, long digest, long watermark, byte[] result) {
     return ByteBuffer.allocate(HEADER_BYTES)
         .putLong(index)
         .putLong(digest)
+        .putLong(watermark)
         .putInt(result.length)
         .putInt(~result.length) // a damaged length must show before it is allocated
         .array();
@@ -189,12 +292,5 @@ public final class StoredResults {
     checksum.update(header);
     checksum.update(result);
     return (int) checksum.getValue();
-  }
-
-  private CheckpointException unusable(IOException e) {
-    return new CheckpointException(
-        "cannot use the checkpoint directory %s: %s; check the free space and the permissions"
-            .formatted(directory, e),
-        e);
   }
 }

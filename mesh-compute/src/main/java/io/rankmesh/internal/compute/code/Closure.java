@@ -2,6 +2,7 @@ package io.rankmesh.internal.compute.code;
 
 import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.MeshSerializable;
+import java.time.Duration;
 
 /**
  * A serialized function with the values that it has captured.
@@ -10,7 +11,13 @@ import io.rankmesh.actor.MeshSerializable;
  * @param source identifies the class loader of the function on the driver
  * @param version grows when the driver has redefined a class, as JShell does
  * @param isOfShell whether the function was typed into JShell
+ * @param lease how long a rank keeps the {@link Session} of a driver that is silent
  */
 public record Closure(
-    byte[] bytes, ActorRef<CodeServer.Fetch> driver, String source, int version, boolean isOfShell)
+    byte[] bytes,
+    ActorRef<CodeServer.Command> driver,
+    String source,
+    int version,
+    boolean isOfShell,
+    Duration lease)
     implements MeshSerializable {}

@@ -9,23 +9,19 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.WorldSlice;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.internal.link.LinkTransport;
-import java.nio.file.Path;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,34 +35,47 @@ public final class CodeServer implements Extension {
 
   private final GraphCodec codec;
   private final LinkTransport transport;
-  private final ActorRef<Fetch> actor;
-  private final Map<ClassLoader, Source> sources = new ConcurrentHashMap<>();
-  private final Map<StateKey, Initializer> initializers =
-      Collections.synchronizedMap(new WeakHashMap<>());
+  private final ActorRef<Command> actor;
+  private final SessionLeases leases;
+  private final Map<ClassLoader, String> sources = new ConcurrentHashMap<>();
+  private final Map<String, Initializer> initializers = new ConcurrentHashMap<>(); // by key
 
   @SuppressWarnings("UndefinedEquals") // futures are compared by identity
   private final Map<CompletableFuture<?>, Prepared> running = new ConcurrentHashMap<>();
 
-  private final Map<Path, Long> mapsByDirectory = new HashMap<>();
+  private final Set<String> discarded = ConcurrentHashMap.newKeySet(); // in this version
   private int version;
+
+  /** A message from a rank. */
+  public sealed interface Command extends MeshSerializable, DeadLetterSuppression {}
 
   /**
    * A rank's request, which it repeats until it has the reply.
    *
-   * @param source that of a {@link Closure}; empty for an initializer
+   * @param source that of a {@link Closure}
    * @param name of a class, or the id of a {@link StateKey}
    */
-  public record Fetch(Optional<String> source, String name, ActorRef<Fetched> replyTo)
-      implements MeshSerializable, DeadLetterSuppression {}
+  record Fetch(Kind kind, String source, String name, ActorRef<Fetched> replyTo)
+      implements Command {
+    enum Kind {
+      CLASS,
+      /** Those of a class and of all that it uses, by name. */
+      DIGESTS,
+      INITIALIZER
+    }
+  }
 
   /** The reply to {@link Fetch}; without bytes if the driver has none, or can't send them. */
-  public record Fetched(byte[] bytes) implements MeshSerializable {}
+  record Fetched(byte[] bytes) implements MeshSerializable {}
+
+  /** A rank has discarded the value of a key. The driver logs that once for all ranks. */
+  record Discarded(String key, String why) implements Command {}
 
   /**
    * A function that is ready to be sent.
    *
    * @param codec reads its results
-   * @param states must stay reachable for as long as ranks may fetch their initializers
+   * @param states must stay reachable for as long as the function runs
    * @param variables the JShell variables that it and its initializers use
    */
   public record Prepared(
@@ -76,48 +85,23 @@ public final class CodeServer implements Extension {
       Set<ShellVariables.Value> variables) {}
 
   private record Initializer(
-      byte[] bytes, List<StateKey> nested, Set<ShellVariables.Value> variables) {}
-
-  private static final class Source {
-    private final String id = UUID.randomUUID().toString();
-    private final Map<String, byte[]> redefinable = new HashMap<>(); // those that ranks may have
-    private final ClassLoader loader;
-
-    Source(ClassLoader loader) {
-      this.loader = loader;
-    }
-
-    synchronized byte[] serve(String name) {
-      byte[] bytes = ShellVariables.classFile(loader, name);
-      if (ShellVariables.isOfShell(name)) {
-        redefinable.putIfAbsent(name, bytes);
-      }
-      return bytes;
-    }
-
-    /** Returns true once for each redefinition of classes that it has served. */
-    synchronized boolean takeRedefinition() {
-      boolean isRedefined =
-          redefinable.entrySet().stream()
-              .anyMatch(
-                  served ->
-                      !Arrays.equals(
-                          served.getValue(), ShellVariables.classFile(loader, served.getKey())));
-      if (isRedefined) {
-        redefinable.clear();
-      }
-      return isRedefined;
-    }
-  }
+      WeakReference<StateKey> key,
+      byte[] bytes,
+      List<StateKey> nested,
+      Set<ShellVariables.Value> variables) {}
 
   private CodeServer(ActorSystem<?> system) {
     this.codec = GraphCodec.of(system);
     this.transport = LinkTransport.get(system);
     this.actor =
         system.systemActorOf(
-            Behaviors.receiveMessage(this::onFetch),
+            Behaviors.receive(Command.class)
+                .onMessage(Fetch.class, this::onFetch)
+                .onMessage(Discarded.class, this::onDiscarded)
+                .build(),
             "mesh-code-server",
             DispatcherSelector.blocking());
+    this.leases = new SessionLeases(system, actor, this::takeUnreachableKeys);
   }
 
   /**
@@ -131,42 +115,64 @@ public final class CodeServer implements Extension {
   }
 
   /**
-   * Serializes a function, and the initializers that it uses for the first time.
+   * Serializes a function for some ranks, and the initializers that it uses for the first time.
    *
    * @throws IllegalArgumentException if that fails
    */
-  public Prepared prepare(Object function) {
-    Source source = sources.computeIfAbsent(function.getClass().getClassLoader(), Source::new);
+  public Prepared prepare(Object function, WorldSlice ranks) {
+    ClassLoader loader = function.getClass().getClassLoader();
+    String source = sources.computeIfAbsent(loader, first -> UUID.randomUUID().toString());
+    boolean isOfShell = ShellClasses.isLoaderOfShell(loader);
     List<StateKey> states = new ArrayList<>();
-    ShellVariables variables = new ShellVariables(source.loader);
+    ShellVariables variables = new ShellVariables(loader);
     byte[] bytes = serialize(function, variables, states);
     Set<ShellVariables.Value> values = variables.values(codec);
     for (int i = 0; i < states.size(); i++) {
       StateKey key = states.get(i);
-      if (key.initializer != null && !initializers.containsKey(key)) {
-        List<StateKey> nested = new ArrayList<>();
-        ShellVariables its = new ShellVariables(key.initializer.getClass().getClassLoader());
-        byte[] serialized = serialize(key.initializer, its, nested);
-        initializers.put(key, new Initializer(serialized, nested, its.values(codec)));
+      if (key.initializer != null && !initializers.containsKey(key.id)) {
+        add(key, isOfShell);
       }
-      Initializer known = initializers.get(key);
+      Initializer known = initializers.get(key.id);
       if (known != null) {
         known.nested().stream().filter(other -> !states.contains(other)).forEach(states::add);
         values.addAll(known.variables());
       }
     }
     return new Prepared(
-        new Closure(
-            bytes, actor, source.id, version(), ShellVariables.isLoaderOfShell(source.loader)),
-        codec.withLoader(source.loader),
+        new Closure(bytes, actor, source, version(), isOfShell, leases.add(ranks)),
+        codec.withLoader(loader),
         states,
         values);
   }
 
-  /** All sources have the same version, so that their functions share the state of a rank. */
+  private void add(StateKey key, boolean isOfShell) {
+    if (isOfShell && !initializers.isEmpty()) {
+      System.gc(); // a new key often replaces an old one, whose values must make room
+      leases.renew();
+    }
+    List<StateKey> nested = new ArrayList<>();
+    ShellVariables its = new ShellVariables(key.initializer.getClass().getClassLoader());
+    byte[] bytes = serialize(key.initializer, its, nested);
+    initializers.putIfAbsent(
+        key.id, new Initializer(new WeakReference<>(key), bytes, nested, its.values(codec)));
+  }
+
+  private List<String> takeUnreachableKeys() {
+    List<String> ids =
+        initializers.entrySet().stream()
+            .filter(known -> known.getValue().key().refersTo(null))
+            .map(Map.Entry::getKey)
+            .toList();
+    ids.forEach(initializers::remove);
+    return ids;
+  }
+
   private synchronized int version() {
-    for (Source source : sources.values()) {
-      version += source.takeRedefinition() ? 1 : 0;
+    for (ClassLoader loader : sources.keySet()) {
+      if (new ClassDigests(loader).forgetRedefined()) {
+        version++;
+        discarded.clear();
+      }
     }
     return version;
   }
@@ -184,36 +190,25 @@ public final class CodeServer implements Extension {
         if (other.variables().stream()
             .anyMatch(its -> its.name().equals(own.name()) && !its.equals(own))) {
           throw new IllegalStateException(
-              "a call that uses another value of the JShell variable %s is still running; wait for it, or pass the value as a parameter of a method that makes the call"
+              "a call that uses another value of the JShell variable %s is still running; wait for it, cancel its future, end it with restart() of its world, or pass the value as a parameter of a method that makes the call"
                   .formatted(own.name()));
         }
       }
     }
-    if (!function.variables().isEmpty()) {
-      running.put(ended, function);
-    }
+    running.put(ended, function);
+    ended.whenComplete((result, failure) -> running.remove(ended));
   }
 
   /**
-   * Reserves a directory for the results of a function, until it is deleted. Other runs of the
-   * program may change the function, such as to fix it.
-   *
-   * @throws IllegalStateException if another function has reserved it, whose results this one would
-   *     get
+   * Returns the digests of what the results of a function depend on, by a description such as
+   * {@code class Job}. They are the same in another run of the same program.
    */
-  public synchronized void reserve(Path directory, Prepared function) {
-    if (directory.toFile().mkdirs()) {
-      mapsByDirectory.remove(directory);
-    }
-    CRC32C checksum = new CRC32C();
-    checksum.update(function.closure().bytes());
-    if (mapsByDirectory.computeIfAbsent(directory, first -> checksum.getValue())
-        != checksum.getValue()) {
-      throw new IllegalStateException(
-          directory
-              + " has the results of a map with another function, or other captured values; delete"
-              + " it, or give each map its own directory");
-    }
+  public Map<String, String> provenance(Prepared function) {
+    return new Provenance(
+            function.codec(),
+            loaderOf(function.closure().source()).orElseThrow(),
+            key -> Optional.ofNullable(initializers.get(key.id)).map(Initializer::bytes))
+        .of(function.closure().bytes());
   }
 
   private byte[] serialize(Object function, ShellVariables variables, List<StateKey> states) {
@@ -231,7 +226,7 @@ public final class CodeServer implements Extension {
         });
   }
 
-  private Behavior<Fetch> onFetch(Fetch fetch) {
+  private Behavior<Command> onFetch(Fetch fetch) {
     if (!transport.isSendingTo(fetch.replyTo())) {
       transport
           .deliver(fetch.replyTo(), new Fetched(find(fetch).orElse(new byte[0])))
@@ -248,18 +243,32 @@ public final class CodeServer implements Extension {
   }
 
   private Optional<byte[]> find(Fetch fetch) {
-    if (fetch.source().isPresent()) {
-      return sources.values().stream()
-          .filter(source -> source.id.equals(fetch.source().get()))
-          .findAny()
-          .map(source -> source.serve(fetch.name()));
+    return switch (fetch.kind()) {
+      case CLASS -> loaderOf(fetch.source()).map(loader -> ClassFiles.read(loader, fetch.name()));
+      case DIGESTS -> loaderOf(fetch.source()).map(loader -> digests(loader, fetch.name()));
+      case INITIALIZER ->
+          Optional.ofNullable(initializers.get(fetch.name())).map(Initializer::bytes);
+    };
+  }
+
+  /** A class of a shell is identified by those that can change. */
+  private byte[] digests(ClassLoader loader, String name) {
+    Map<String, Long> digests = new ClassDigests(loader).reachableFrom(List.of(name));
+    if (ShellClasses.isOfShell(name)) {
+      digests.keySet().removeIf(used -> !ShellClasses.isOfShell(used));
     }
-    synchronized (initializers) {
-      return initializers.entrySet().stream()
-          .filter(entry -> entry.getKey().id.equals(fetch.name()))
-          .findAny()
-          .map(entry -> entry.getValue().bytes());
+    return codec.serialize(digests);
+  }
+
+  private Optional<ClassLoader> loaderOf(String source) {
+    return sources.keySet().stream().filter(loader -> source.equals(sources.get(loader))).findAny();
+  }
+
+  private Behavior<Command> onDiscarded(Discarded value) {
+    if (discarded.add(value.key())) {
+      LOG.warn("{}", value.why());
     }
+    return Behaviors.same();
   }
 
   private static final class Id extends ExtensionId<CodeServer> {

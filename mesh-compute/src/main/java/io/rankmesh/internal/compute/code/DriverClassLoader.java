@@ -5,17 +5,24 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.internal.compute.code.CodeServer.Fetch;
 import io.rankmesh.internal.compute.code.CodeServer.Fetched;
+import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.messaging.ReplyRefs;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Fetches the classes that a rank lacks from the {@link CodeServer} of a driver. */
+/**
+ * Fetches the classes that a rank lacks from the {@link CodeServer} of a driver, and checks that
+ * those that it has are the driver's.
+ */
 final class DriverClassLoader extends ClassLoader {
   private static final Duration RETRY = Duration.ofSeconds(2);
 
@@ -24,8 +31,9 @@ final class DriverClassLoader extends ClassLoader {
   }
 
   private final ActorSystem<?> system;
-  private final ActorRef<Fetch> driver;
+  private final ActorRef<CodeServer.Command> driver;
   private final String source;
+  private final Set<String> checked = ConcurrentHashMap.newKeySet();
   private volatile boolean hasTimedOut;
 
   DriverClassLoader(ActorSystem<?> system, Closure function) {
@@ -40,41 +48,81 @@ final class DriverClassLoader extends ClassLoader {
     return !hasTimedOut;
   }
 
-  /** A rank in the shell's own JVM must not use its classes, because they hold its variables. */
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    if (!ShellVariables.isOfShell(name)) {
-      return super.loadClass(name, resolve);
+    Class<?> type = super.loadClass(name, resolve);
+    if (!equals(type.getClassLoader()) && ClassDigests.isCompared(name)) {
+      requireSame(name);
     }
-    synchronized (getClassLoadingLock(name)) {
-      Class<?> known = findLoadedClass(name);
-      return known == null ? findClass(name) : known;
+    return type;
+  }
+
+  /**
+   * The rank's own classes link to each other without this loader, so all that a class uses are
+   * checked with it. Throws an Error, because callers look for a missing class elsewhere.
+   */
+  private void requireSame(String name) {
+    ClassDigests own = new ClassDigests(getParent());
+    if (checked.contains(name) || own.of(name).isEmpty()) {
+      return;
     }
+    Map<String, Long> expected;
+    try {
+      expected = digests(name);
+    } catch (ClassNotFoundException e) {
+      throw new LinkageError(e.getMessage(), e);
+    }
+    own.reachableFrom(List.of(name)); // remembers them as this JVM will have loaded them
+    List<String> different =
+        expected.keySet().stream()
+            .filter(type -> own.of(type).filter(its -> !its.equals(expected.get(type))).isPresent())
+            .sorted()
+            .limit(5)
+            .toList();
+    if (!different.isEmpty()) {
+      throw new LinkageError(
+          "the rank has another version of %s than the driver; create the world again with the driver's code, and restart hosts that have the old code on their class path"
+              .formatted(String.join(", ", different)));
+    }
+    checked.add(name);
+    checked.addAll(expected.keySet());
   }
 
   @Override
   protected Class<?> findClass(String name) throws ClassNotFoundException {
+    byte[] bytes = classFile(name);
+    return defineClass(name, bytes, 0, bytes.length);
+  }
+
+  byte[] classFile(String name) throws ClassNotFoundException {
+    byte[] bytes = await(Fetch.Kind.CLASS, name);
+    if (bytes.length == 0) {
+      throw new ClassNotFoundException(
+          name + " is on the class path of neither this rank nor its driver");
+    }
+    return bytes;
+  }
+
+  @SuppressWarnings("unchecked")
+  Map<String, Long> digests(String name) throws ClassNotFoundException {
+    return GraphCodec.of(system).deserialize(await(Fetch.Kind.DIGESTS, name), Map.class);
+  }
+
+  private byte[] await(Fetch.Kind kind, String name) throws ClassNotFoundException {
     long timeout = Links.get(system).settings().delivery();
-    byte[] bytes;
     try {
-      bytes = fetch(Optional.of(source), name).orTimeout(timeout, TimeUnit.NANOSECONDS).join();
+      return fetch(kind, name).orTimeout(timeout, TimeUnit.NANOSECONDS).join();
     } catch (CompletionException e) {
       hasTimedOut = true;
       throw new ClassNotFoundException(
           "%s: the driver %s has not sent it within mesh.link.delivery-timeout"
               .formatted(name, driver.path().address()));
     }
-    if (bytes.length == 0) {
-      throw new ClassNotFoundException(
-          name + " is on the class path of neither this rank nor its driver");
-    }
-    byte[] code = ShellVariables.isOfShell(name) ? ReceivedVariables.guard(bytes) : bytes;
-    return defineClass(name, code, 0, code.length);
   }
 
   /** Waits until the driver replies, or the thread is interrupted because the driver is lost. */
   byte[] initializer(String id) throws InterruptedException, ExecutionException {
-    CompletableFuture<byte[]> reply = fetch(Optional.empty(), id);
+    CompletableFuture<byte[]> reply = fetch(Fetch.Kind.INITIALIZER, id);
     try {
       return reply.get();
     } finally {
@@ -82,7 +130,7 @@ final class DriverClassLoader extends ClassLoader {
     }
   }
 
-  private CompletableFuture<byte[]> fetch(Optional<String> from, String name) {
+  private CompletableFuture<byte[]> fetch(Fetch.Kind kind, String name) {
     CompletableFuture<byte[]> result = new CompletableFuture<>();
     ReplyRefs refs = ReplyRefs.get(system);
     String replyTo = refs.newName();
@@ -93,7 +141,7 @@ final class DriverClassLoader extends ClassLoader {
           }
         };
     refs.open(replyTo, handler);
-    Runnable request = () -> driver.tell(new Fetch(from, name, refs.ref(replyTo)));
+    Runnable request = () -> driver.tell(new Fetch(kind, source, name, refs.ref(replyTo)));
     request.run();
     Cancellable retries =
         system.scheduler().scheduleWithFixedDelay(RETRY, RETRY, request, system.executionContext());

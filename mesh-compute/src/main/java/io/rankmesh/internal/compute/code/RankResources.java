@@ -1,28 +1,27 @@
 package io.rankmesh.internal.compute.code;
 
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Behavior;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
-import akka.actor.typed.PostStop;
-import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
+import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.topology.ProcId;
-import java.lang.ref.SoftReference;
+import java.lang.ref.WeakReference;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What the ranks of a node keep between calls: their state, and the classes of their drivers. */
+/** What the ranks of a node keep between calls. Thread-safe. */
 final class RankResources implements Extension {
   private static final Id ID = new Id();
 
   private final ActorSystem<?> system;
-  private final Map<LocalProc, RankStore> stores = new ConcurrentHashMap<>();
+  private final Map<LocalProc, Sessions> procs = new ConcurrentHashMap<>();
 
-  /** A loader stays while a call or the state of a rank uses it, and then while memory allows. */
-  private final Map<String, SoftReference<DriverClassLoader>> loaders = new HashMap<>();
+  /** The ranks share the classes of a driver, which stay for as long as a session has them. */
+  private final Map<String, WeakReference<DriverClassLoader>> loaders = new HashMap<>();
 
   private RankResources(ActorSystem<?> system) {
     this.system = system;
@@ -32,49 +31,32 @@ final class RankResources implements Extension {
     return ID.apply(system);
   }
 
-  /** Each rank has its own loader for a shell, and so its own copy of the variables. */
-  synchronized DriverClassLoader loader(Closure function, ProcId proc) {
+  synchronized DriverClassLoader loader(Closure function) {
     loaders.values().removeIf(reference -> reference.refersTo(null));
-    String key =
-        function.source() + "/" + function.version() + (function.isOfShell() ? "/" + proc : "");
     DriverClassLoader loader =
-        Optional.ofNullable(loaders.get(key))
-            .map(SoftReference::get)
+        Optional.ofNullable(loaders.get(function.source()))
+            .map(WeakReference::get)
             .filter(DriverClassLoader::isUsable)
             .orElseGet(() -> new DriverClassLoader(system, function));
-    loaders.put(key, new SoftReference<>(loader));
+    loaders.put(function.source(), new WeakReference<>(loader));
     return loader;
   }
 
-  /** An actor on the proc reports its stop, which therefore waits while the values are closed. */
-  RankStore store(LocalProc proc) {
-    RankStore store = new RankStore(proc.id());
-    RankStore known = stores.putIfAbsent(proc, store);
-    if (known != null) {
-      return known;
+  /** A proc that has just terminated gets a session that keeps nothing. */
+  synchronized Session session(ProcId id, Closure function) {
+    Optional<LocalProc> proc = LocalProcs.get(system).find(id);
+    if (proc.isEmpty()) {
+      Session ended = new Session(id, new HashSet<>());
+      ended.store().end();
+      return ended;
     }
-    Runnable onStop =
-        () -> {
-          stores.remove(proc, store);
-          store.onProcStopped();
-        };
-    Behavior<Void> keeper =
-        Behaviors.receive(Void.class)
-            .onSignal(
-                PostStop.class,
-                signal -> {
-                  onStop.run();
-                  return Behaviors.same();
-                })
-            .build();
-    proc.spawn("rank-locals", Void.class, keeper)
-        .whenComplete(
-            (actor, isStopping) -> {
-              if (isStopping != null) {
-                onStop.run();
-              }
-            });
-    return store;
+    Sessions sessions = procs.get(proc.get());
+    if (sessions == null) {
+      sessions = new Sessions(proc.get());
+      procs.put(proc.get(), sessions);
+      sessions.whenStopped().thenRun(() -> procs.remove(proc.get()));
+    }
+    return sessions.of(function);
   }
 
   private static final class Id extends ExtensionId<RankResources> {

@@ -5,14 +5,10 @@ import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.compute.RankLocal;
 import io.rankmesh.compute.TaskContext;
 import io.rankmesh.internal.compute.graph.GraphCodec;
-import io.rankmesh.internal.proc.lifecycle.LocalProc;
-import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.topology.ProcId;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A call of a function on a rank, or a batch of tasks. Thread-safe. */
@@ -42,9 +38,9 @@ public final class RankScope implements TaskContext, AutoCloseable {
     private final int index;
     private final int size;
     private final Closure function;
-    private final RankResources resources;
-    private final Optional<LocalProc> proc;
-    private final DriverClassLoader loader;
+    private final Session session;
+    private final DriverClassLoader driver;
+    private final ClassLoader loader;
     private final GraphCodec codec;
 
     /**
@@ -58,9 +54,9 @@ public final class RankScope implements TaskContext, AutoCloseable {
       this.index = index;
       this.size = size;
       this.function = function;
-      this.resources = RankResources.get(system);
-      this.proc = LocalProcs.get(system).find(spawn.proc());
-      this.loader = resources.loader(function, spawn.proc());
+      this.session = RankResources.get(system).session(spawn.proc(), function);
+      this.driver = RankResources.get(system).loader(function);
+      this.loader = session.loader(function, driver);
       this.codec = GraphCodec.of(system).withLoader(loader);
     }
 
@@ -69,17 +65,20 @@ public final class RankScope implements TaskContext, AutoCloseable {
     }
 
     /** Returns a new copy of the function. May block while classes are fetched. */
-    public Received function() {
-      return receive(function.bytes());
-    }
-
-    private Received receive(byte[] bytes) {
-      return codec.read(bytes, in -> new Received(in.readObject(), ReceivedVariables.read(in)));
+    public Received function() throws ClassNotFoundException {
+      if (loader instanceof ShellClassLoader shell) {
+        session.discardOutdated(function, shell);
+      }
+      return Received.of(function.bytes(), codec);
     }
   }
 
   /** A rank's copy of a function or an initializer. */
-  public record Received(Object code, ReceivedVariables variables) {}
+  public record Received(Object code, ReceivedVariables variables) {
+    static Received of(byte[] bytes, GraphCodec codec) {
+      return codec.read(bytes, in -> new Received(in.readObject(), ReceivedVariables.read(in)));
+    }
+  }
 
   /** Begins a call, during which the JShell variables of the function have their values. */
   public RankScope(Site site, Received function) {
@@ -114,10 +113,19 @@ public final class RankScope implements TaskContext, AutoCloseable {
   }
 
   /** Returns the value of a RankLocal, and creates it if necessary. */
-  public Object get(StateKey key) {
+  public static Object get(TaskContext rank, StateKey key) {
+    return of(rank).value(key).get(rank);
+  }
+
+  private RankValue value(StateKey key) {
     RankStore values = store();
+    if (site.session.lost().contains(key.id)) {
+      throw new IllegalStateException(
+          "%s has lost its value, because the driver was silent for %d s; call remove(rank) to start afresh, or raise mesh.client.actor-lease"
+              .formatted(key, site.function.lease().toSeconds()));
+    }
     try {
-      return values.get(slot(key), () -> create(key));
+      return values.get(key.id, () -> create(key));
     } catch (InitializerException nested) {
       throw nested;
     } catch (Throwable e) {
@@ -129,28 +137,24 @@ public final class RankScope implements TaskContext, AutoCloseable {
   }
 
   public void remove(StateKey key) {
-    store().remove(slot(key));
+    store().remove(key.id);
+    site.session.lost().remove(key.id);
   }
 
-  /** The objects of a class that was redefined are useless to its new version. */
-  private Object slot(StateKey key) {
-    return List.of(key.id, site.function.version());
-  }
-
-  private Object create(StateKey key) throws Exception {
+  private RankValue create(StateKey key) throws Exception {
     if (key.initializer != null) {
-      return key.initializer.create(this);
+      return new RankValue(key, key.initializer, this);
     }
-    byte[] bytes = site.loader.initializer(key.id);
+    byte[] bytes = site.driver.initializer(key.id);
     if (bytes.length == 0) {
       throw new IllegalStateException(
           "the driver has not sent the initializer; capture the RankLocal in the function, and keep"
               + " its values below mesh.max-message-size and a third of the rank's heap");
     }
-    Received initializer = site.receive(bytes);
+    Received initializer = Received.of(bytes, site.codec);
     Map<Field, Object> ofFunction = initializer.variables().assign();
     try {
-      return ((RankLocal.Initializer<?>) initializer.code()).create(this);
+      return new RankValue(key, (RankLocal.Initializer<?>) initializer.code(), this);
     } finally { // the function may have newer values of the same variables
       initializer.variables().release(ofFunction);
     }
@@ -162,12 +166,12 @@ public final class RankScope implements TaskContext, AutoCloseable {
   }
 
   private synchronized RankStore enter() {
-    if (isClosed || site.proc.isEmpty()) {
+    if (isClosed) {
       throw new IllegalStateException(
           proc() + ": the call has ended; use the context of the current call");
     }
     if (store == null) {
-      RankStore entered = site.resources.store(site.proc.get());
+      RankStore entered = site.session.store();
       entered.onCallBegan();
       store = entered;
     }

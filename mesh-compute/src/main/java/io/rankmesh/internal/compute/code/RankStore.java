@@ -4,10 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.topology.ProcId;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,23 +21,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The values of the {@link RankLocal}s on one proc. Thread-safe.
+ * The values of one driver's {@link RankLocal}s on one proc, by the id of their key. Thread-safe.
  *
- * <p>They are closed when the proc has stopped and the last call that uses them has ended, because
- * closing a native library under a running call may crash the JVM.
+ * <p>A discarded value is closed when no call uses the store, because closing a native library
+ * under a running call may crash the JVM.
  */
 final class RankStore {
   private static final Logger LOG = LoggerFactory.getLogger(RankStore.class);
 
   private final ProcId proc;
-  private final Map<Object, Slot> slots = new ConcurrentHashMap<>();
+  private final Map<String, Slot> slots = new ConcurrentHashMap<>();
   private final Deque<Slot> newestFirst = new ConcurrentLinkedDeque<>();
   private int calls;
-  private boolean hasStopped;
+  private boolean hasEnded;
 
   private static final class Slot {
     private final Lock creation = new ReentrantLock();
-    private volatile @Nullable Object value;
+    private volatile @Nullable RankValue value;
+    private volatile boolean isDiscarded;
   }
 
   RankStore(ProcId proc) {
@@ -43,13 +46,13 @@ final class RankStore {
   }
 
   /** Returns a value. Of concurrent calls, one creates it; if that fails, the next one tries. */
-  Object get(Object key, Callable<?> initializer) throws Exception {
-    Slot slot = slots.computeIfAbsent(key, absent -> new Slot());
+  RankValue get(String id, Callable<RankValue> initializer) throws Exception {
+    Slot slot = slots.computeIfAbsent(id, absent -> new Slot());
     if (slot.value == null) {
       slot.creation.lockInterruptibly();
       try {
         if (slot.value == null) {
-          slot.value = requireNonNull(initializer.call(), "the initializer has returned null");
+          slot.value = initializer.call();
           newestFirst.push(slot);
         }
       } finally {
@@ -59,8 +62,29 @@ final class RankStore {
     return slot.value;
   }
 
-  void remove(Object key) {
-    Optional.ofNullable(slots.remove(key)).filter(newestFirst::remove).ifPresent(this::close);
+  Map<String, RankValue> values() {
+    Map<String, RankValue> values = new HashMap<>();
+    slots.forEach((id, slot) -> Optional.ofNullable(slot.value).ifPresent(v -> values.put(id, v)));
+    return values;
+  }
+
+  /** Closes a value now. */
+  void remove(String id) {
+    Optional.ofNullable(slots.remove(id)).filter(newestFirst::remove).ifPresent(this::close);
+  }
+
+  void discard(Collection<String> ids) {
+    closeIfUnused(
+        () ->
+            ids.stream()
+                .map(slots::remove)
+                .filter(Objects::nonNull)
+                .forEach(slot -> slot.isDiscarded = true));
+  }
+
+  /** Discards all values, also those that running calls still create. */
+  void end() {
+    closeIfUnused(() -> hasEnded = true);
   }
 
   synchronized void onCallBegan() {
@@ -71,18 +95,14 @@ final class RankStore {
     closeIfUnused(() -> calls--);
   }
 
-  void onProcStopped() {
-    closeIfUnused(() -> hasStopped = true);
-  }
-
   private void closeIfUnused(Runnable change) {
-    List<Slot> unused = new ArrayList<>();
+    List<Slot> unused = List.of();
     synchronized (this) {
       change.run();
-      if (hasStopped && calls == 0) {
-        unused.addAll(newestFirst);
-        newestFirst.clear();
-        slots.clear();
+      if (calls == 0) {
+        unused = newestFirst.stream().filter(slot -> hasEnded || slot.isDiscarded).toList();
+        newestFirst.removeAll(unused);
+        slots.values().removeAll(unused);
       }
     }
     unused.forEach(this::close);
@@ -90,18 +110,12 @@ final class RankStore {
 
   /** The call that has just ended was probably interrupted, which must not disturb the closing. */
   private void close(Slot slot) {
-    Object value = requireNonNull(slot.value);
+    RankValue value = requireNonNull(slot.value);
     boolean wasInterrupted = Thread.interrupted();
     try {
-      if (value instanceof AutoCloseable resource) {
-        resource.close();
-      }
+      value.close();
     } catch (Throwable e) {
-      LOG.warn(
-          "{}: cannot close the {} of a RankLocal",
-          proc,
-          value.getClass().getName(),
-          Throwables.readable(e));
+      LOG.warn("{}: cannot close {}", proc, value, Throwables.readable(e));
     } finally {
       if (wasInterrupted) {
         Thread.currentThread().interrupt();

@@ -5,9 +5,8 @@ import java.io.ObjectInputStream;
 import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.Map;
-import org.objectweb.asm.ClassReader;
+import java.util.TreeMap;
 import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
@@ -34,6 +33,12 @@ public final class ReceivedVariables {
       received.values.put(ShellVariables.field((Class<?>) snippet, in.readUTF()), in.readObject());
     }
     return received;
+  }
+
+  Map<String, Object> byName() {
+    Map<String, Object> named = new TreeMap<>();
+    values.forEach((variable, value) -> named.put(variable.getName(), value));
+    return named;
   }
 
   /**
@@ -91,25 +96,18 @@ public final class ReceivedVariables {
     }
   }
 
-  /** Adds the counter and the checks to a class of a shell. */
-  static byte[] guard(byte[] classFile) {
-    ClassReader reader = ShellVariables.reader(classFile);
-    ClassWriter writer = new ClassWriter(reader, 0);
-    if (ShellVariables.isSnippet(reader.getClassName())) {
-      writer.visitField(Opcodes.ACC_PUBLIC | Opcodes.ACC_STATIC, CALLS, "I", null, null).visitEnd();
+  /** Returns a visitor that adds the counter and the checks to a class of a shell. */
+  static ClassVisitor guard(String name, ClassVisitor next) {
+    if (ShellClasses.isSnippet(name)) {
+      next.visitField(Opcodes.ACC_PUBLIC | Opcodes.ACC_STATIC, CALLS, "I", null, null).visitEnd();
     }
-    reader.accept(
-        new ClassVisitor(Opcodes.ASM9, writer) {
-          @Override
-          public MethodVisitor visitMethod(
-              int access, String name, String descriptor, String signature, String[] exceptions) {
-            return new Checks(super.visitMethod(access, name, descriptor, signature, exceptions));
-          }
-        },
-        0);
-    byte[] guarded = writer.toByteArray();
-    guarded[ShellVariables.VERSION_OFFSET] = classFile[ShellVariables.VERSION_OFFSET];
-    return guarded;
+    return new ClassVisitor(Opcodes.ASM9, next) {
+      @Override
+      public MethodVisitor visitMethod(
+          int access, String method, String descriptor, String signature, String[] exceptions) {
+        return new Checks(super.visitMethod(access, method, descriptor, signature, exceptions));
+      }
+    };
   }
 
   private static final class Checks extends MethodVisitor {
@@ -119,7 +117,7 @@ public final class ReceivedVariables {
 
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-      if (ShellVariables.isVariable(owner, name)) {
+      if (ShellClasses.isVariable(owner, name)) {
         super.visitFieldInsn(Opcodes.GETSTATIC, owner, CALLS, "I");
         super.visitLdcInsn(name);
         super.visitMethodInsn(

@@ -1,8 +1,8 @@
 package io.rankmesh.internal.compute.code;
 
+import io.rankmesh.internal.compute.graph.Digests;
 import io.rankmesh.internal.compute.graph.GraphCodec;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.NotSerializableException;
 import java.io.ObjectOutputStream;
 import java.lang.invoke.SerializedLambda;
@@ -14,9 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
@@ -31,14 +29,6 @@ import org.objectweb.asm.Opcodes;
  * does.
  */
 final class ShellVariables {
-  /** The position of the major version in a class file. */
-  static final int VERSION_OFFSET = 7;
-
-  private static final String PACKAGE = "REPL";
-
-  /** The class of a snippet. Those that the user has declared are nested in it. */
-  private static final Pattern SNIPPET = Pattern.compile(PACKAGE + "/\\$JShell\\$\\w+");
-
   private final ClassLoader loader;
   private final Set<String> visited = new HashSet<>();
   private final Queue<Variable> unsent = new ArrayDeque<>();
@@ -48,66 +38,34 @@ final class ShellVariables {
   private record Variable(String snippet, String name) {}
 
   /** Identifies the value of a variable. */
-  record Value(String name, long checksum) {}
+  record Value(String name, long digest) {}
 
   ShellVariables(ClassLoader loader) {
     this.loader = loader;
-  }
-
-  /** Takes a class name with dots or slashes. */
-  static boolean isOfShell(String name) {
-    return name.startsWith(PACKAGE + ".") || name.startsWith(PACKAGE + "/");
-  }
-
-  static boolean isSnippet(String owner) {
-    return SNIPPET.matcher(owner).matches();
-  }
-
-  static boolean isVariable(String owner, String field) {
-    return isSnippet(owner) && !field.equals("$assertionsDisabled");
-  }
-
-  static boolean isLoaderOfShell(ClassLoader loader) {
-    return loader.getClass().getName().startsWith("jdk.jshell.");
-  }
-
-  /** Returns the bytes of a class, or none if the loader has no such file. */
-  static byte[] classFile(ClassLoader loader, String name) {
-    try (InputStream in = loader.getResourceAsStream(name.replace('.', '/') + ".class")) {
-      return in == null ? new byte[0] : in.readAllBytes();
-    } catch (IOException e) {
-      return new byte[0];
-    }
-  }
-
-  static ClassReader reader(byte[] classFile) {
-    byte[] bytes = classFile.clone();
-    bytes[VERSION_OFFSET] = (byte) Opcodes.V17; // ASM refuses versions that are newer than itself
-    return new ClassReader(bytes);
   }
 
   /** Looks at the code of an object that is being serialized. */
   void observe(Object object) {
     if (object instanceof SerializedLambda lambda) {
       visit(lambda.getImplClass(), lambda.getImplMethodName());
-    } else if (isOfShell(object.getClass().getName())) {
+    } else if (ShellClasses.isOfShell(object.getClass().getName())) {
       visit(object.getClass().getName().replace('.', '/'), "");
     }
   }
 
   /** Visits the methods of this name of a snippet, or all methods of any other class. */
   private void visit(String owner, String method) {
-    boolean isSnippet = isSnippet(owner);
-    if (!isOfShell(owner) || !visited.add(isSnippet ? owner + "." + method : owner)) {
+    boolean isSnippet = ShellClasses.isSnippet(owner);
+    if (!ShellClasses.isOfShell(owner) || !visited.add(isSnippet ? owner + "." + method : owner)) {
       return;
     }
-    byte[] bytes = classFile(loader, owner);
+    byte[] bytes = ClassFiles.read(loader, owner);
     if (bytes.length == 0) {
       throw new IllegalArgumentException(
           "it has code that was typed into JShell, but the function was not; pass a lambda that"
               + " calls the function");
     }
-    ClassReader reader = reader(bytes);
+    ClassReader reader = new ClassReader(ClassFiles.forAsm(bytes));
     Stream.concat(Stream.of(reader.getSuperName()), Stream.of(reader.getInterfaces()))
         .forEach(parent -> visit(parent, ""));
     reader.accept(
@@ -128,13 +86,13 @@ final class ShellVariables {
 
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-      if (!isSnippet(owner)) {
+      if (!ShellClasses.isSnippet(owner)) {
         visit(owner, "");
       } else if (opcode == Opcodes.PUTSTATIC) {
         throw new IllegalArgumentException(
             "the function assigns the JShell variable %s, which would change only on its rank; return the value instead"
                 .formatted(name));
-      } else if (isVariable(owner, name) && visited.add(owner + ":" + name)) {
+      } else if (ShellClasses.isVariable(owner, name) && visited.add(owner + ":" + name)) {
         unsent.add(new Variable(owner.replace('/', '.'), name));
       }
     }
@@ -183,11 +141,8 @@ final class ShellVariables {
   Set<Value> values(GraphCodec codec) {
     Set<Value> values = new HashSet<>();
     written.forEach(
-        (name, value) -> {
-          CRC32C checksum = new CRC32C();
-          checksum.update(codec.serialize(Optional.ofNullable(value)));
-          values.add(new Value(name, checksum.getValue()));
-        });
+        (name, value) ->
+            values.add(new Value(name, Digests.of(codec.serialize(Optional.ofNullable(value))))));
     return values;
   }
 

@@ -2,6 +2,7 @@ package io.rankmesh.internal.compute.code;
 
 import io.rankmesh.compute.RankLocal;
 import java.io.Serializable;
+import java.util.List;
 import java.util.UUID;
 
 /** Identifies the state of a {@link RankLocal}. A rank fetches its initializer when it needs it. */
@@ -9,9 +10,25 @@ public final class StateKey implements Serializable {
   private static final long serialVersionUID = 1L;
 
   final String id = UUID.randomUUID().toString();
+  private final String origin =
+      StackWalker.getInstance()
+          .walk(frames -> frames.dropWhile(StateKey::isOwn).findFirst())
+          .filter(frame -> !ShellClasses.isOfShell(frame.getClassName()))
+          .map(frame -> " from " + frame.getFileName() + ":" + frame.getLineNumber())
+          .orElse("");
   final transient RankLocal.Initializer<?> initializer; // null in a copy
 
   public StateKey(RankLocal.Initializer<?> initializer) {
     this.initializer = initializer;
+  }
+
+  private static boolean isOwn(StackWalker.StackFrame frame) {
+    return List.of(StateKey.class.getName(), RankLocal.class.getName())
+        .contains(frame.getClassName());
+  }
+
+  @Override
+  public String toString() {
+    return "the RankLocal" + origin;
   }
 }

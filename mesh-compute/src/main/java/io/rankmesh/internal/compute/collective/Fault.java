@@ -25,8 +25,13 @@ public record Fault(int rank, boolean isLoss, String text, Optional<Thrown> thro
     boolean isOfState = exception instanceof RankScope.InitializerException;
     Thrown thrown = Thrown.of(isOfState ? requireNonNull(exception.getCause()) : exception);
     String what = isOfState ? " could not create its RankLocal: " : " threw ";
+    String remedy =
+        thrown.has(UnsatisfiedLinkError.class)
+            ? "; a JVM can load a native library for one program only, so give the world JVMs of its"
+                + " own with withSharedJvms() or withJvmProcs(), and ship the library to them"
+            : "";
     return new Fault(
-        proc.rank().value(), false, proc + what + thrown.summary(), Optional.of(thrown));
+        proc.rank().value(), false, proc + what + thrown.summary() + remedy, Optional.of(thrown));
   }
 
   public static Fault lost(ProcId proc, String cause) {

@@ -21,7 +21,14 @@ record Thrown(List<Link> chain) implements MeshSerializable {
   private static final int MAX_TEXT = 16_384;
 
   /** One exception of the chain; {@code text} is its {@code toString}. */
-  record Link(String className, String text, List<Frame> frames) {}
+  record Link(String className, String text, List<Frame> frames) {
+    /** A class whose initializer has failed is missing for all later callers. */
+    boolean onlyWraps(Link cause) {
+      return text.equals(className)
+          || text.endsWith(cause.text())
+          || cause.className().equals(ExceptionInInitializerError.class.getName());
+    }
+  }
 
   /** A {@link StackTraceElement}; {@code file} is empty if it is unknown. */
   record Frame(String className, String method, String file, int line) {
@@ -55,9 +62,19 @@ record Thrown(List<Link> chain) implements MeshSerializable {
     return text.length() <= MAX_TEXT ? text : text.substring(0, MAX_TEXT) + " ...";
   }
 
-  /** Returns the class and message of the exception. */
+  /** Returns the class and message of the exception, and of its cause if it only wraps that. */
   String summary() {
-    return chain.get(0).text();
+    int root = 0;
+    while (root + 1 < chain.size() && chain.get(root).onlyWraps(chain.get(root + 1))) {
+      root++;
+    }
+    String first = chain.get(0).text();
+    String cause = chain.get(root).text();
+    return first.endsWith(cause) ? first : first + ", caused by " + cause;
+  }
+
+  boolean has(Class<? extends Throwable> type) {
+    return chain.stream().anyMatch(link -> link.className().equals(type.getName()));
   }
 
   RemoteException toException() {

@@ -29,6 +29,9 @@ import java.util.function.Consumer;
  * exists only on nodes that accept code.
  */
 public final class GraphCodec {
+  /** The package of the classes that JShell compiles. */
+  public static final String SHELL_PACKAGE = "REPL";
+
   private static final byte GRAPH = 0;
   private static final byte ARRAY = 1;
   private static final byte BOX = 2;
@@ -169,7 +172,7 @@ public final class GraphCodec {
         });
   }
 
-  private <T> T withActorRefs(String failure, Callable<T> operation) {
+  <T> T withActorRefs(String failure, Callable<T> operation) {
     try {
       return JavaSerializer.currentSystem().withValue(system, operation);
     } catch (StackOverflowError e) {

@@ -20,6 +20,18 @@ final class GraphInput extends ObjectInputStream {
     this.loaders = loaders;
   }
 
+  /**
+   * A rank has rewritten the classes of JShell, which changes their default {@code
+   * serialVersionUID}. Their fields are still compared.
+   */
+  @Override
+  protected ObjectStreamClass readClassDescriptor() throws IOException, ClassNotFoundException {
+    ObjectStreamClass written = super.readClassDescriptor();
+    return written.getName().startsWith(GraphCodec.SHELL_PACKAGE + ".")
+        ? ObjectStreamClass.lookupAny(load(written))
+        : written;
+  }
+
   @Override
   protected Class<?> resolveClass(ObjectStreamClass written)
       throws IOException, ClassNotFoundException {

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Also writes some classes that are not {@link Serializable}, but are plain values. */
-final class GraphOutput extends ObjectOutputStream {
+sealed class GraphOutput extends ObjectOutputStream permits Digests.Canonical {
   /** The fields of a class and its superclasses, except those of the JDK, which may evolve. */
   static final ClassValue<List<String>> FIELDS =
       new ClassValue<>() {
@@ -112,6 +112,9 @@ final class GraphOutput extends ObjectOutputStream {
     if (type.isHidden()) {
       return "a lambda of type %s; let that interface extend java.io.Serializable, or create the lambda on the rank"
           .formatted(type.getInterfaces()[0].getName());
+    }
+    if (type.getName().equals("kotlin.Unit")) {
+      return "kotlin.Unit; return a value, or use Compute.execute for a function without one";
     }
     String remedy =
         capturingClasses.contains(type.getName())

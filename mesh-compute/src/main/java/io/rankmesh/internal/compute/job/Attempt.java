@@ -15,7 +15,6 @@ import io.rankmesh.internal.compute.collective.GroupCommunicator;
 import io.rankmesh.internal.compute.collective.Packet;
 import io.rankmesh.internal.compute.job.JobMember.Outcome;
 import io.rankmesh.internal.compute.job.JobMember.Params;
-import java.nio.file.Path;
 import java.util.Optional;
 
 /** One call of a job's function on one rank. */
@@ -70,7 +69,7 @@ final class Attempt {
     GroupCommunicator ranks =
         new GroupCommunicator(endpoint, group, Optional.of(Thread.currentThread()));
     Optional<Checkpoints> checkpoints =
-        params.checkpoints().map(path -> Checkpoints.open(ranks, endpoint, Path.of(path), driver));
+        params.checkpoints().map(where -> Checkpoints.open(ranks, endpoint, where, driver));
     try (RankScope scope = new RankScope(site, function)) {
       byte[] result =
           apply(function.code(), new JobContext(endpoint, group, scope, number, checkpoints));

@@ -3,6 +3,7 @@ package io.rankmesh.internal.compute.job;
 import static io.rankmesh.admin.ProcHealth.ConnectionFailure.SUPERSEDED;
 
 import akka.Done;
+import akka.actor.Cancellable;
 import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -23,6 +24,8 @@ import io.rankmesh.admin.StackTrace;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.compute.RankException;
+import io.rankmesh.internal.compute.checkpoint.CheckpointLocation;
+import io.rankmesh.internal.compute.code.SessionLeases;
 import io.rankmesh.internal.compute.collective.Fault;
 import io.rankmesh.internal.compute.job.JobMember.Outcome;
 import io.rankmesh.internal.compute.job.JobMember.Report;
@@ -91,7 +94,7 @@ public final class Job {
   private final ActorContext<Command> context;
   private final Timers<Command> timers;
   private final WorldSlice ranks;
-  private final boolean recovers;
+  private final Optional<CheckpointLocation> checkpoints;
   private final OwnedActorMesh<JobMember.Command> members;
   private final CompletableFuture<MeshFailure> meshFailure;
   private final JobState state;
@@ -104,16 +107,16 @@ public final class Job {
       Timers<Command> timers,
       WorldSlice ranks,
       OwnedActorMesh<JobMember.Command> members,
-      boolean recovers,
+      Optional<CheckpointLocation> checkpoints,
       CompletableFuture<List<byte[]>> result) {
     context.setLoggerName(Job.class);
     this.context = context;
     this.timers = timers;
     this.ranks = ranks;
-    this.recovers = recovers;
+    this.checkpoints = checkpoints;
     this.members = members;
     this.meshFailure = members.whenFailed();
-    this.state = new JobState(members.size(), recovers);
+    this.state = new JobState(members.size(), checkpoints.isPresent());
     this.result = result;
   }
 
@@ -123,7 +126,9 @@ public final class Job {
    * @param result receives the serialized result of each rank; the job stops if it is cancelled
    */
   public static Behavior<Command> create(
-      WorldSlice ranks, boolean recovers, CompletableFuture<List<byte[]>> result) {
+      WorldSlice ranks,
+      Optional<CheckpointLocation> checkpoints,
+      CompletableFuture<List<byte[]>> result) {
     return Behaviors.withStash(
         Integer.MAX_VALUE,
         early ->
@@ -139,7 +144,7 @@ public final class Job {
                               .members()
                               .map(
                                   members ->
-                                      new Job(context, timers, ranks, members, recovers, result))
+                                      new Job(context, timers, ranks, members, checkpoints, result))
                               .map(job -> early.unstashAll(job.start()))
                               .orElseGet(Behaviors::stopped);
                         })));
@@ -148,8 +153,10 @@ public final class Job {
   private Behavior<Command> start() {
     ActorRef<Command> self = context.getSelf();
     context.watchWith(members.lifecycleRef(), new MembersTerminated());
+    Cancellable atExit = SessionLeases.atExit(context.getSystem(), this::stopAtExit);
     result.whenComplete(
         (results, failure) -> {
+          atExit.cancel();
           if (result.isCancelled()) {
             self.tell(new Stop(new MeshException(members + ": the job was cancelled")));
           }
@@ -169,6 +176,12 @@ public final class Job {
         .onMessage(Stop.class, stop -> fail(stop.cause()))
         .onSignal(PostStop.class, signal -> onPostStop())
         .build();
+  }
+
+  /** Runs on any thread. */
+  private CompletableFuture<?> stopAtExit() {
+    onPostStop();
+    return members.stop();
   }
 
   private void askAll() {
@@ -216,6 +229,9 @@ public final class Job {
     if (report instanceof Outcome outcome) {
       state.onOutcome(attempt, index, outcome);
     } else if (report instanceof JobMember.AtCheckpoint at && state.awaits(attempt, index)) {
+      if (state.checkpoint().isEmpty() && at.number() > 0) {
+        checkpoints.orElseThrow().logResumption("checkpoint " + at.number());
+      }
       state.onCheckpoint(at.number());
       ask(index);
     }
@@ -336,7 +352,10 @@ public final class Job {
       return;
     }
     loggedAttempt = state.attempt();
-    String text = state.fault().text() + "\n  so the job will resume from its last checkpoint";
+    String text =
+        state.fault().text()
+            + "\n  so the job will resume from its last checkpoint in "
+            + checkpoints.orElseThrow().path();
     if (state.isPlanned()) {
       context.getLog().info("{}", text);
     } else {
@@ -357,7 +376,7 @@ public final class Job {
     if (!meshFailure.isDone() || meshFailure.isCompletedExceptionally()) {
       return onCannotContinue("world " + ranks.id() + " was stopped");
     }
-    return recovers || !state.hasFault()
+    return checkpoints.isPresent() || !state.hasFault()
         ? onCannotContinue(Throwables.message(meshFailure.join()))
         : fail(state.fault().toException());
   }
@@ -389,7 +408,7 @@ public final class Job {
   private Behavior<Command> fail(RuntimeException cause) {
     procsRunning.ifPresent(awaited -> awaited.cancel(false));
     members.stop().whenComplete((report, failure) -> context.getSelf().tell(new Stopped()));
-    if (!result.isCancelled()) {
+    if (!result.isDone()) {
       ranks.reportResult(describe(cause));
     }
     result.completeExceptionally(cause);

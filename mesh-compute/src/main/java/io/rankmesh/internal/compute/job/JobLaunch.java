@@ -55,7 +55,8 @@ public final class JobLaunch {
       job =
           ranks
               .system()
-              .systemActorOf(Job.create(ranks, recovers, results), "mesh-" + name, Props.empty());
+              .systemActorOf(
+                  Job.create(ranks, params.checkpoints(), results), "mesh-" + name, Props.empty());
     } catch (IllegalStateException terminating) {
       results.completeExceptionally(
           new MeshException(ranks + ": the ActorSystem of the job's caller was terminated"));

@@ -11,6 +11,7 @@ import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.compute.Compute.RankProcedure;
+import io.rankmesh.internal.compute.checkpoint.CheckpointLocation;
 import io.rankmesh.internal.compute.checkpoint.Checkpoints;
 import io.rankmesh.internal.compute.code.Closure;
 import io.rankmesh.internal.compute.code.RankScope;
@@ -34,7 +35,8 @@ public final class JobMember {
   /**
    * {@code function} is a {@link RankFunction} if it has a result, else a {@link RankProcedure}.
    */
-  public record Params(Closure function, boolean hasResult, Optional<String> checkpoints)
+  public record Params(
+      Closure function, boolean hasResult, Optional<CheckpointLocation> checkpoints)
       implements MeshSerializable {}
 
   sealed interface Command extends MeshSerializable, DeadLetterSuppression {}

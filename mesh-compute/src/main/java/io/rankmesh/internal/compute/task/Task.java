@@ -1,6 +1,7 @@
 package io.rankmesh.internal.compute.task;
 
 import io.rankmesh.compute.TaskResult;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** An item of a map, from its serialization to its result. Used by one thread at a time. */
@@ -11,7 +12,8 @@ final class Task {
   final long digest; // of the item, if the map stores its results
   byte[] item; // until it has a result
   @Nullable TaskResult<byte[]> result; // null until it is finished
-  boolean isStored;
+  boolean isStored; // by an earlier run
+  private @Nullable Supplier<byte[]> onDisk;
 
   /** Whether the result is the failure of the whole map, and so the last one. */
   boolean isFatal;
@@ -41,6 +43,19 @@ final class Task {
   void finish(TaskResult<byte[]> outcome) {
     result = outcome;
     item = NONE;
+  }
+
+  /** Gives it a result that stays on disk until {@link #load}. */
+  void finishOnDisk(Supplier<byte[]> bytes) {
+    finish(new TaskResult.Value<>(NONE));
+    onDisk = bytes;
+  }
+
+  Task load() {
+    if (onDisk != null) {
+      finish(new TaskResult.Value<>(onDisk.get()));
+    }
+    return this;
   }
 
   /** Returns the approximate memory that it holds. */

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.compute.task;
 
 import akka.Done;
+import akka.actor.Cancellable;
 import akka.stream.Attributes;
 import akka.stream.FlowShape;
 import akka.stream.Inlet;
@@ -19,6 +20,7 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.compute.Compute.TaskProgress;
 import io.rankmesh.internal.client.UnfinishedWork;
 import io.rankmesh.internal.compute.code.CodeServer;
+import io.rankmesh.internal.compute.code.SessionLeases;
 import io.rankmesh.internal.compute.task.TaskWorker.Report;
 import io.rankmesh.internal.error.Throwables;
 import java.time.Duration;
@@ -51,21 +53,18 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
   private final FlowShape<Task, Task> shape = FlowShape.of(in, out);
   private final TaskMap<?, ?> map;
   private final OptionalLong total;
+  private final TaskMap.Run run;
   private final CompletableFuture<Done> ended;
 
   private record BackoffElapsed(int worker, boolean needsSpawn) {}
 
   private record ProgressDue() {}
 
-  /**
-   * Creates the stage of one run.
-   *
-   * @param ended completed by the stage, or by a caller that cancels it; the workers then stop
-   */
-  TaskFarm(TaskMap<?, ?> map, OptionalLong total, CompletableFuture<Done> ended) {
+  TaskFarm(TaskMap<?, ?> map, OptionalLong total, TaskMap.Run run) {
     this.map = map;
     this.total = total;
-    this.ended = ended;
+    this.run = run;
+    this.ended = run.ended;
   }
 
   @Override
@@ -86,7 +85,9 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
     private final Outages outages = new Outages(workers.size(), ranks.restartsLostRanks());
     private final TaskScheduler scheduler =
         new TaskScheduler(
-            ranks.slice().baseRanks().mapToObj(ranks.id()::proc).toList(), map.isOrdered());
+            ranks.slice().baseRanks().mapToObj(ranks.id()::proc).toList(),
+            map.isOrdered(),
+            run::store);
     private final AsyncCallback<Runnable> onStage = createAsyncCallback(this::continueWith);
     private Optional<CompletableFuture<Done>> awaitedRank = Optional.empty();
     private Optional<Task> last = Optional.empty(); // the failure that follows the window
@@ -120,7 +121,8 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
     @Override
     public void preStart() {
       CodeServer.get(ranks.system()).begin(map.function(), ended);
-
+      Cancellable atExit = SessionLeases.atExit(ranks.system(), this::stopAtExit);
+      ended.thenRun(atExit::cancel);
       UnfinishedWork.get(ranks.system())
           .add(
               ended,
@@ -128,6 +130,11 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
                   + ": the mesh is closing before a map has finished; consume or close its stream");
       scheduleWithFixedDelay(new ProgressDue(), PROGRESS_INTERVAL, PROGRESS_INTERVAL);
       pull(in);
+    }
+
+    private CompletableFuture<?> stopAtExit() {
+      onStage.invoke(() -> abort("the ActorSystem of its caller was terminated"));
+      return ended.thenCompose(done -> workers.stop());
     }
 
     /** A map whose results are all stored needs no workers. */
@@ -246,6 +253,7 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
     private void onReport(int worker, Report report) {
       outages.onReply(worker);
       scheduler.onReport(worker, report);
+      run.flush();
       report
           .fatal()
           .ifPresent(

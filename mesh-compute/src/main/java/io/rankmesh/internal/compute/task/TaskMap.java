@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import akka.Done;
 import akka.NotUsed;
+import akka.japi.Pair;
 import akka.japi.pf.PFBuilder;
 import akka.stream.ActorAttributes;
 import akka.stream.Attributes;
@@ -11,20 +12,22 @@ import akka.stream.Supervision;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.SinkQueueWithCancel;
-import akka.stream.javadsl.StreamConverters;
+import akka.stream.javadsl.Source;
 import io.rankmesh.MeshException;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.compute.CheckpointException;
 import io.rankmesh.compute.Compute.TaskProgress;
 import io.rankmesh.compute.TaskResult;
+import io.rankmesh.internal.compute.checkpoint.CheckpointLocation;
 import io.rankmesh.internal.compute.checkpoint.StoredResults;
 import io.rankmesh.internal.compute.code.CodeServer.Prepared;
+import io.rankmesh.internal.compute.graph.Digests;
 import io.rankmesh.internal.error.Throwables;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Spliterator;
@@ -33,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -44,11 +48,13 @@ import org.jspecify.annotations.Nullable;
  * block, so the first passes on each item at once. The second passes on chunks of bounded size.
  *
  * @param directory where the results are stored, if anywhere
+ * @param provenance what produces the results, if they are stored
  */
 public record TaskMap<T, R>(
     WorldSlice ranks,
     Prepared function,
-    Optional<Path> directory,
+    Optional<CheckpointLocation> directory,
+    Map<String, String> provenance,
     boolean isOrdered,
     Consumer<TaskProgress> listener) {
   private static final long CHUNK_BYTES = 256 << 10;
@@ -67,7 +73,7 @@ public record TaskMap<T, R>(
               Run run = new Run(this);
               return Flow.<T>create()
                   .map(run::read)
-                  .via(run.failureAsElement())
+                  .recover(new PFBuilder<Throwable, Task>().matchAny(run::failure).build())
                   .addAttributes(BLOCKING)
                   .async()
                   .via(run.compute(OptionalLong.empty()))
@@ -99,7 +105,7 @@ public record TaskMap<T, R>(
       if (task.isStored) {
         throw new CheckpointException(
             "the result of item %s in %s can't be restored: %s. Use the program that wrote it, or another directory"
-                .formatted(task.index, directory.orElseThrow(), e.getMessage()),
+                .formatted(task.index, directory.orElseThrow().path(), e.getMessage()),
             e);
       }
       return new TaskResult.Failure<>(
@@ -109,15 +115,18 @@ public record TaskMap<T, R>(
   }
 
   /** The state of one run, outside its farm. */
-  private static final class Run {
+  static final class Run {
+    /** Completed by the farm, or by a caller that cancels it; the workers then stop. */
+    final CompletableFuture<Done> ended = new CompletableFuture<>();
+
     private final TaskMap<?, ?> map;
     private final Optional<StoredResults> stored;
-    private final CompletableFuture<Done> ended = new CompletableFuture<>();
+    private final SpillFile spilled = new SpillFile();
     private long items;
 
     Run(TaskMap<?, ?> map) {
       this.map = map;
-      this.stored = map.directory.map(StoredResults::new);
+      this.stored = map.directory.map(where -> new StoredResults(where, map.provenance));
     }
 
     /** Serializes an item before the next is read, because the source may reuse its object. */
@@ -133,57 +142,57 @@ public record TaskMap<T, R>(
         return Task.failed(
             index, new IllegalArgumentException("item " + index + ": " + e.getMessage(), e));
       }
-      Task task = new Task(index, bytes, stored.map(results -> results.digest(bytes)).orElse(0L));
+      Task task = new Task(index, bytes, stored.isPresent() ? Digests.of(bytes) : 0);
       stored
           .flatMap(results -> results.find(index, task.digest))
           .ifPresent(
               result -> {
-                task.finish(new TaskResult.Value<>(result));
+                task.finishOnDisk(result);
                 task.isStored = true;
               });
       return task;
     }
 
-    Flow<Task, Task, NotUsed> failureAsElement() {
-      return Flow.<Task>create()
-          .recover(
-              new PFBuilder<Throwable, Task>()
-                  .matchAny(
-                      e ->
-                          Task.fatal(
-                              e instanceof RuntimeException own
-                                  ? own
-                                  : new MeshException(
-                                      map.ranks + ": cannot read the items of a map: " + e, e)))
-                  .build());
+    /** Returns the last task of an input that has thrown. */
+    Task failure(Throwable e) {
+      return Task.fatal(
+          e instanceof RuntimeException own
+              ? own
+              : new MeshException(map.ranks + ": cannot read the items of a map: " + e, e));
     }
 
     Flow<Task, List<Task>, NotUsed> compute(OptionalLong total) {
-      return Flow.fromGraph(new TaskFarm(map, total, ended))
+      return Flow.fromGraph(new TaskFarm(map, total, this))
           .addAttributes(Attributes.inputBuffer(16, 16))
+          .map(Task::load)
           .via(chunks())
-          .map(this::store)
           .watchTermination(
               (unused, terminated) -> {
-                terminated.whenComplete((done, failure) -> stored.ifPresent(StoredResults::close));
+                terminated.whenComplete((done, failure) -> close());
                 return unused;
               })
           .addAttributes(BLOCKING)
           .async();
     }
 
+    /** The {@link TaskScheduler.Storage} of the run. */
+    void store(Task task, long watermark, boolean shouldLeaveMemory) {
+      byte[] result = requireNonNull(task.result).orThrow();
+      Optional<Supplier<byte[]>> onDisk =
+          stored.map(results -> results.add(task.index, task.digest, watermark, result));
+      if (shouldLeaveMemory) {
+        onDisk.or(() -> spilled.add(result)).ifPresent(task::finishOnDisk);
+      }
+    }
+
     /** A result is stored before the caller sees it. */
-    private List<Task> store(List<Task> chunk) {
-      stored.ifPresent(
-          results -> {
-            for (Task task : chunk) {
-              if (!task.isStored && task.result instanceof TaskResult.Value<byte[]> result) {
-                results.add(task.index, task.digest, result.value());
-              }
-            }
-            results.flush();
-          });
-      return chunk;
+    void flush() {
+      stored.ifPresent(StoredResults::flush);
+    }
+
+    private void close() {
+      stored.ifPresent(StoredResults::close);
+      spilled.close();
     }
 
     private static Flow<Task, List<Task>, NotUsed> chunks() {
@@ -219,12 +228,13 @@ public record TaskMap<T, R>(
 
     private synchronized SinkQueueWithCancel<List<Task>> queue() {
       if (queue == null && !isClosed) {
-        Spliterator<?> input = items.spliterator();
+        Spliterator<?> input = items.sequential().spliterator();
         OptionalLong total =
             LongStream.of(input.getExactSizeIfKnown()).filter(size -> size >= 0).findAny();
+        ItemReader reader = new ItemReader(input, run::read, run::failure);
+        run.ended.thenRun(reader::close);
         queue =
-            StreamConverters.fromJavaStream(() -> StreamSupport.stream(input, false).map(run::read))
-                .via(run.failureAsElement())
+            Source.unfold(reader, same -> same.take().map(task -> Pair.create(same, task)))
                 .addAttributes(BLOCKING)
                 .async()
                 .via(run.compute(total))
@@ -283,8 +293,8 @@ public record TaskMap<T, R>(
       isClosed = true; // first, because cancelling wakes a caller that waits for a chunk
       if (queue != null) {
         queue.cancel();
-        run.ended.complete(Done.getInstance()); // the farm learns of the cancellation only later
       }
+      run.ended.complete(Done.getInstance()); // the farm learns of the cancellation only later
     }
 
     @Override

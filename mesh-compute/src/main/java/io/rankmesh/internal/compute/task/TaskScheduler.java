@@ -45,6 +45,18 @@ final class TaskScheduler {
   /** A request for a worker. One without items waits until the worker is idle. */
   record Request(int worker, List<byte[]> items, List<Long> indices) {}
 
+  /** Gets each new result as soon as it is finished. */
+  interface Storage {
+    /**
+     * Takes a task with a value.
+     *
+     * @param watermark all items before this one are finished, if the map is ordered
+     * @param shouldLeaveMemory whether too many results wait for a slow item, so that this one
+     *     should be {@linkplain Task#finishOnDisk moved to disk}
+     */
+    void add(Task task, long watermark, boolean shouldLeaveMemory);
+  }
+
   private enum State {
     IDLE,
     /** The worker is running a task, or may have been lost. It gets a request without items. */
@@ -66,6 +78,7 @@ final class TaskScheduler {
 
   private final List<Worker> workers;
   private final boolean isOrdered;
+  private final Storage storage;
   private final Queue<Task> queue =
       new PriorityQueue<>(Comparator.comparingLong(task -> task.index));
 
@@ -82,9 +95,10 @@ final class TaskScheduler {
   private boolean hasLastAttempts;
 
   /** Creates a scheduler whose workers are all down. */
-  TaskScheduler(List<ProcId> procs, boolean isOrdered) {
+  TaskScheduler(List<ProcId> procs, boolean isOrdered, Storage storage) {
     this.workers = procs.stream().map(Worker::new).toList();
     this.isOrdered = isOrdered;
+    this.storage = storage;
   }
 
   TaskProgress progress(OptionalLong total) {
@@ -318,6 +332,13 @@ final class TaskScheduler {
   private void finish(Task task, TaskResult<byte[]> result) {
     heldBytes -= task.sizeBytes();
     task.finish(result);
+    if (result instanceof TaskResult.Value) {
+      Task first = isOrdered ? output.element() : task;
+      storage.add(
+          task,
+          first.index,
+          first.result == null && resultBytes + task.sizeBytes() > WINDOW_BYTES / 2);
+    }
     heldBytes += task.sizeBytes();
     onFinished(task);
   }

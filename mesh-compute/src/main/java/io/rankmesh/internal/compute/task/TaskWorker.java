@@ -134,7 +134,7 @@ final class TaskWorker {
       try (RankScope scope = new RankScope(site, function)) {
         tasks.run(item -> call(scope, item));
       }
-    } catch (RuntimeException | Error e) {
+    } catch (ClassNotFoundException | RuntimeException | Error e) {
       tasks.fail(Fault.threw(spawn.proc(), e));
     }
   }

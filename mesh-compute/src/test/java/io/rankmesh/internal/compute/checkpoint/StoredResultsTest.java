@@ -1,27 +1,98 @@
 package io.rankmesh.internal.compute.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rankmesh.compute.CheckpointException;
+import io.rankmesh.compute.CheckpointOption;
+import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class StoredResultsTest {
+  private static final Map<String, String> PROGRAM = Map.of("class A", "1", "file f", "2");
+
+  @TempDir Path directory;
+
+  private StoredResults open(Map<String, String> provenance, CheckpointOption... options) {
+    return new StoredResults(
+        new CheckpointLocation(directory.toString(), List.of(options)), provenance);
+  }
+
+  /** Stores the index of each item as its result, in this order. */
+  private void store(int... items) {
+    StoredResults results = open(PROGRAM);
+    for (int i = 0; i < items.length; i++) {
+      int watermark = Arrays.stream(items, i, items.length).min().orElseThrow();
+      results.add(items[i], 7, watermark, new byte[] {(byte) items[i]});
+    }
+    results.close();
+  }
+
+  private static List<Integer> found(StoredResults results) {
+    try {
+      return IntStream.range(0, 8)
+          .mapToObj(item -> results.find(item, 7).map(bytes -> (int) bytes.get()[0]))
+          .flatMap(Optional::stream)
+          .toList();
+    } finally {
+      results.close();
+    }
+  }
+
   @Test
-  void allocatesNothingForADamagedLength(@TempDir Path directory) throws IOException {
-    StoredResults written = new StoredResults(directory);
-    written.add(0, 7, new byte[1]);
-    written.close();
-    try (var file = new RandomAccessFile(directory.toFile().listFiles()[0], "rw")) {
-      file.seek(2 * Long.BYTES);
+  void findsTheResultsOfAllRunsInAnyOrder() {
+    store(3, 1, 6, 0);
+    store(7, 4);
+
+    assertThat(found(open(PROGRAM))).containsExactly(0, 1, 3, 4, 6, 7);
+  }
+
+  @Test
+  @DisplayName("CO-22: the results of another program are refused, until the user keeps them")
+  void refusesAnotherProvenance() {
+    store(0);
+    Map<String, String> fixed = Map.of("class A", "3", "file f", "2");
+
+    assertThatThrownBy(() -> found(open(fixed)))
+        .isInstanceOf(CheckpointException.class)
+        .hasMessageContaining("class A")
+        .hasMessageNotContaining("file f");
+    assertThat(found(open(fixed, CheckpointOption.KEEP_OLD_RESULTS))).containsExactly(0);
+    assertThat(found(open(fixed))).containsExactly(0);
+  }
+
+  @Test
+  @DisplayName("SY-10: a directory that others can write to is refused, unless the user allows it")
+  void refusesOtherWriters() throws IOException {
+    store(0);
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxr-x"));
+
+    assertThatThrownBy(() -> found(open(PROGRAM))).hasMessageContaining("ALLOW_OTHER_WRITERS");
+    assertThat(found(open(PROGRAM, CheckpointOption.ALLOW_OTHER_WRITERS))).containsExactly(0);
+  }
+
+  @Test
+  void allocatesNothingForADamagedLength() throws IOException {
+    store(0);
+    Path results = PrivateDirectory.list(directory, "*.results").get(0);
+    try (var file = new RandomAccessFile(results.toFile(), "rw")) {
+      file.seek(3 * Long.BYTES);
       file.writeInt(Integer.MAX_VALUE); // no array is that long
       file.setLength(3L << 30); // sparse
     }
 
-    StoredResults read = new StoredResults(directory);
-    assertThat(read.find(0, 7)).isEmpty();
-    read.close();
+    assertThat(found(open(PROGRAM))).isEmpty();
   }
 }

@@ -359,7 +359,7 @@ class MapTest {
     TaskFunction<Integer, Integer> function = (rank, item) -> block(item);
     TaskWorker.Params params =
         new TaskWorker.Params(
-            CodeServer.get(mesh.system()).prepare(function).closure(), new int[] {0});
+            CodeServer.get(mesh.system()).prepare(function, world).closure(), new int[] {0});
     ActorMesh<TaskWorker.Command> worker = get(world.spawn("worker", TaskWorker.TYPE, params));
     run(worker, List.of(codec.serialize(7)));
 

@@ -95,6 +95,7 @@ class TaskSchedulerTest {
     private final Map<Integer, byte[]> running = new HashMap<>(); // by worker
     private final int[] losses;
     private final List<Integer> stale = new ArrayList<>(); // workers that were taken for lost
+    private long watermark;
 
     Simulation(int seed) {
       this.seed = seed;
@@ -102,8 +103,13 @@ class TaskSchedulerTest {
       this.items = 1 + random.nextInt(300);
       this.poison = random.nextInt(items);
       this.lossRate = seed % 2 * 0.1;
-      this.scheduler = started(items, 1 + random.nextInt(6), TaskSchedulerTest::bytes);
+      this.scheduler = started(items, 1 + random.nextInt(6), TaskSchedulerTest::bytes, this::store);
       this.losses = new int[items];
+    }
+
+    private void store(Task task, long below, boolean shouldLeaveMemory) {
+      watermark = Math.max(watermark, below);
+      assertThat(task.index).as("seed %d", seed).isGreaterThanOrEqualTo(watermark);
     }
 
     void run() {
@@ -159,9 +165,14 @@ class TaskSchedulerTest {
   }
 
   private static TaskScheduler started(int items, int workers, IntFunction<byte[]> item) {
+    return started(items, workers, item, (task, watermark, shouldLeaveMemory) -> {});
+  }
+
+  private static TaskScheduler started(
+      int items, int workers, IntFunction<byte[]> item, TaskScheduler.Storage storage) {
     TaskScheduler scheduler =
         new TaskScheduler(
-            IntStream.range(0, workers).mapToObj(new WorldId("w")::proc).toList(), true);
+            IntStream.range(0, workers).mapToObj(new WorldId("w")::proc).toList(), true, storage);
     IntStream.range(0, workers).forEach(scheduler::onStarted);
     scheduler.dispatch().forEach(request -> scheduler.onReport(request.worker(), IDLE));
     IntStream.range(0, items).forEach(i -> scheduler.add(new Task(i, item.apply(i), 0)));
@@ -169,7 +180,7 @@ class TaskSchedulerTest {
   }
 
   @Test
-  @DisplayName("results that wait for an item stop all other items, and the reading")
+  @DisplayName("results that wait in memory stop all other items, and the reading")
   void boundsTheResultsThatWait() {
     TaskScheduler scheduler = started(1, 2, TaskSchedulerTest::bytes);
     int slow = scheduler.dispatch().get(0).worker();

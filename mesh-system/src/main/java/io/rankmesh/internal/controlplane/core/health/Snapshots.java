@@ -1,5 +1,6 @@
 package io.rankmesh.internal.controlplane.core.health;
 
+import io.rankmesh.admin.Environment.CodeJar;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
@@ -21,6 +22,7 @@ import io.rankmesh.topology.RankSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Creates snapshots of the worlds for users and tools. */
@@ -60,7 +62,10 @@ public record Snapshots(MeshState state) {
         world.shape().isKnown() ? pending(world, slots) : List.of(),
         Causes.of(world),
         world.respawns(),
-        state.gracePeriod(world));
+        state.gracePeriod(world),
+        world.request().stream()
+            .flatMap(request -> request.environment().files().stream())
+            .collect(Collectors.toMap(CodeJar::name, CodeJar::sha256, String::concat)));
   }
 
   private static HostInfo info(WorldState world, int hostRank, HostNode host) {

@@ -47,7 +47,8 @@ final class LastStates {
         state.pending(),
         problems(shutdown, after),
         state.restartsLostRanks(),
-        state.gracePeriod());
+        state.gracePeriod(),
+        state.files());
   }
 
   /**

@@ -1,0 +1,48 @@
+package io.rankmesh.internal.compute.checkpoint;
+
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.compute.CheckpointException;
+import io.rankmesh.compute.CheckpointOption;
+import io.rankmesh.internal.os.PrivateDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The directory of a job or a map, with the options of its user. */
+public record CheckpointLocation(String path, List<CheckpointOption> options)
+    implements MeshSerializable {
+  /** {@code mesh run} shows this logger's messages. */
+  private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
+
+  /** Creates the directory if necessary, and checks who can write to it. */
+  Path create() {
+    Path directory = Path.of(path);
+    try {
+      if (options.contains(CheckpointOption.ALLOW_OTHER_WRITERS)) {
+        Files.createDirectories(directory);
+      } else if (!PrivateDirectory.createOrCheck(directory)) {
+        throw new CheckpointException(
+            "the checkpoint directory %s is owned or writable by other users, who could run code through it; use one of your own without write access for others (chmod go-w), or pass CheckpointOption.ALLOW_OTHER_WRITERS"
+                .formatted(path));
+      }
+      return directory;
+    } catch (IOException e) {
+      throw unusable(e);
+    }
+  }
+
+  CheckpointException unusable(IOException e) {
+    return new CheckpointException(
+        "cannot use the checkpoint directory %s: %s; check the free space and the permissions"
+            .formatted(path, e),
+        e);
+  }
+
+  /** Tells the user that work does not start afresh. */
+  public void logResumption(String what) {
+    PROGRESS.info("resuming from {} in {}; delete the directory to start afresh", what, path);
+  }
+}

@@ -1,0 +1,146 @@
+package io.rankmesh.internal.compute.code;
+
+import io.rankmesh.internal.compute.graph.Digests;
+import java.net.URL;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassWriter;
+
+/**
+ * The digests of the classes of one loader, without their debug information. Each class is read
+ * once, because the JVM also keeps a class whose file has changed. Thread-safe; all methods may
+ * block.
+ */
+final class ClassDigests {
+  /** The JDK, the mesh and its libraries, whose versions may differ between nodes. */
+  private static final Pattern NOT_COMPARED =
+      Pattern.compile(
+          "(java|akka|scala|picocli|spray|io.(rankmesh|micrometer|prometheus)|ch.qos|net.jpountz"
+              + "|com.(typesafe|fasterxml)"
+              + "|org.(slf4j|apache.pekko|agrona|jline|objectweb|reactivestreams|HdrHistogram))[.]");
+
+  private static final Pattern IN_DESCRIPTOR = Pattern.compile("L([\\w/$]+)[;<]");
+  private static final Map<ClassLoader, Map<String, Optional<Entry>>> BY_LOADER =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
+  private final ClassLoader loader;
+  private final Map<String, Optional<Entry>> entries;
+
+  /** {@code source} is the class file if JShell may redefine it. */
+  private record Entry(long digest, Set<String> uses, byte[] source, boolean isReplaced) {}
+
+  ClassDigests(ClassLoader loader) {
+    this.loader = loader;
+    this.entries = BY_LOADER.computeIfAbsent(loader, first -> new ConcurrentHashMap<>());
+  }
+
+  static boolean isCompared(String name) {
+    return !NOT_COMPARED.matcher(name).lookingAt();
+  }
+
+  /** Returns the digest of a class, or empty if the loader has no file for it. */
+  Optional<Long> of(String name) {
+    return entry(name).map(Entry::digest);
+  }
+
+  /** Returns the digests of some classes, and of all that they use directly or indirectly. */
+  Map<String, Long> reachableFrom(Collection<String> roots) {
+    Map<String, Long> digests = new HashMap<>();
+    Set<String> seen = new HashSet<>(roots);
+    Queue<String> open = new ArrayDeque<>(seen);
+    for (String name = open.poll(); name != null; name = open.poll()) {
+      Optional<Entry> entry = entry(name);
+      if (entry.isPresent()) {
+        digests.put(name, entry.get().digest());
+        entry.get().uses().stream().filter(seen::add).forEach(open::add);
+      }
+    }
+    return digests;
+  }
+
+  /** Forgets the classes that JShell has changed. Returns whether there were any. */
+  boolean forgetRedefined() {
+    return ShellClasses.isLoaderOfShell(loader)
+        && entries
+            .entrySet()
+            .removeIf(
+                known ->
+                    ShellClasses.isOfShell(known.getKey())
+                        && known
+                            .getValue()
+                            .filter(old -> isCurrent(known.getKey(), old))
+                            .isEmpty());
+  }
+
+  private boolean isCurrent(String name, Entry entry) {
+    return Arrays.equals(entry.source(), ClassFiles.read(loader, name))
+        && entry.isReplaced() == ShellClasses.isReplaced(loader, name);
+  }
+
+  private Optional<Entry> entry(String name) {
+    return entries.computeIfAbsent(name, this::read);
+  }
+
+  /** The classes that depend on the version of Java are left out. */
+  private Optional<Entry> read(String name) {
+    URL file = loader.getResource(name.replace('.', '/') + ".class");
+    if (file == null
+        || file.getProtocol().equals("jrt")
+        || file.getPath().contains("META-INF/versions/")) {
+      return Optional.empty();
+    }
+    byte[] bytes = ClassFiles.read(loader, name);
+    boolean isOfShell = ShellClasses.isOfShell(name);
+    boolean isReplaced = isOfShell && ShellClasses.isReplaced(loader, name);
+    Set<String> uses = new HashSet<>();
+    long digest = Digests.of(strip(bytes, isOfShell, uses)) + (isReplaced ? 1 : 0);
+    uses.removeIf(used -> !isCompared(used));
+    return Optional.of(
+        new Entry(digest, Set.copyOf(uses), isOfShell ? bytes : new byte[0], isReplaced));
+  }
+
+  /** Rewrites a class without what an edit of other code would change, and adds its references. */
+  private static byte[] strip(byte[] classFile, boolean isOfShell, Set<String> uses) {
+    ClassWriter writer = new ClassWriter(0);
+    try {
+      new ClassReader(ClassFiles.forAsm(classFile)) {
+        @Override
+        public String readClass(int offset, char[] buffer) {
+          int index = readUnsignedShort(offset);
+          if (index != 0) {
+            uses.add(super.readUTF8(getItem(index), buffer).replace('/', '.').intern());
+          }
+          return super.readClass(offset, buffer);
+        }
+
+        @Override
+        public @Nullable String readUTF8(int offset, char[] buffer) {
+          String text = super.readUTF8(offset, buffer);
+          if (text != null && text.indexOf(';') > 0) {
+            IN_DESCRIPTOR
+                .matcher(text)
+                .results()
+                .forEach(type -> uses.add(type.group(1).replace('/', '.').intern()));
+          }
+          return text != null && isOfShell ? ShellClasses.withoutNumbers(text) : text;
+        }
+      }.accept(writer, ClassReader.SKIP_DEBUG);
+      return writer.toByteArray();
+    } catch (RuntimeException unreadable) { // the JVM may never load it
+      return classFile;
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package io.rankmesh.internal.compute.code;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.rankmesh.internal.compute.graph.Digests;
+import io.rankmesh.internal.compute.graph.GraphCodec;
+import java.lang.invoke.SerializedLambda;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Computes {@link CodeServer#provenance} for one function, from the bytes that its ranks get. */
+final class Provenance {
+  private final GraphCodec codec;
+  private final ClassLoader loader;
+  private final Function<StateKey, Optional<byte[]>> initializers;
+  private final Map<String, Object[]> states = new HashMap<>();
+  private final List<String> functions = new ArrayList<>();
+  private final Set<String> classes = new HashSet<>();
+
+  Provenance(
+      GraphCodec codec, ClassLoader loader, Function<StateKey, Optional<byte[]>> initializers) {
+    this.codec = codec;
+    this.loader = loader;
+    this.initializers = initializers;
+  }
+
+  Map<String, String> of(byte[] function) {
+    Map<String, Long> digests = new HashMap<>();
+    digests.put(
+        "the captured values",
+        Digests.ofGraph(contents(function), codec, this::name, this::substitute));
+    digests.put("the function", Digests.of(functions.toString().getBytes(UTF_8)));
+    new ClassDigests(loader)
+        .reachableFrom(classes)
+        .forEach((name, digest) -> digests.merge(describe(name), digest, Long::sum));
+    return digests.entrySet().stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, entry -> Long.toHexString(entry.getValue())));
+  }
+
+  private static String describe(String type) {
+    return ShellClasses.isOfShell(type) ? "the code in JShell" : "class " + type;
+  }
+
+  private Object[] contents(byte[] bytes) {
+    RankScope.Received received = RankScope.Received.of(bytes, codec);
+    classes.add(received.code().getClass().getName()); // a lambda has no file, and adds nothing
+    return new Object[] {received.code(), received.variables().byName()};
+  }
+
+  private String name(Class<?> type) {
+    if (ClassDigests.isCompared(type.getName())) {
+      classes.add(type.getName());
+    }
+    return ShellClasses.withoutNumbers(type.getName());
+  }
+
+  /** The id of a key is random, so its initializer stands for it. */
+  private Object substitute(Object value) {
+    if (value instanceof StateKey key) {
+      return states.computeIfAbsent(
+          key.id, id -> initializers.apply(key).map(this::contents).orElse(new Object[] {id}));
+    } else if (value instanceof SerializedLambda lambda) {
+      String owner = lambda.getImplClass().replace('/', '.');
+      if (ClassDigests.isCompared(owner)
+          || lambda.getImplClass().equals(lambda.getCapturingClass())) {
+        classes.add(owner);
+      }
+      functions.add(
+          ShellClasses.withoutNumbers(
+              owner + "::" + lambda.getImplMethodName() + lambda.getImplMethodSignature()));
+      return IntStream.range(0, lambda.getCapturedArgCount())
+          .mapToObj(lambda::getCapturedArg)
+          .toArray();
+    }
+    return value;
+  }
+}

@@ -1,0 +1,98 @@
+package io.rankmesh.internal.compute.code;
+
+import akka.Done;
+import akka.actor.Cancellable;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import io.rankmesh.Reply;
+import io.rankmesh.WorldSlice;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.internal.client.ClientSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Keeps the {@link Session}s of a driver alive on the ranks that it has used, and ends them when
+ * its ActorSystem shuts down. Thread-safe.
+ */
+public final class SessionLeases {
+  /** The exit of a driver does not wait longer for a rank, which then waits for the lease. */
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
+
+  private final ActorRef<CodeServer.Command> driver;
+  private final Duration interval;
+  private final Supplier<List<String>> unreachable;
+  private final Map<List<?>, WorldSlice> used = new ConcurrentHashMap<>();
+
+  /** {@code unreachable} returns the keys that the driver has lost since its last call. */
+  SessionLeases(
+      ActorSystem<?> system,
+      ActorRef<CodeServer.Command> driver,
+      Supplier<List<String>> unreachable) {
+    this.driver = driver;
+    this.unreachable = unreachable;
+    this.interval = ClientSettings.from(system.settings().config()).actorLease().dividedBy(3);
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(interval, interval, this::renew, system.executionContext());
+    atExit(
+        system,
+        () ->
+            CompletableFuture.allOf(
+                used.values().stream().map(this::release).toArray(CompletableFuture[]::new)));
+  }
+
+  /** Returns the lease. It is twice that of actors, because state is worth more than a call. */
+  Duration add(WorldSlice ranks) {
+    used.putIfAbsent(List.of(ranks.ref(), ranks.slice()), ranks);
+    return ranks.defaultLease().multipliedBy(2);
+  }
+
+  void renew() {
+    List<String> keys = unreachable.get();
+    used.values().forEach(ranks -> send(ranks, keys, false));
+  }
+
+  /** Asks the control plane first, because the world may have been stopped a moment ago. */
+  private CompletableFuture<?> release(WorldSlice ranks) {
+    return ranks
+        .whenRunning()
+        .completeOnTimeout(Done.getInstance(), EXIT_TIMEOUT.toMillis() / 2, TimeUnit.MILLISECONDS)
+        .thenCompose(running -> send(ranks, List.of(), true));
+  }
+
+  private CompletableFuture<Void> send(WorldSlice ranks, List<String> keys, boolean isLast) {
+    return ranks
+        .actors(Sessions.NAME, Sessions.Command.class)
+        .ask(Sessions.Renewed.class, replyTo -> new Sessions.Renew(driver, keys, isLast, replyTo))
+        .withTimeout(interval)
+        .gather()
+        .thenAccept(
+            gathered -> {
+              if (gathered.replies().get(0) instanceof Reply.Failure<?> failure
+                  && failure.cause() instanceof FailureCause.WorldTerminated) {
+                used.values().remove(ranks);
+              }
+            });
+  }
+
+  /** Runs an action when a driver shuts down, after the application's own work and requests. */
+  public static Cancellable atExit(ActorSystem<?> system, Supplier<CompletableFuture<?>> action) {
+    return CoordinatedShutdown.get(system)
+        .addCancellableTask(
+            CoordinatedShutdown.PhaseBeforeClusterShutdown(),
+            "mesh-compute",
+            () ->
+                action
+                    .get()
+                    .handle((result, failure) -> Done.getInstance())
+                    .completeOnTimeout(
+                        Done.getInstance(), EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+  }
+}

@@ -1,0 +1,69 @@
+package io.rankmesh.internal.compute.code;
+
+import io.rankmesh.internal.compute.graph.GraphCodec;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * How JShell names its classes. It compiles snippet 12 to {@code REPL.$JShell$12}, in which the
+ * user's classes are nested. An edit either redefines that class in place, or replaces it with
+ * {@code REPL.$JShell$12B}, and so on. A name may have dots or slashes.
+ */
+final class ShellClasses {
+  private static final Pattern SNIPPET =
+      Pattern.compile("(" + GraphCodec.SHELL_PACKAGE + "[./]\\$JShell\\$\\d+)([A-Z]*)");
+
+  /** Those of a snippet and of its scratch variable. */
+  private static final Pattern NUMBERS = Pattern.compile("(?<=\\$JShell\\$)\\d+[A-Z]*|^\\$\\d+$");
+
+  private ShellClasses() {}
+
+  static boolean isLoaderOfShell(ClassLoader loader) {
+    return loader.getClass().getName().startsWith("jdk.jshell.");
+  }
+
+  static boolean isOfShell(String name) {
+    return SNIPPET.matcher(name).lookingAt();
+  }
+
+  static boolean isSnippet(String name) {
+    return SNIPPET.matcher(name).matches();
+  }
+
+  static boolean isVariable(String owner, String field) {
+    return isSnippet(owner) && !field.equals("$assertionsDisabled");
+  }
+
+  /** Returns the class of the snippet that has declared a class, or else that class. */
+  static String snippetOf(String name) {
+    Matcher snippet = SNIPPET.matcher(name);
+    return snippet.lookingAt() ? snippet.group() : name;
+  }
+
+  /** Returns the name of a class as its user knows it. */
+  static String withoutSnippet(String name) {
+    return name.replaceFirst(SNIPPET.pattern() + "\\$+", "");
+  }
+
+  /** Removes what differs if the same snippet is entered again. */
+  static String withoutNumbers(String text) {
+    return NUMBERS.matcher(text).replaceAll("");
+  }
+
+  static boolean isReplaced(ClassLoader shell, String name) {
+    Matcher snippet = SNIPPET.matcher(name);
+    return snippet.lookingAt()
+        && ClassFiles.read(shell, snippet.group(1) + next(snippet.group(2))).length > 0;
+  }
+
+  /** Counts in base 26, with A for 0. */
+  private static String next(String letters) {
+    int last = letters.length() - 1;
+    if (last < 0) {
+      return "B";
+    }
+    return letters.charAt(last) == 'Z'
+        ? next(letters.substring(0, last)) + "A"
+        : letters.substring(0, last) + (char) (letters.charAt(last) + 1);
+  }
+}

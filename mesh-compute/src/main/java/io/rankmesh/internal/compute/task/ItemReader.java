@@ -1,0 +1,63 @@
+package io.rankmesh.internal.compute.task;
+
+import java.util.Optional;
+import java.util.Spliterator;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+
+/**
+ * Reads the items of a Java stream on a thread of its own, a little ahead of their consumer. The
+ * stream must push them, because one that is pulled buffers all that a {@code flatMap} yields.
+ */
+final class ItemReader {
+  private static final int AHEAD_BYTES = 256 << 10;
+
+  private final BlockingQueue<Optional<Task>> tasks = new LinkedBlockingQueue<>();
+  private final Semaphore room = new Semaphore(AHEAD_BYTES);
+  private volatile boolean isClosed;
+
+  /** Starts to read. {@code failure} gives the last task if the stream throws. */
+  ItemReader(Spliterator<?> items, Function<Object, Task> read, Function<Throwable, Task> failure) {
+    Runnable readAll =
+        () -> {
+          try {
+            items.forEachRemaining(item -> put(read.apply(item)));
+          } catch (Throwable e) {
+            tasks.add(Optional.of(failure.apply(e)));
+          }
+          tasks.add(Optional.empty());
+        };
+    Thread thread = new Thread(readAll, "mesh-map-input");
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private void put(Task task) {
+    room.acquireUninterruptibly(weight(task));
+    if (isClosed) {
+      throw new CancellationException("the map has ended");
+    }
+    tasks.add(Optional.of(task));
+  }
+
+  /** Waits for the next task. Returns empty at the end. */
+  Optional<Task> take() throws InterruptedException {
+    Optional<Task> next = tasks.take();
+    next.ifPresent(task -> room.release(weight(task)));
+    return next;
+  }
+
+  /** Does not interrupt the thread, because that would close a file of the caller. */
+  void close() {
+    isClosed = true;
+    room.release(AHEAD_BYTES);
+    tasks.add(Optional.empty());
+  }
+
+  private static int weight(Task task) {
+    return (int) Math.min(AHEAD_BYTES / 2, task.sizeBytes());
+  }
+}
