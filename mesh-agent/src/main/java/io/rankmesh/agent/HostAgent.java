@@ -1,5 +1,6 @@
 package io.rankmesh.agent;
 
+import java.util.List;
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
@@ -344,8 +345,10 @@ public final class HostAgent {
   }
 
   private HostMessage.KeptRecords keptRecords() {
+    List<HostMessage.RecordCopy> copies = records.all(setup.now());
+    boolean isUnused = copies.isEmpty() && table.procs().isEmpty(); // it then has no say
     return new HostMessage.KeptRecords(
-        setup.node(), epochs.newest(), mesh, records.all(setup.now()));
+        setup.node(), epochs.newest(), isUnused ? Optional.empty() : mesh, copies);
   }
 
   private HostNode identity() {

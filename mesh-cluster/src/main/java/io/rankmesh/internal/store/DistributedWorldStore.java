@@ -94,8 +94,7 @@ public final class DistributedWorldStore implements WorldStore {
                       WallClock.now(),
                       hosts.meshes(),
                       hosts.newest(),
-                      hosts.copies(),
-                      settings.isForced() && !isCaughtUp);
+                      hosts.copies());
               return this.<StoredState>ask(reply -> new ReplicaActor.TakeOver(takeover, reply));
             })
         .thenCompose(state -> copy(state, state.worlds()).thenApply(sent -> state));

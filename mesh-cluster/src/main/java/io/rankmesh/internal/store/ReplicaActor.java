@@ -84,7 +84,7 @@ final class ReplicaActor implements Replica.Context {
             .map(behavior -> context.spawn(behavior, "disk", DISPATCHER));
     this.place = directory.map(its -> its.path().toString()).orElse("in memory");
     this.transport = LinkTransport.get(context.getSystem());
-    this.replica = new Replica(members.self(), stored, this);
+    this.replica = new Replica(members.self(), stored, settings.isForced(), this);
   }
 
   static Behavior<Object> create(
@@ -220,7 +220,7 @@ final class ReplicaActor implements Replica.Context {
   public void onRefused(String ownMesh, String otherMesh) {
     listener.onRefused(
         ("its store %s belongs to mesh %s, but the cluster that it has joined runs mesh %s; if that"
-                + " is the right cluster, move the directory away")
+                + " is the right cluster, move the directory away, and otherwise stop that cluster")
             .formatted(place, ownMesh, otherMesh));
   }
 }

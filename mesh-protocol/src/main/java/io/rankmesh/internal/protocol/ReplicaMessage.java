@@ -43,6 +43,8 @@ public sealed interface ReplicaMessage extends ProtocolMessage {
    * @param mesh the id in its buckets; empty if it has none
    * @param versions by the index of their bucket
    * @param isCaughtUp whether it has received the state from a leader since it was started
+   * @param isForced whether its operator has declared that any majority suffices, until it has
+   *     caught up
    * @param buckets those that a {@link Prepare} has asked for
    */
   record Status(
@@ -52,6 +54,7 @@ public sealed interface ReplicaMessage extends ProtocolMessage {
       Optional<Term> promised,
       Map<Integer, RecordVersion> versions,
       boolean isCaughtUp,
+      boolean isForced,
       List<Bucket> buckets)
       implements ReplicaMessage {}
 }

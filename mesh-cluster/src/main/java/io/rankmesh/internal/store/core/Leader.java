@@ -68,18 +68,16 @@ public final class Leader {
    *
    * @param newMesh the id of the mesh, if neither a store nor a host has one
    * @param now the first epoch of such a mesh, to exceed those of earlier meshes on its hosts
-   * @param hostMeshes the ids that the hosts know
+   * @param hostMeshes the ids of the meshes that have used the hosts
    * @param hostEpoch the newest epoch that a host has seen
    * @param hostCopies the records that the hosts keep, by the id of their mesh
-   * @param isForced whether the operator has declared that any majority suffices
    */
   public record Takeover(
       String newMesh,
       Instant now,
       List<String> hostMeshes,
       Epoch hostEpoch,
-      Map<String, List<WorldRecord>> hostCopies,
-      boolean isForced) {}
+      Map<String, List<WorldRecord>> hostCopies) {}
 
   private record Write(long revision, CompletableFuture<Void> stored) {}
 
@@ -219,7 +217,12 @@ public final class Leader {
   }
 
   private boolean isSafe(Quorum quorum, List<Status> replies) {
-    return quorum.isSafe(replies, takeover.isForced() && !state.isDone());
+    return quorum.isSafe(replies, isForced(replies) && !state.isDone());
+  }
+
+  /** The forced node need not be the one that takes over. */
+  private static boolean isForced(List<Status> replies) {
+    return replies.stream().anyMatch(Status::isForced);
   }
 
   private boolean isSuperseded() {
@@ -269,7 +272,7 @@ public final class Leader {
   private boolean isRecovery(List<Status> replies) {
     return won.isEmpty()
         && !meshes().contains(takeover.newMesh())
-        && (takeover.isForced() || Quorum.mayLackChanges(replies));
+        && (isForced(replies) || Quorum.mayLackChanges(replies));
   }
 
   private void win() {

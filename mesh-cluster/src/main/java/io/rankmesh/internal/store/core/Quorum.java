@@ -26,13 +26,16 @@ public record Quorum(
    *
    * <p>A majority suffices if its nodes have kept their stores. A node can't tell that its store
    * was restored from a backup, so one of them must also have caught up since it was started.
-   * Otherwise all nodes must reply.
+   * Otherwise all nodes must reply. So must all members if the majority has shrunk since the last
+   * term.
    *
    * @param isForced whether the operator has declared that any majority suffices
    */
   boolean isSafe(List<Status> replies, boolean isForced) {
     boolean hasIntactMajority =
-        intact(replies) >= majority && replies.stream().anyMatch(Status::isCaughtUp);
+        intact(replies) >= majority
+            && replies.stream().anyMatch(Status::isCaughtUp)
+            && (!mayLackChanges(replies) || replies.size() >= members.size());
     int all = Math.max(size(), lastNodes(replies).size());
     return !awaitsFormerMembers
         && replies.size() >= majority

@@ -34,6 +34,7 @@ public final class Replica {
   public static final int BUCKETS = 16;
 
   private final ClusterNode self;
+  private final boolean isForced;
   private final Context context;
   private final Buckets buckets = new Buckets();
   private final Map<ClusterNode, Status> replies = new LinkedHashMap<>();
@@ -72,9 +73,12 @@ public final class Replica {
    * Creates the replica of one incarnation.
    *
    * @param stored what its disk has; all buckets must be of one mesh
+   * @param isForced whether the takeover that it first takes part in goes on with any majority
    */
-  public Replica(ClusterNode self, Collection<StoredData> stored, Context context) {
+  public Replica(
+      ClusterNode self, Collection<StoredData> stored, boolean isForced, Context context) {
     this.self = self;
+    this.isForced = isForced;
     this.context = context;
     for (StoredData data : stored) {
       if (data instanceof Bucket bucket) {
@@ -193,16 +197,29 @@ public final class Replica {
 
   private Status status(List<Bucket> requested) {
     return new Status(
-        self, ++lastStatus, buckets.mesh(), promised, buckets.versions(), isCaughtUp, requested);
+        self,
+        ++lastStatus,
+        buckets.mesh(),
+        promised,
+        buckets.versions(),
+        isCaughtUp,
+        isForced && !isCaughtUp,
+        requested);
   }
 
   private void onStatus(Status status) {
+    boolean isFirst = !replies.containsKey(status.from());
     replies.merge(status.from(), status, (a, b) -> a.number() > b.number() ? a : b);
-    for (String own : buckets.mesh().stream().toList()) {
-      status
-          .mesh()
-          .filter(other -> !other.equals(own) && isOutvotedBy(other))
-          .ifPresent(other -> refuse(own, other));
+    String own = buckets.mesh().orElse("");
+    String other = status.mesh().orElse(own);
+    if (!own.isEmpty() && !other.equals(own)) {
+      if (isOutvotedBy(other)) {
+        refuse(own, other);
+      } else if (isFirst) {
+        context.warn(
+            "it belongs to mesh %s, but that of %s to mesh %s; unless one node exits, stop the one with the wrong store"
+                .formatted(own, status.from().address(), other));
+      }
     }
     if (!isRefused) {
       leader.ifPresent(its -> its.onStatus(status));

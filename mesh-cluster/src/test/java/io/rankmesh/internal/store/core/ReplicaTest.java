@@ -101,6 +101,7 @@ class ReplicaTest {
           .contains("node-1 has " + first.executionId(), "node-2 has other");
     }
     assertThat(nodes.all).noneMatch(node -> node.isRefused);
+    assertThat(b.warnings).anyMatch(warning -> warning.contains("node-2 to mesh other"));
   }
 
   @Test
@@ -172,16 +173,14 @@ class ReplicaTest {
   }
 
   @Test
-  @DisplayName("SA-19: a forced node takes over with any majority")
+  @DisplayName("SA-19: any majority with a forced node takes over")
   void aForcedNodeDoesNotWait() {
     restart(a, Map.of());
     b.crash();
+    c.isForced = true;
     restart(c, c.disk);
 
-    Leader forced = c.lead(Instant.EPOCH, true);
-    nodes.settle();
-
-    assertThat(names(forced.state().getNow(null).worlds())).containsExactly("old");
+    assertThat(names(takeOver(a).worlds())).containsExactly("old");
   }
 
   @Test
@@ -210,7 +209,7 @@ class ReplicaTest {
 
     Leader next =
         a.replica.lead(
-            new Leader.Takeover("new", LATER, List.of(first.executionId()), seen, copies, false));
+            new Leader.Takeover("new", LATER, List.of(first.executionId()), seen, copies));
     nodes.settle();
 
     StoredState state = next.state().getNow(null);
@@ -225,8 +224,7 @@ class ReplicaTest {
     restart(a, a.disk);
 
     Leader next =
-        a.replica.lead(
-            new Leader.Takeover("new", LATER, List.of("other"), new Epoch(1), Map.of(), false));
+        a.replica.lead(new Leader.Takeover("new", LATER, List.of("other"), new Epoch(1), Map.of()));
     nodes.settle();
 
     assertThat(a.isRefused).isTrue();
@@ -272,6 +270,25 @@ class ReplicaTest {
         .anyMatch(rival -> rival.state().isDone() && !rival.state().isCompletedExceptionally());
     assertThat(nodes.all.stream().flatMap(Node::buckets).map(StoredData::mesh).distinct())
         .hasSize(1);
+  }
+
+  @Test
+  @DisplayName("SA-19: a majority that has shrunk waits for a member that may have a change")
+  void aShrunkMajorityLosesNothing() {
+    SimulatedNodes five = new SimulatedNodes(5);
+    List<Node> all = five.all;
+    Leader before = all.get(0).lead();
+    five.settle();
+    before.save(List.of(world("new")), Instant.EPOCH);
+    five.settle(all.subList(0, 3));
+    all.subList(0, 2).forEach(Node::crash);
+    five.configured = 3;
+
+    Leader after = all.get(3).lead();
+    five.settle(all.subList(3, 5), all.subList(2, 5));
+    five.settle();
+
+    assertThat(names(after.state().getNow(null).worlds())).containsExactly("new");
   }
 
   private StoredState takeOver(Node node) {

@@ -45,6 +45,7 @@ final class SimulatedNodes {
     private final List<Packet> replies = new ArrayList<>();
     ClusterNode id;
     Replica replica;
+    boolean isForced;
     boolean isRunning;
     boolean isCaughtUp;
     boolean isRefused;
@@ -60,7 +61,7 @@ final class SimulatedNodes {
       id = new ClusterNode(address, ++lastNumber);
       members.clear();
       members.add(id);
-      replica = new Replica(id, List.copyOf(disk.values()), this);
+      replica = new Replica(id, List.copyOf(disk.values()), isForced, this);
       isRunning = true;
       isCaughtUp = false;
       isRefused = false;
@@ -87,13 +88,12 @@ final class SimulatedNodes {
     }
 
     Leader lead() {
-      return lead(Instant.EPOCH, false);
+      return lead(Instant.EPOCH);
     }
 
-    Leader lead(Instant now, boolean isForced) {
+    Leader lead(Instant now) {
       String mesh = "mesh-" + ++lastNumber;
-      return replica.lead(
-          new Leader.Takeover(mesh, now, List.of(), new Epoch(0), Map.of(), isForced));
+      return replica.lead(new Leader.Takeover(mesh, now, List.of(), new Epoch(0), Map.of()));
     }
 
     Stream<Bucket> buckets() {
@@ -106,7 +106,7 @@ final class SimulatedNodes {
 
     @Override
     public Quorum quorum() {
-      return new Quorum(List.copyOf(members), all.size(), all.size() / 2 + 1, false);
+      return new Quorum(List.copyOf(members), configured, configured / 2 + 1, false);
     }
 
     @Override
@@ -146,8 +146,11 @@ final class SimulatedNodes {
   }
 
   /** Creates the nodes {@code node-0}, {@code node-1} and so on, and starts them. */
+  int configured;
+
   SimulatedNodes(int count) {
     all = IntStream.range(0, count).mapToObj(i -> new Node("node-" + i)).toList();
+    configured = count;
     all.forEach(Node::start);
   }
 
@@ -156,8 +159,7 @@ final class SimulatedNodes {
     SimulatedNodes other = new SimulatedNodes(1);
     Node sole = other.all.get(0);
     Leader leader =
-        sole.replica.lead(
-            new Leader.Takeover(id, created, List.of(), new Epoch(0), Map.of(), false));
+        sole.replica.lead(new Leader.Takeover(id, created, List.of(), new Epoch(0), Map.of()));
     other.settle();
     leader.save(List.of(world("of-" + id)), Instant.EPOCH);
     other.settle();
@@ -195,9 +197,13 @@ final class SimulatedNodes {
 
   /** Lets these nodes work without faults, while they are cut off from all others. */
   void settle(List<Node> side) {
+    settle(side, side);
+  }
+
+  void settle(List<Node> side, List<Node> members) {
     for (Node node : side) {
       node.members.clear();
-      side.forEach(member -> node.members.add(member.id));
+      members.forEach(member -> node.members.add(member.id));
     }
     for (int tick = 0; tick < 20; tick++) {
       side.forEach(node -> node.replica.onTick());

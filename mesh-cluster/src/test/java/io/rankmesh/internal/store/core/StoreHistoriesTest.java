@@ -203,7 +203,7 @@ class StoreHistoriesTest {
     private CompletableFuture<StoredState> takeOver(Node node) {
       events.add("takeover: " + node.address);
       Set<String> before = Set.copyOf(acknowledged);
-      Leader leader = node.lead(now(), false);
+      Leader leader = node.lead(now());
       leaders.put(node, leader);
       leader.state().thenAccept(state -> checks.add(() -> onState(node, state, before)));
       return leader.state();
