@@ -359,7 +359,7 @@ public final class Leader {
     return Optional.of(
         ("waiting for %s, which may have changes that the other nodes lack, because they were"
                 + " restarted or have lost their stores. Start it with its store. To go on without"
-                + " those changes, start it or another node with an empty store")
+                + " those changes, start it, or a new node in its place, with an empty store")
             .formatted(
                 missing.isEmpty()
                     ? "a further control plane node"
