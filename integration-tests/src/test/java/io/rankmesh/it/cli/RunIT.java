@@ -2,6 +2,7 @@ package io.rankmesh.it.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.TlsKeys;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.cli.MainInThisJvm;
 import io.rankmesh.it.Client;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -50,6 +52,27 @@ class RunIT {
         assertThat(program.stderr().text()).contains("fails as requested");
         assertThat(program.left()).isEmpty();
       }
+    }
+  }
+
+  @Test
+  void namesTheDirectoryOfAnEmptyKeyFile() throws IOException {
+    Path keys = TlsKeys.create(directory.resolve("rankmesh/keys")).directory();
+    Files.write(keys.resolve("mesh.p12"), new byte[0]);
+
+    Map<String, String> environment = Map.of("XDG_STATE_HOME", directory.toString());
+    try (Program program = Program.meshWith(environment, "run", "--port=0", "--", "true")) {
+      assertThat(program.awaitExit()).isEqualTo(1);
+      assertThat(program.stderr().text()).contains(keys.toString());
+    }
+  }
+
+  @Test
+  void givesTheDriverItsOwnOptions() {
+    String classes = directory.resolve("classes").toString();
+    try (Program program = Program.mesh("run", "--port=0", "--driver-option=-XX:Absent", classes)) {
+      assertThat(program.awaitExit()).isEqualTo(1);
+      assertThat(program.stderr().text()).contains("VM option 'Absent'");
     }
   }
 
