@@ -58,7 +58,7 @@ public final class Compute {
 
   /** Returns a runner for these ranks. Within a job, they are numbered from 0. */
   public static Compute on(WorldSlice ranks) {
-    return new Compute(ranks, Optional.empty(), true, progress -> {});
+    return new Compute(requireNonNull(ranks, "ranks"), Optional.empty(), true, progress -> {});
   }
 
   /**
@@ -143,7 +143,7 @@ public final class Compute {
       Object function, boolean hasResult, BiFunction<GraphCodec, List<byte[]>, T> read) {
     Prepared prepared = prepare(function);
     CompletableFuture<T> result =
-        prepared.closure().isOfShell() ? new CancelledByCtrlC<>() : new CompletableFuture<>();
+        prepared.closure().isOfShell() ? new ShellFuture<>() : new CompletableFuture<>();
     CodeServer.get(ranks.system()).begin(prepared, result);
     CompletableFuture<List<byte[]>> job =
         JobLaunch.start(ranks, new JobMember.Params(prepared.closure(), hasResult, checkpoints));
@@ -215,7 +215,7 @@ public final class Compute {
   }
 
   /** After Ctrl-C in JShell, the user usually has no reference to the job that was awaited. */
-  private static final class CancelledByCtrlC<T> extends CompletableFuture<T> {
+  private static final class ShellFuture<T> extends CompletableFuture<T> {
     @Override
     public T get() throws InterruptedException, ExecutionException {
       try {

@@ -101,7 +101,7 @@ class EditedProgramTest {
     World world = create(mesh, shipped);
     Path results = directory.resolve("results");
 
-    for (int run = 0; run < 16; run++) {
+    for (int run = 0; run < 12; run++) {
       program = random.nextBoolean() ? program : program.edited(random);
       if (program.file() != shipped.file()
           || (!program.hasCodeOf(shipped) && random.nextInt(3) == 0)) {

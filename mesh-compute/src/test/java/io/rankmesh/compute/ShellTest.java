@@ -189,6 +189,19 @@ public class ShellTest {
   }
 
   @Test
+  void discardsAValueThatHidesEditedCode() {
+    run(
+        "int g(int x) { return x; }",
+        "var order = RankLocal.of(rank -> java.util.Comparator.<Integer>comparingInt(x -> g(x)));",
+        "var chain = RankLocal.of(rank -> new java.util.ArrayList<Object>());",
+        "record Node(Object parent) {}",
+        "compute.execute(rank -> { Object node = 0; order.get(rank); for (int i = 0; i < 100_000; i++) chain.get(rank).add(node = new Node(node)); }).join()");
+
+    LoggingTestKit.warn("lambda")
+        .expect(system, () -> run("int g(int x) { return -x; }", "compute.run(rank -> 1).join()"));
+  }
+
+  @Test
   void freesTheValuesOfAVariableThatWasAssignedAgain() {
     String create = "RankLocal.of(rank -> ShellTest.CLOSED::incrementAndGet);";
     String use = "compute.execute(rank -> data.get(rank)).join()";
@@ -220,6 +233,9 @@ public class ShellTest {
 
     assertThat(run(map)).isEqualTo(first).startsWith("[");
     assertThat(run("long f() { return 0; }", map)).contains("the code in JShell");
+    map = map.replace(directory.toString(), directory + "/other");
+    assertThat(run("String f() { return \"$1\"; }", map)).isEqualTo("[$1]");
+    assertThat(run("String f() { return \"$2\"; }", map)).contains("the code in JShell");
   }
 
   @Test

@@ -195,7 +195,8 @@ public final class StoredResults {
             .sorted(
                 Comparator.<String, Boolean>comparing(
                         what -> !stored.containsKey(what) || !provenance.containsKey(what))
-                    .thenComparing(Comparator.reverseOrder()))
+                    .thenComparing(what -> what.startsWith("class "))
+                    .thenComparing(Comparator.naturalOrder()))
             .limit(MAX_NAMED_CHANGES)
             .toList();
     if (changes.isEmpty()) {

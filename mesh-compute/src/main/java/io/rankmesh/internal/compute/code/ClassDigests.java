@@ -28,7 +28,7 @@ final class ClassDigests {
   /** The JDK, the mesh and its libraries, whose versions may differ between nodes. */
   private static final Pattern NOT_COMPARED =
       Pattern.compile(
-          "(java|akka|scala|picocli|spray|io.(rankmesh|micrometer|prometheus)|ch.qos|net.jpountz"
+          "(java|akka|scala|picocli|spray|io.(rankmesh(?![.]examples)|micrometer|prometheus)|ch.qos|net.jpountz"
               + "|com.(typesafe|fasterxml)"
               + "|org.(slf4j|apache.pekko|agrona|jline|objectweb|reactivestreams|HdrHistogram))[.]");
 
@@ -81,8 +81,8 @@ final class ClassDigests {
                     ShellClasses.isOfShell(known.getKey())
                         && known
                             .getValue()
-                            .filter(old -> isCurrent(known.getKey(), old))
-                            .isEmpty());
+                            .filter(old -> !isCurrent(known.getKey(), old))
+                            .isPresent());
   }
 
   private boolean isCurrent(String name, Entry entry) {
@@ -127,6 +127,14 @@ final class ClassDigests {
         }
 
         @Override
+        public Object readConst(int index, char[] buffer) {
+          Object constant = super.readConst(index, buffer);
+          return isOfShell && constant instanceof String
+              ? ShellClasses.withoutNumbers(super.readUTF8(getItem(index), buffer))
+              : constant;
+        }
+
+        @Override
         public @Nullable String readUTF8(int offset, char[] buffer) {
           String text = super.readUTF8(offset, buffer);
           if (text != null && text.indexOf(';') > 0) {
@@ -135,7 +143,7 @@ final class ClassDigests {
                 .results()
                 .forEach(type -> uses.add(type.group(1).replace('/', '.').intern()));
           }
-          return text != null && isOfShell ? ShellClasses.withoutNumbers(text) : text;
+          return text != null && isOfShell ? ShellClasses.nameWithoutNumbers(text) : text;
         }
       }.accept(writer, ClassReader.SKIP_DEBUG);
       return writer.toByteArray();

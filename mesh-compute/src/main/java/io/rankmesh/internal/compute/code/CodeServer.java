@@ -84,9 +84,11 @@ public final class CodeServer implements Extension {
       List<StateKey> states,
       Set<ShellVariables.Value> variables) {}
 
-  private record Initializer(
+  /** {@code shellCode} is a digest of its code at first, because a value outlasts edits of that. */
+  record Initializer(
       WeakReference<StateKey> key,
       byte[] bytes,
+      long shellCode,
       List<StateKey> nested,
       Set<ShellVariables.Value> variables) {}
 
@@ -151,10 +153,18 @@ public final class CodeServer implements Extension {
       leases.renew();
     }
     List<StateKey> nested = new ArrayList<>();
-    ShellVariables its = new ShellVariables(key.initializer.getClass().getClassLoader());
+    Class<?> owner = key.initializer.getClass().getNestHost();
+    ShellVariables its = new ShellVariables(owner.getClassLoader());
     byte[] bytes = serialize(key.initializer, its, nested);
+    nested.remove(key); // it would keep itself reachable
+    long shellCode =
+        ShellClasses.isOfShell(owner.getName())
+            ? digests(owner.getClassLoader(), owner.getName()).values().stream()
+                .reduce(0L, Long::sum)
+            : 0;
     initializers.putIfAbsent(
-        key.id, new Initializer(new WeakReference<>(key), bytes, nested, its.values(codec)));
+        key.id,
+        new Initializer(new WeakReference<>(key), bytes, shellCode, nested, its.values(codec)));
   }
 
   private List<String> takeUnreachableKeys() {
@@ -207,8 +217,15 @@ public final class CodeServer implements Extension {
     return new Provenance(
             function.codec(),
             loaderOf(function.closure().source()).orElseThrow(),
-            key -> Optional.ofNullable(initializers.get(key.id)).map(Initializer::bytes))
+            key -> Optional.ofNullable(initializers.get(key.id)))
         .of(function.closure().bytes());
+  }
+
+  /** Throws IllegalStateException if the ranks would get newer code than a function had. */
+  public void requireUnedited(Prepared function) {
+    if (function.closure().isOfShell() && function.closure().version() != version()) {
+      throw new IllegalStateException("code was edited since map() was called; call it again");
+    }
   }
 
   private byte[] serialize(Object function, ShellVariables variables, List<StateKey> states) {
@@ -245,19 +262,20 @@ public final class CodeServer implements Extension {
   private Optional<byte[]> find(Fetch fetch) {
     return switch (fetch.kind()) {
       case CLASS -> loaderOf(fetch.source()).map(loader -> ClassFiles.read(loader, fetch.name()));
-      case DIGESTS -> loaderOf(fetch.source()).map(loader -> digests(loader, fetch.name()));
+      case DIGESTS ->
+          loaderOf(fetch.source()).map(loader -> codec.serialize(digests(loader, fetch.name())));
       case INITIALIZER ->
           Optional.ofNullable(initializers.get(fetch.name())).map(Initializer::bytes);
     };
   }
 
   /** A class of a shell is identified by those that can change. */
-  private byte[] digests(ClassLoader loader, String name) {
+  private static Map<String, Long> digests(ClassLoader loader, String name) {
     Map<String, Long> digests = new ClassDigests(loader).reachableFrom(List.of(name));
     if (ShellClasses.isOfShell(name)) {
       digests.keySet().removeIf(used -> !ShellClasses.isOfShell(used));
     }
-    return codec.serialize(digests);
+    return digests;
   }
 
   private Optional<ClassLoader> loaderOf(String source) {

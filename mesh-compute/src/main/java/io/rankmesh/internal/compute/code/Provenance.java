@@ -10,23 +10,28 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Computes {@link CodeServer#provenance} for one function, from the bytes that its ranks get. */
 final class Provenance {
   private final GraphCodec codec;
   private final ClassLoader loader;
-  private final Function<StateKey, Optional<byte[]>> initializers;
+  private final Function<StateKey, Optional<CodeServer.Initializer>> initializers;
   private final Map<String, Object[]> states = new HashMap<>();
   private final List<String> functions = new ArrayList<>();
+  private final List<Object> captured = new ArrayList<>();
   private final Set<String> classes = new HashSet<>();
 
   Provenance(
-      GraphCodec codec, ClassLoader loader, Function<StateKey, Optional<byte[]>> initializers) {
+      GraphCodec codec,
+      ClassLoader loader,
+      Function<StateKey, Optional<CodeServer.Initializer>> initializers) {
     this.codec = codec;
     this.loader = loader;
     this.initializers = initializers;
@@ -34,10 +39,11 @@ final class Provenance {
 
   Map<String, String> of(byte[] function) {
     Map<String, Long> digests = new HashMap<>();
-    digests.put(
-        "the captured values",
-        Digests.ofGraph(contents(function), codec, this::name, this::substitute));
+    digests.put("the captured values", digest(contents(function)));
     digests.put("the function", Digests.of(functions.toString().getBytes(UTF_8)));
+    for (Object value : List.copyOf(captured)) { // only to tell the user which one has changed
+      digests.merge("a captured " + ShellClasses.kindOf(value), digest(value), Long::sum);
+    }
     new ClassDigests(loader)
         .reachableFrom(classes)
         .forEach((name, digest) -> digests.merge(describe(name), digest, Long::sum));
@@ -45,12 +51,24 @@ final class Provenance {
         .collect(Collectors.toMap(Map.Entry::getKey, entry -> Long.toHexString(entry.getValue())));
   }
 
+  private long digest(Object value) {
+    return Digests.ofGraph(value, codec, this::name, this::substitute);
+  }
+
   private static String describe(String type) {
     return ShellClasses.isOfShell(type) ? "the code in JShell" : "class " + type;
   }
 
   private Object[] contents(byte[] bytes) {
-    RankScope.Received received = RankScope.Received.of(bytes, codec);
+    RankScope.Received received;
+    try {
+      received = RankScope.Received.of(bytes, codec);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "a map with checkpoints reads its function back to compare it, but %s; create that value on the rank, with a RankLocal"
+              .formatted(e.getMessage()),
+          e);
+    }
     classes.add(received.code().getClass().getName()); // a lambda has no file, and adds nothing
     return new Object[] {received.code(), received.variables().byName()};
   }
@@ -66,7 +84,12 @@ final class Provenance {
   private Object substitute(Object value) {
     if (value instanceof StateKey key) {
       return states.computeIfAbsent(
-          key.id, id -> initializers.apply(key).map(this::contents).orElse(new Object[] {id}));
+          key.id,
+          id ->
+              initializers
+                  .apply(key)
+                  .map(its -> new Object[] {contents(its.bytes()), its.shellCode()})
+                  .orElse(new Object[] {id}));
     } else if (value instanceof SerializedLambda lambda) {
       String owner = lambda.getImplClass().replace('/', '.');
       if (ClassDigests.isCompared(owner)
@@ -76,9 +99,12 @@ final class Provenance {
       functions.add(
           ShellClasses.withoutNumbers(
               owner + "::" + lambda.getImplMethodName() + lambda.getImplMethodSignature()));
-      return IntStream.range(0, lambda.getCapturedArgCount())
-          .mapToObj(lambda::getCapturedArg)
-          .toArray();
+      Object[] values =
+          IntStream.range(0, lambda.getCapturedArgCount())
+              .mapToObj(lambda::getCapturedArg)
+              .toArray();
+      Stream.of(values).filter(Objects::nonNull).forEach(captured::add);
+      return values;
     }
     return value;
   }

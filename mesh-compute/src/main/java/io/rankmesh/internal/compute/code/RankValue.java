@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
@@ -32,6 +35,7 @@ final class RankValue {
   private final String key;
   private final Dependency index;
   private final Dependency size;
+  private final Class<?> initializer;
   private final Object value;
 
   private final class Dependency {
@@ -73,6 +77,7 @@ final class RankValue {
   /** Calls the initializer. */
   RankValue(StateKey key, RankLocal.Initializer<?> initializer, RankScope scope) throws Exception {
     this.key = key.toString();
+    this.initializer = initializer.getClass();
     this.index = new Dependency("index", scope.index());
     this.size = new Dependency("size", scope.size());
     this.value =
@@ -114,7 +119,8 @@ final class RankValue {
 
   /**
    * Returns the classes of the value and of the objects in it. Looks into arrays, the JDK's
-   * containers, and the fields of the application's classes.
+   * containers, and the fields of the application's classes. The class of the initializer stands
+   * for what a library's lambda or generic holder hides.
    */
   Set<Class<?>> classes() {
     Map<Class<?>, List<Field>> fields = new HashMap<>();
@@ -125,14 +131,24 @@ final class RankValue {
         List<Object> parts =
             parts(object, fields.computeIfAbsent(object.getClass(), RankValue::fields));
         parts.removeIf(Objects::isNull);
-        if (!parts.isEmpty() && (object instanceof Record || seen.add(object))) {
+        if (!parts.isEmpty() && seen.add(object)) {
           parts.forEach(open::push);
         }
       } catch (IllegalAccessException | RuntimeException | LinkageError opaque) {
         fields.putIfAbsent(object.getClass(), List.of());
       }
     }
+    if (fields.keySet().stream().anyMatch(RankValue::isOpaque)) {
+      fields.put(initializer, List.of());
+    }
     return fields.keySet();
+  }
+
+  private static boolean isOpaque(Class<?> type) {
+    return !ClassDigests.isCompared(type.getName())
+        && (type.isHidden() || type.getTypeParameters().length > 0)
+        && Stream.of(Collection.class, Map.class, Optional.class, AtomicReference.class)
+            .noneMatch(container -> container.isAssignableFrom(type));
   }
 
   private static List<Object> parts(Object object, List<Field> fields)
@@ -149,6 +165,13 @@ final class RankValue {
       optional.ifPresent(parts::add);
     } else if (object instanceof AtomicReference<?> reference) {
       parts.add(reference.get());
+    }
+    if (object instanceof PriorityQueue<?> queue) {
+      parts.add(queue.comparator());
+    } else if (object instanceof SortedSet<?> set) {
+      parts.add(set.comparator());
+    } else if (object instanceof SortedMap<?, ?> map) {
+      parts.add(map.comparator());
     }
     for (Field field : fields) {
       parts.add(field.get(object));
@@ -173,6 +196,6 @@ final class RankValue {
 
   @Override
   public String toString() {
-    return "the " + ShellClasses.withoutSnippet(value.getClass().getTypeName()) + " of " + key;
+    return "the " + ShellClasses.kindOf(value) + " of " + key;
   }
 }

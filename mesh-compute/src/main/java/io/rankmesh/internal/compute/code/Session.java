@@ -82,6 +82,7 @@ final class Session {
   private static String why(RankValue value, Class<?> type) {
     return "discarded %s, because %s or code that it uses has changed; the ranks create it again when it is next used"
         .formatted(
-            value, type.isHidden() ? "a lambda" : ShellClasses.withoutSnippet(type.getTypeName()));
+            value,
+            type.isHidden() ? "a lambda in it" : ShellClasses.withoutSnippet(type.getTypeName()));
   }
 }

@@ -1,6 +1,8 @@
 package io.rankmesh.internal.compute.code;
 
 import io.rankmesh.internal.compute.graph.GraphCodec;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -13,8 +15,7 @@ final class ShellClasses {
   private static final Pattern SNIPPET =
       Pattern.compile("(" + GraphCodec.SHELL_PACKAGE + "[./]\\$JShell\\$\\d+)([A-Z]*)");
 
-  /** Those of a snippet and of its scratch variable. */
-  private static final Pattern NUMBERS = Pattern.compile("(?<=\\$JShell\\$)\\d+[A-Z]*|^\\$\\d+$");
+  private static final Pattern NUMBERS = Pattern.compile("(?<=\\$JShell\\$)\\d+[A-Z]*");
 
   private ShellClasses() {}
 
@@ -45,9 +46,22 @@ final class ShellClasses {
     return name.replaceFirst(SNIPPET.pattern() + "\\$+", "");
   }
 
+  /** Returns the type of an object in a word or two that are the same in each run. */
+  static String kindOf(Object value) {
+    if (value instanceof Map || value instanceof Set) {
+      return value instanceof Map ? "map" : "set";
+    }
+    return value.getClass().isHidden() ? "lambda" : withoutSnippet(value.getClass().getTypeName());
+  }
+
   /** Removes what differs if the same snippet is entered again. */
   static String withoutNumbers(String text) {
     return NUMBERS.matcher(text).replaceAll("");
+  }
+
+  /** Does the same for a name, which may be that of a scratch variable such as {@code $5}. */
+  static String nameWithoutNumbers(String name) {
+    return name.matches("\\$\\d+") ? "$" : withoutNumbers(name);
   }
 
   static boolean isReplaced(ClassLoader shell, String name) {

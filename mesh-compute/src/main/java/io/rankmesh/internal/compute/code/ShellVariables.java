@@ -1,5 +1,6 @@
 package io.rankmesh.internal.compute.code;
 
+import io.rankmesh.compute.RankLocal;
 import io.rankmesh.internal.compute.graph.Digests;
 import io.rankmesh.internal.compute.graph.GraphCodec;
 import java.io.IOException;
@@ -34,6 +35,7 @@ final class ShellVariables {
   private final Queue<Variable> unsent = new ArrayDeque<>();
 
   private final Map<String, Object> written = new HashMap<>();
+  private Optional<String> holderOfKey = Optional.empty(); // the variable that is being written
 
   private record Variable(String snippet, String name) {}
 
@@ -46,7 +48,9 @@ final class ShellVariables {
 
   /** Looks at the code of an object that is being serialized. */
   void observe(Object object) {
-    if (object instanceof SerializedLambda lambda) {
+    if (object instanceof StateKey key) {
+      holderOfKey.ifPresent(key::nameAfter);
+    } else if (object instanceof SerializedLambda lambda) {
       visit(lambda.getImplClass(), lambda.getImplMethodName());
     } else if (ShellClasses.isOfShell(object.getClass().getName())) {
       visit(object.getClass().getName().replace('.', '/'), "");
@@ -127,6 +131,7 @@ final class ShellVariables {
       out.writeUTF(variable.name());
       try {
         Object value = field(snippet, variable.name()).get(null);
+        holderOfKey = Optional.of(variable.name()).filter(name -> value instanceof RankLocal);
         out.writeObject(value);
         written.put(variable.name(), value);
       } catch (NotSerializableException e) {

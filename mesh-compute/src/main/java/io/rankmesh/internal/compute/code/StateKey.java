@@ -10,7 +10,7 @@ public final class StateKey implements Serializable {
   private static final long serialVersionUID = 1L;
 
   final String id = UUID.randomUUID().toString();
-  private final String origin =
+  private volatile String origin =
       StackWalker.getInstance()
           .walk(frames -> frames.dropWhile(StateKey::isOwn).findFirst())
           .filter(frame -> !ShellClasses.isOfShell(frame.getClassName()))
@@ -20,6 +20,13 @@ public final class StateKey implements Serializable {
 
   public StateKey(RankLocal.Initializer<?> initializer) {
     this.initializer = initializer;
+  }
+
+  /** JShell has no lines, but the first variable that holds a key can name it. */
+  void nameAfter(String variable) {
+    if (origin.isEmpty()) {
+      origin = " " + variable;
+    }
   }
 
   private static boolean isOwn(StackWalker.StackFrame frame) {

@@ -120,6 +120,9 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
 
     @Override
     public void preStart() {
+      if (map.directory().isPresent()) {
+        CodeServer.get(ranks.system()).requireUnedited(map.function());
+      }
       CodeServer.get(ranks.system()).begin(map.function(), ended);
       Cancellable atExit = SessionLeases.atExit(ranks.system(), this::stopAtExit);
       ended.thenRun(atExit::cancel);
