@@ -1,6 +1,5 @@
 package io.rankmesh.agent;
 
-import java.util.List;
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
@@ -62,6 +61,7 @@ import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.topology.ProcId.ProcAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
