@@ -193,6 +193,7 @@ public final class CodeServer implements Extension {
    * @throws IllegalStateException if another one runs with another value of a JShell variable. On a
    *     rank, both would see the same static field.
    */
+  @SuppressWarnings("UndefinedEquals") // futures are compared by identity
   public synchronized void begin(Prepared function, CompletableFuture<?> ended) {
     running.keySet().removeIf(CompletableFuture::isDone);
     for (Prepared other : running.values()) {

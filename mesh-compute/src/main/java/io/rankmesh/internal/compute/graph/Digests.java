@@ -100,7 +100,7 @@ public final class Digests {
     }
 
     private Object[] sorted(Set<?> keys) {
-      Map<Object, Long> digests = new IdentityHashMap<>();
+      var digests = new IdentityHashMap<Object, Long>();
       keys.forEach(key -> digests.put(key, key == null ? 0 : of(codec.serialize(key))));
       return digests.entrySet().stream()
           .sorted(Map.Entry.comparingByValue())
