@@ -26,11 +26,12 @@ class KeptRecordsTest extends HostTest {
   }
 
   @Test
-  @DisplayName("SA-19: a host names the mesh that it serves")
+  @DisplayName("SA-19: a host names its mesh once that has used it")
   void namesItsMesh() {
+    host.announce(TestHost.EPOCH);
     assertThat(read().mesh()).isEmpty();
 
-    host.announce(TestHost.EPOCH);
+    host.agent.tell(new HostMessage.KeepRecord(large(0), TestHost.LONG));
 
     assertThat(read().mesh()).contains("run");
     assertThat(read().newest()).isEqualTo(TestHost.EPOCH);
