@@ -1,7 +1,7 @@
 package io.rankmesh.internal.compute.checkpoint;
 
 import io.rankmesh.compute.CheckpointException;
-import io.rankmesh.compute.CheckpointOption;
+import io.rankmesh.compute.Compute.CheckpointOption;
 import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -204,7 +204,7 @@ public final class StoredResults {
     }
     if (!location.options().contains(CheckpointOption.KEEP_OLD_RESULTS)) {
       throw new CheckpointException(
-          "%s has the results of a map that differs in %s; delete it or use another directory, or pass CheckpointOption.KEEP_OLD_RESULTS if they are still valid"
+          "%s has the results of a map that differs in %s; delete it or use another directory, or pass Compute.CheckpointOption.KEEP_OLD_RESULTS if they are still valid"
               .formatted(location.path(), String.join(", ", changes)));
     }
     writeProvenance(results);
