@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -57,11 +56,10 @@ class RunIT {
 
   @Test
   void namesTheDirectoryOfAnEmptyKeyFile() throws IOException {
-    Path keys = TlsKeys.create(directory.resolve("rankmesh/keys")).directory();
+    Path keys = TlsKeys.create(directory.resolve("keys")).directory();
     Files.write(keys.resolve("mesh.p12"), new byte[0]);
 
-    Map<String, String> environment = Map.of("XDG_STATE_HOME", directory.toString());
-    try (Program program = Program.meshWith(environment, "run", "--port=0", "--", "true")) {
+    try (Program program = Program.mesh("run", "--port=0", "--tls=" + keys, "--", "true")) {
       assertThat(program.awaitExit()).isEqualTo(1);
       assertThat(program.stderr().text()).contains(keys.toString());
     }
