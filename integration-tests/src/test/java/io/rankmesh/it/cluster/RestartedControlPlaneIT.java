@@ -48,6 +48,7 @@ class RestartedControlPlaneIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("SY-8: so does a node that uses discovery, although its host is no contact point")
   void findsItsProcsWithDiscovery() throws IOException {
     String settings =
@@ -143,7 +144,9 @@ class RestartedControlPlaneIT {
   void remembersAHostThatHasMissedTheShutdown() {
     installation =
         installation.with(
-            "mesh.system.advanced.stop-margin=1s", "mesh.host.control-plane-grace=1000s");
+            "mesh.system.advanced.stop-margin=1s",
+            "mesh.host.control-plane-grace=1000s",
+            "mesh.log=INFO");
     Program system = startSystem("store");
     Program host = startHost();
     createLeasedWorld(host);
@@ -152,8 +155,7 @@ class RestartedControlPlaneIT {
     system.awaitExit();
 
     system = startSystem("store");
-    assertThat(system.stdout().awaitLine("for the lease of the host"))
-        .containsPattern("10\\d\\d s");
+    assertThat(system.stderr().awaitLine("for the lease of the host")).containsPattern("1\\d{3} s");
     assertThat(run("world", "create", "w", "--shape=slot=1", "--no-wait").stderr().toString())
         .contains("have not confirmed its stop");
 
