@@ -280,6 +280,7 @@ class PageTest extends HttpTest {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("a leaking rank is named in the headline, the charts and the map")
   void explainsALeak() throws IOException {
     programs(

@@ -73,6 +73,7 @@ class FinishedWorldsIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("the worlds of a driver that fails have failed")
   void showsAFailedDriver(@TempDir Path classes) throws IOException {
     ConsumerProject.copyPackage(GreetingProgram.class, classes);

@@ -59,6 +59,7 @@ class PausesIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("a mesh waits for a paused `mesh run`, and tells it if it has waited in vain")
   void aRunningMeshWaitsForAPausedCommand() {
     try (RunningMesh mesh =

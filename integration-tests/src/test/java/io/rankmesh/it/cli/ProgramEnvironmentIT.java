@@ -99,6 +99,7 @@ class ProgramEnvironmentIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("ranks and clients use the port range, and fail if it is exhausted")
   void ranksAndClientsUseThePortRange() {
     int port = ReservedPorts.next();

@@ -63,6 +63,7 @@ class SummaryIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("a killed host is named, and keeps its ranks in the overview")
   void aLostHostIsNamed() throws IOException {
     try (RunningMesh mesh = new RunningMesh();

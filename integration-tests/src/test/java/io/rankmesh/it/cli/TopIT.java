@@ -188,6 +188,7 @@ class TopIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("top reports that the mesh does not answer, and continues when it does again")
   void survivesARestartOfTheMesh() {
     int port = ReservedPorts.next();

@@ -54,6 +54,7 @@ class MovingRanksIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("SA-26: a restart that has to wait for a host says so")
   void namesRanksThatWaitForAHost() {
     try (RunningMesh mesh = new RunningMesh()) {

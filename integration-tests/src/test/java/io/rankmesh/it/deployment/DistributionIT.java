@@ -124,7 +124,7 @@ class DistributionIT {
   }
 
   @Test
-  @Tag("ecosystem")
+  @Tag("nightly")
   void runsWithAnArchiveInTheCacheAndWithoutChangingItsFiles() throws IOException {
     List<Path> files = files(home);
     String mesh = home.resolve("bin/mesh").toString();

@@ -53,8 +53,8 @@ class ExhaustiveSafetyTest {
     assertThat(partitions(nodes, List.of(), List.of(), Set.of(), 0)).as("removals").isPositive();
   }
 
-  @Tag("faults")
   @ParameterizedTest
+  @Tag("nightly")
   @ValueSource(strings = {"s1 h1 h2 h3 h4", "s1 s2 h1 h2", "s1 s2 s3 h1 h2", "s1 s2 s3 s4 s5"})
   void largerClusters(String cluster) {
     everyPartitionWithEveryPairOfRosters(cluster);
