@@ -84,7 +84,7 @@ public final class StackReader {
       if (isRequested) {
         here.add(rank);
       }
-      List<GuardedActor> running = proc.actors();
+      List<GuardedActor> running = proc.actors().stream().filter(StackReader::isShown).toList();
       if (isRequested && running.isEmpty()) {
         ranksWithoutActors.add(
             new RankActivity(RankSet.range(rank, rank + 1), withoutActors(proc)));
@@ -127,6 +127,12 @@ public final class StackReader {
                 .filter(seen -> isBehind(seen.observed(), seen.messages()))
                 .map(seen -> seen.observed().source())
                 .toList());
+  }
+
+  /** The actor that keeps the state of jobs matters only while it closes a value. */
+  private static boolean isShown(GuardedActor actor) {
+    return !actor.messages().getPackageName().equals(COMPUTE + "code")
+        || actor.guard().thread().observe().isBusy();
   }
 
   private void observe(BlockingTasks.Task task) {
