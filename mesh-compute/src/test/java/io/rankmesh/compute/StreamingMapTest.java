@@ -184,8 +184,9 @@ class StreamingMapTest {
     assertThat(results).hasSize(400);
 
     results.clear();
-    failing = 300;
-    assertThatThrownBy(() -> Compute.on(world).map(numbers(500), SQUARE).forEach(results::add))
+    // Later items outlast this test, so they must not be recorded.
+    TaskFunction<Integer, Integer> divide = (rank, item) -> 1 / (300 - item);
+    assertThatThrownBy(() -> Compute.on(world).map(numbers(500), divide).forEach(results::add))
         .isInstanceOf(RankException.class)
         .hasMessageStartingWith("item 300: ");
     assertThat(results).hasSize(300);
