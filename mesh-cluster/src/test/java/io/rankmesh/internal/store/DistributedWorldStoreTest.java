@@ -72,8 +72,7 @@ class DistributedWorldStoreTest {
     try (StoreNodes nodes = start(3)) {
       Epoch epoch = get(nodes.store(0).takeOver()).epoch();
       for (int node = 0; node < 3; node++) {
-        Path complete = store(node).resolve("complete");
-        Waiting.until("the first write", () -> Files.exists(complete));
+        awaitFirstWrite(node);
       }
       fillDisk(0);
       fillDisk(1);
@@ -84,7 +83,12 @@ class DistributedWorldStoreTest {
       for (int node : List.of(1, 2)) {
         assertThat(store(node).resolve(BUCKET_OF_TRAIN)).content(ISO_8859_1).contains("train");
       }
-      assertThat(get(nodes.store(1).takeOver()).worlds()).containsExactly(TRAIN);
+      // The leader on node 0 still runs and may outbid an attempt, which a control plane repeats.
+      Waiting.untilAsserted(
+          () -> {
+            StoredState state = get(nodes.store(1).takeOver().exceptionally(superseded -> null));
+            assertThat(state).isNotNull().extracting(StoredState::worlds).isEqualTo(List.of(TRAIN));
+          });
     }
   }
 
@@ -160,11 +164,9 @@ class DistributedWorldStoreTest {
       Epoch epoch = get(nodes.store(0).takeOver()).epoch();
       get(nodes.store(0).save(epoch, large));
 
-      nodes.awaitCaughtUp(nodes.add());
-
-      assertThat(get(nodes.store(2).takeOver()).worlds()).hasSameElementsAs(large);
+      awaitFirstWrite(nodes.add());
     }
-    try (StoreNodes nodes = new StoreNodes(3, node -> node == 0 ? Map.of() : onDisk(node))) {
+    try (StoreNodes nodes = new StoreNodes(3, node -> node == 2 ? onDisk(node) : Map.of())) {
       assertThat(get(nodes.store(0).takeOver()).worlds()).hasSameElementsAs(large);
     }
   }
@@ -178,6 +180,11 @@ class DistributedWorldStoreTest {
             .expect(nodes.system(0), operation);
     assertThat(result.toCompletableFuture()).isNotDone();
     return result;
+  }
+
+  private void awaitFirstWrite(int node) {
+    Path complete = store(node).resolve("complete");
+    Waiting.until("the first write of node " + node, () -> Files.exists(complete));
   }
 
   private StoreNodes start(int count) {

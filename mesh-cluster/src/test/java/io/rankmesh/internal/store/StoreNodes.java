@@ -35,7 +35,6 @@ final class StoreNodes implements AutoCloseable, DistributedWorldStore.Listener 
 
   private final List<ActorSystem<Void>> systems = new ArrayList<>();
   private final List<DistributedWorldStore> stores = new ArrayList<>();
-  private final List<ControlPlaneMembers> members = new ArrayList<>();
 
   /** Why a node must exit. */
   final CompletableFuture<String> refusal = new CompletableFuture<>();
@@ -61,9 +60,9 @@ final class StoreNodes implements AutoCloseable, DistributedWorldStore.Listener 
     ActorSystem<Void> system =
         ActorSystem.create(Behaviors.empty(), NodeConfig.SYSTEM_NAME, config);
     systems.add(system);
-    members.add(new ControlPlaneMembers(system, Duration.ZERO));
+    ControlPlaneMembers members = new ControlPlaneMembers(system, Duration.ZERO);
     StoreSettings store = StoreSettings.from(config);
-    stores.add(new DistributedWorldStore(system, store, members.get(stores.size()), this));
+    stores.add(new DistributedWorldStore(system, store, members, this));
     Cluster.get(system).manager().tell(Join.create(address(0)));
     Waiting.untilAsserted(
         () -> {
@@ -82,10 +81,6 @@ final class StoreNodes implements AutoCloseable, DistributedWorldStore.Listener 
 
   ActorSystem<?> system(int node) {
     return systems.get(node);
-  }
-
-  void awaitCaughtUp(int node) {
-    Waiting.until("the state on node " + node, members.get(node)::isCaughtUp);
   }
 
   @Override

@@ -27,6 +27,7 @@ final class SimulatedNodes {
 
   final List<Node> all;
   final List<Packet> network = new ArrayList<>();
+  int configured;
   private long lastNumber;
 
   /** A message for whichever incarnation runs at an address. */
@@ -146,8 +147,6 @@ final class SimulatedNodes {
   }
 
   /** Creates the nodes {@code node-0}, {@code node-1} and so on, and starts them. */
-  int configured;
-
   SimulatedNodes(int count) {
     all = IntStream.range(0, count).mapToObj(i -> new Node("node-" + i)).toList();
     configured = count;
