@@ -75,6 +75,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <asm.version>9.11.1</asm.version>
+    <tls-channel.version>0.9.1</tls-channel.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>3.30.17</jline.version>
     <uplot.version>1.6.30</uplot.version>
@@ -210,6 +211,11 @@
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm</artifactId>
         <version>${asm.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.marianobarrios</groupId>
+        <artifactId>tls-channel</artifactId>
+        <version>${tls-channel.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -28,6 +28,10 @@
       <artifactId>asm</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.github.marianobarrios</groupId>
+      <artifactId>tls-channel</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-cluster-typed_${scala.binary.version}</artifactId>
       <scope>provided</scope>

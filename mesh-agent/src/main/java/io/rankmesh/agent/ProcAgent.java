@@ -282,7 +282,7 @@ public final class ProcAgent {
     return Behaviors.same();
   }
 
-  /** Handles the messages of the control plane and the host, and the queries of tools. */
+  /** Handles the messages of the control plane and the host, and the queries of tools and peers. */
   private Behavior<Command> onAdded(ProcMessage message) {
     if (message instanceof ProcMessage.Stop request) {
       return stop.onStop(request);
@@ -292,6 +292,8 @@ public final class ProcAgent {
       onQuery(query);
     } else if (message instanceof ProcMessage.Snapshot request) {
       request.replyTo().tell(snapshot());
+    } else if (message instanceof ProcMessage.FindMember request) {
+      actors.onFindMember(request);
     } else if (message instanceof IntrospectMessage.Links request) {
       onLinks(request);
     } else if (message instanceof IntrospectMessage.Stacks request) {

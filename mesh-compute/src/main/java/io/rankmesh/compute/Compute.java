@@ -8,6 +8,7 @@ import akka.stream.javadsl.Flow;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.internal.client.UnfinishedWork;
 import io.rankmesh.internal.compute.checkpoint.CheckpointLocation;
+import io.rankmesh.internal.compute.code.Closure;
 import io.rankmesh.internal.compute.code.CodeServer;
 import io.rankmesh.internal.compute.code.CodeServer.Prepared;
 import io.rankmesh.internal.compute.graph.GraphCodec;
@@ -144,9 +145,10 @@ public final class Compute {
     Prepared prepared = prepare(function);
     CompletableFuture<T> result =
         prepared.closure().isOfShell() ? new ShellFuture<>() : new CompletableFuture<>();
+    Closure closure = prepared.closure().offer(ranks.system());
     CodeServer.get(ranks.system()).begin(prepared, result);
     CompletableFuture<List<byte[]>> job =
-        JobLaunch.start(ranks, new JobMember.Params(prepared.closure(), hasResult, checkpoints));
+        JobLaunch.start(ranks, new JobMember.Params(closure, hasResult, checkpoints));
     UnfinishedWork.get(ranks.system())
         .add(
             job,

@@ -31,9 +31,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @MeshTest(hosts = 2)
 class AsyncCommunicatorTest {
@@ -53,6 +55,9 @@ class AsyncCommunicatorTest {
   record Listen() implements Command {}
 
   record Crash() implements Command {}
+
+  /** Opens another communicator, and uses or closes it. */
+  record Reopen(boolean closes, ActorRef<String> replyTo) implements Command {}
 
   private record Summed(Integer sum, Throwable failure, ActorRef<String> replyTo)
       implements Command {}
@@ -77,6 +82,14 @@ class AsyncCommunicatorTest {
             done.replyTo().tell("" + (done.failure() == null ? done.sum() : done.failure()));
           } else if (command instanceof Everything request) {
             everything(peers).thenAccept(request.replyTo()::tell);
+          } else if (command instanceof Reopen request) {
+            AsyncCommunicator next = AsyncCommunicator.open(context.getSystem(), spawn, "next");
+            if (request.closes()) {
+              next.close();
+            }
+            context.pipeToSelf(
+                next.allReduce(spawn.rank(), Op.SUM),
+                (sum, failure) -> new Summed(sum, failure, request.replyTo()));
           } else if (command instanceof Listen) {
             peers.receive(String.class, 1, 0);
           } else {
@@ -152,6 +165,91 @@ class AsyncCommunicatorTest {
 
     assertThat(replies)
         .allSatisfy(reply -> assertThat(get(reply)).contains("RankException", "w[3]", "broken"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  @DisplayName("CO-14: a restarted member joins only a new communicator, on any node")
+  void keepsARestartedMemberOut(int first) {
+    CompletableFuture<Object> replaced = new CompletableFuture<>();
+    Ownership restarting =
+        Ownership.restartOnFailure()
+            .withFailureListener(expected -> {})
+            .withReplacementListener(replaced::complete);
+    WorldSlice pair = world.slice("slot", Selection.range(first, first + 2));
+    ActorMesh<Command> actors = get(pair.spawn("restarted-" + first, TYPE, "", restarting));
+    String sum = sums(actors).get(0);
+
+    actors.at(1).cast(new Crash());
+    get(replaced);
+
+    assertThat(sums(actors)).allMatch(failure -> failure.contains("was restarted"));
+    assertThat(reopen(actors, false)).containsExactly(sum, sum);
+  }
+
+  @Test
+  @DisplayName("CO-6: the successor of a member that a peer has given up on does not wait for that")
+  void refusesTheSuccessorOfAMemberThatWasNeverMet() {
+    WorldSlice pair = world.slice("slot", Selection.range(1, 3));
+    CompletableFuture<Object> replaced = new CompletableFuture<>();
+    ActorMesh<Command> actors =
+        get(
+            pair.spawn(
+                "unmet",
+                TYPE,
+                "",
+                Ownership.restartOnFailure()
+                    .withFailureListener(expected -> {})
+                    .withReplacementListener(replaced::complete)));
+    reopen(actors.at(1), true);
+    assertThat(reopen(actors.at(0), false).get(0)).contains("has closed");
+
+    actors.at(1).cast(new Crash());
+    get(replaced);
+
+    assertThat(reopen(actors.at(1), false).get(0)).contains("was restarted");
+  }
+
+  private static List<String> reopen(ActorMesh<Command> actors, boolean closes) {
+    return get(actors.ask(String.class, replyTo -> new Reopen(closes, replyTo)).gather())
+        .valuesOrThrow()
+        .values();
+  }
+
+  @Test
+  @DisplayName("CO-14: a later spawn of the same name has communicators of its own")
+  void separatesSpawns() {
+    ActorMesh<Command> first = spawn(world, "twice");
+    assertThat(sums(first)).containsOnly("6");
+    get(first.slice("slot", Selection.range(2, 4)).stop());
+
+    assertThat(sums(spawn(world.slice("slot", Selection.range(2, 4)), "twice"))).containsOnly("5");
+    assertThat(sums(first.slice("slot", Selection.range(0, 2))))
+        .allMatch(failure -> failure.contains("RankException"));
+  }
+
+  @Test
+  @DisplayName("CO-6: a member that has closed its communicator fails those that wait for it")
+  void failsIfAMemberHasClosed() {
+    ActorMesh<Command> actors = spawn(world.slice("slot", Selection.range(1, 3)), "closing");
+    reopen(actors.at(1), true);
+
+    assertThat(reopen(actors.at(0), false).get(0)).contains("w[2]", "has closed");
+  }
+
+  @Test
+  @Tag("faults")
+  @DisplayName("CO-6: without a driver, the members learn how the process of another has ended")
+  void failsWithTheCauseOfAKilledProcess(TestMesh mesh) {
+    World jvms = mesh.world(WorldSpec.named("jvms").withShape("slot=2").withJvmProcs());
+    ActorMesh<Command> actors = spawn(jvms, "killed");
+    assertThat(sums(actors)).containsOnly("1");
+    var sum = actors.at(0).ask(String.class, Sum::new).one();
+
+    mesh.kill(jvms, 1);
+
+    assertThat(get(sum)).contains("jvms[1] was killed by signal 9");
+    get(jvms.stop());
   }
 
   @ParameterizedTest

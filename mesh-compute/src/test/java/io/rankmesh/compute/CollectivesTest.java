@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.admin.MeshLinks.LinkStats;
 import io.rankmesh.compute.Communicator.Message;
 import io.rankmesh.compute.Compute.RankProcedure;
 import io.rankmesh.internal.compute.collective.Collective;
@@ -256,32 +255,6 @@ class CollectivesTest {
 
     assertThat(first.runs()).hasSize(1);
     assertThat(second).isEqualTo(first);
-  }
-
-  @Test
-  @Tag("slow")
-  @DisplayName("each of 64 ranks sends about twice a large array, and nothing within its node")
-  void sendsTwiceTheArray(TestMesh mesh) {
-    World wide = mesh.world(WorldSpec.named("wide").withShape("host=2,slot=32"));
-    int length = 1 << 20;
-    RankProcedure allReduce = rank -> rank.allReduce(new byte[length], Op.SUM);
-
-    long start = linkBytes(mesh);
-    get(Compute.on(wide.slice("host", 0)).execute(allReduce));
-    long withinANode = linkBytes(mesh) - start;
-    get(Compute.on(wide).execute(allReduce));
-    long betweenNodes = linkBytes(mesh) - start - withinANode;
-
-    assertThat(withinANode).isLessThan(length / 8); // only the control of the job
-    // The ring crosses between the nodes twice, so this is what two ranks send.
-    assertThat(betweenNodes / 2.0 / length).isBetween(1.9, 2.2);
-  }
-
-  private static long linkBytes(TestMesh mesh) {
-    return get(mesh.mesh().admin().links()).nodes().stream()
-        .flatMap(node -> node.links().stream())
-        .mapToLong(LinkStats::bytes)
-        .sum();
   }
 
   @Test

@@ -135,6 +135,7 @@ class EditedProgramTest {
         tearFiles(results, random);
       }
     }
+    get(world.stop());
   }
 
   private World create(TestMesh mesh, Version version) throws IOException {

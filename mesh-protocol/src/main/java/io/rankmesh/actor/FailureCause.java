@@ -1,6 +1,5 @@
 package io.rankmesh.actor;
 
-import io.rankmesh.actor.Ports.Channel;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;
@@ -148,19 +147,6 @@ public sealed interface FailureCause {
     @Override
     public String toString() {
       return "its sender terminated first; wait for the outcome with deliver";
-    }
-  }
-
-  /**
-   * The {@link Channel} of a member is closed, or will never be opened.
-   *
-   * @param how continues a sentence about the actor, such as {@code has failed: ...}
-   * @param isFailure false if the member has closed the channel or was stopped
-   */
-  record ChannelClosed(ActorId actor, String how, boolean isFailure) implements FailureCause {
-    @Override
-    public String toString() {
-      return actor + " " + how;
     }
   }
 

@@ -6,7 +6,6 @@ import io.rankmesh.actor.ActorRuntime;
 import io.rankmesh.actor.ActorRuntime.PeerProgress;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.Ports.CastPoint;
-import io.rankmesh.actor.Ports.Channel;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.code.ProgramFiles;
@@ -23,18 +22,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A rank without a mesh, for unit tests of one actor with Akka's {@code BehaviorTestKit}. Records
- * what the actor sends by name or over a channel, and can simulate a cast and the other members.
+ * what the actor sends by name, and can simulate a cast.
  *
  * <pre>{@code
  * TestRank rank = TestRank.of("rack=2,gpu=4", 5);
@@ -52,14 +49,10 @@ public final class TestRank {
   private final List<Sent> sent = Collections.synchronizedList(new ArrayList<>());
   private final List<Supplier<PeerProgress>> reports = new CopyOnWriteArrayList<>();
   private final List<String> checkpoints = new CopyOnWriteArrayList<>();
-  private final Map<String, RecordingChannel<?>> channels = new ConcurrentHashMap<>();
   private Optional<CastPoint> currentCast = Optional.empty();
 
   /** A message that the actor has sent by name. */
   public record Sent(PortId destination, Object message) {}
-
-  /** A message that the actor has passed to a channel, for the member on a rank. */
-  public record Delivered(int rank, Object message) {}
 
   private TestRank(Shape shape, int rank) {
     ActorId actor = new WorldId("test").proc(rank).actor("actor", 0);
@@ -161,75 +154,6 @@ public final class TestRank {
     }
   }
 
-  /**
-   * Returns the messages that the actor has passed to a channel so far. Those for its own rank have
-   * also reached its receiver.
-   *
-   * @throws IllegalStateException if the actor has not opened the channel
-   */
-  public List<Delivered> delivered(String channel) {
-    return List.copyOf(opened(channel).delivered);
-  }
-
-  /**
-   * Simulates a message from another member: passes it to the receiver of a channel.
-   *
-   * @throws IllegalStateException if the channel is not open
-   */
-  public void receive(String channel, Object message) {
-    opened(channel).receive(message);
-  }
-
-  private RecordingChannel<?> opened(String channel) {
-    if (!channels.containsKey(channel)) {
-      throw new IllegalStateException(context.actor() + " has not opened the channel " + channel);
-    }
-    return channels.get(channel);
-  }
-
-  private final class RecordingChannel<M> implements Channel<M> {
-    private final Class<M> messages;
-    private final Consumer<M> receiver;
-    private final List<Delivered> delivered = Collections.synchronizedList(new ArrayList<>());
-    private final CompletableFuture<Done> closed = new CompletableFuture<>();
-
-    RecordingChannel(Class<M> messages, Consumer<M> receiver) {
-      this.messages = messages;
-      this.receiver = receiver;
-    }
-
-    void receive(Object message) {
-      requireOpen();
-      receiver.accept(messages.cast(message));
-    }
-
-    @Override
-    public CompletableFuture<Done> deliver(int rank, M message) {
-      requireOpen();
-      delivered.add(new Delivered(rank, message));
-      if (rank == context.rank()) {
-        receiver.accept(message);
-      }
-      return CompletableFuture.completedFuture(Done.getInstance());
-    }
-
-    private void requireOpen() {
-      if (closed.isDone()) {
-        throw new IllegalStateException(context.actor() + " has closed the channel");
-      }
-    }
-
-    @Override
-    public CompletableFuture<Done> whenClosed() {
-      return closed.copy();
-    }
-
-    @Override
-    public void close() {
-      closed.complete(Done.getInstance());
-    }
-  }
-
   private final class RecordingPorts implements Ports {
     private long opened = PortId.INBOX;
 
@@ -262,15 +186,6 @@ public final class TestRank {
 
     @Override
     public void close(PortId port) {}
-
-    @Override
-    public <M> Channel<M> channel(String name, Class<M> messages, Consumer<M> receiver) {
-      RecordingChannel<M> channel = new RecordingChannel<>(messages, receiver);
-      if (channels.putIfAbsent(name, channel) != null) {
-        throw new IllegalStateException(id() + " has already opened a channel " + name);
-      }
-      return channel;
-    }
 
     @Override
     public void onReturned(ActorRef<Undeliverable> receiver) {}

@@ -6,10 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.rankmesh.actor.ActorRuntime.PeerProgress;
 import io.rankmesh.actor.Ports.CastPoint;
-import io.rankmesh.actor.Ports.Channel;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.topology.ActorId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,21 +38,6 @@ class TestRankTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> rank.cast("gpu=1", () -> {}))
         .withMessage("test[6].actor[0] is at host=1,gpu=2 and does not receive a cast to gpu=1");
-  }
-
-  @Test
-  void playsTheOtherMembersOfAChannel() {
-    List<String> received = new ArrayList<>();
-    Channel<String> channel = context.ports().channel("sums", String.class, received::add);
-
-    channel.deliver(7, "out");
-    channel.deliver(6, "own");
-    rank.receive("sums", "in");
-
-    assertThat(rank.delivered("sums"))
-        .containsExactly(new TestRank.Delivered(7, "out"), new TestRank.Delivered(6, "own"));
-    assertThat(received).containsExactly("own", "in");
-    assertThat(context.members().size()).isEqualTo(8);
   }
 
   @Test

@@ -98,7 +98,7 @@ public final class Link {
   private Object queueOf(Outgoing message) {
     return message.target().isForReplies()
         ? List.of(peer, message.envelope().sender())
-        : message.target().receiver();
+        : message.target().port();
   }
 
   /** Ends a link whose sending actor has stopped, or could not be started. */

@@ -5,7 +5,6 @@ import akka.serialization.ByteBufferSerializer;
 import akka.serialization.SerializerWithStringManifest;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.CannotDeserialize;
-import io.rankmesh.actor.FailureCause.ChannelClosed;
 import io.rankmesh.actor.FailureCause.LeaseExpired;
 import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.FailureCause.NodeRemoved;
@@ -14,7 +13,6 @@ import io.rankmesh.actor.FailureCause.StaleIncarnation;
 import io.rankmesh.actor.FailureCause.TooLarge;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
 import io.rankmesh.internal.link.LinkMessage.FrameMessage;
-import io.rankmesh.internal.link.core.ChannelId;
 import io.rankmesh.internal.link.core.Frame;
 import io.rankmesh.internal.link.core.LinkAck;
 import io.rankmesh.internal.link.core.LinkAck.LeaseState;
@@ -82,7 +80,6 @@ public final class LinkSerializer extends SerializerWithStringManifest
   private static final int STALE_INCARNATION = 1;
   private static final int CANNOT_DESERIALIZE = 2;
   private static final int TOO_LARGE = 3;
-  private static final int CHANNEL_CLOSED = 4;
   private static final int PROC_LOST = 5;
   private static final int LEASE_EXPIRED = 6;
   private static final int NODE_REMOVED = 7;
@@ -192,13 +189,6 @@ public final class LinkSerializer extends SerializerWithStringManifest
     out.text(target.port().toString());
     out.number(target.incarnation());
     out.text(target.lane());
-    out.optional(
-        target.channel(),
-        channel -> {
-          out.text(channel.owner());
-          out.text(channel.name());
-          out.fixed(channel.uid());
-        });
   }
 
   private static void write(Head head, int flags, WireBuffer out) {
@@ -270,11 +260,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
   }
 
   private static Target readTarget(WireBuffer in) {
-    return new Target(
-        PortId.parse(in.text()),
-        in.number(),
-        in.text(),
-        in.optional(() -> new ChannelId(in.text(), in.text(), in.fixed())));
+    return new Target(PortId.parse(in.text()), in.number(), in.text());
   }
 
   private static Head readHead(int flags, WireBuffer in) {
@@ -400,11 +386,6 @@ public final class LinkSerializer extends SerializerWithStringManifest
       out.octet(TOO_LARGE);
       out.number(size.sizeBytes());
       out.number(size.heapBytes());
-    } else if (reason instanceof ChannelClosed closed) {
-      out.octet(CHANNEL_CLOSED);
-      out.text(closed.actor().toString());
-      out.text(cut(closed.how(), errorMax));
-      out.octet(closed.isFailure() ? 1 : 0);
     } else if (reason instanceof ProcLost lost) {
       out.octet(PROC_LOST);
       out.text(lost.proc().toString());
@@ -434,9 +415,6 @@ public final class LinkSerializer extends SerializerWithStringManifest
     }
     if (kind == TOO_LARGE) {
       return new TooLarge(in.number(), in.number());
-    }
-    if (kind == CHANNEL_CLOSED) {
-      return new ChannelClosed(ActorId.parse(in.text()), in.text(), in.octet() != 0);
     }
     if (kind == PROC_LOST) {
       return new ProcLost(ProcId.parse(in.text()), in.text(), in.octet() != 0);

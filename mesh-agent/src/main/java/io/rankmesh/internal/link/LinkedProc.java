@@ -1,9 +1,7 @@
 package io.rankmesh.internal.link;
 
 import io.rankmesh.actor.FailureCause;
-import io.rankmesh.internal.link.core.ChannelId;
 import io.rankmesh.internal.link.core.InboundPort;
-import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
@@ -17,11 +15,6 @@ public interface LinkedProc {
 
   /** Returns the port, if this proc has it. */
   Optional<InboundPort> find(PortId port);
-
-  /** Returns the port at which an actor receives the messages of a channel. */
-  default InboundPort channel(ActorId actor, ChannelId sender) {
-    return new InboundPort.Missing(missing(actor.inbox()));
-  }
 
   /** Returns why the port does not exist: the shortest part of its name that is missing. */
   FailureCause missing(PortId port);

@@ -368,7 +368,12 @@ public final class Links implements Extension {
     }
   }
 
-  /** Returns the total size of the payloads that all links have sent, including closed ones. */
+  /** Counts data that this node has sent without a link. */
+  public void countSent(long bytes) {
+    sentBytes.add(bytes);
+  }
+
+  /** Returns the total size of the payloads that this node has sent to other nodes. */
   public long sentBytes() {
     return sentBytes.sum();
   }
@@ -437,11 +442,7 @@ public final class Links implements Extension {
     if (proc == null || !isIncarnation(proc, target.incarnation())) {
       return new InboundPort.Missing(missing(port, target.incarnation()));
     }
-    return target
-        .channel()
-        .map(sender -> proc.channel(port.owner(), sender))
-        .or(() -> proc.find(port))
-        .orElseGet(() -> new InboundPort.Missing(proc.missing(port)));
+    return proc.find(port).orElseGet(() -> new InboundPort.Missing(proc.missing(port)));
   }
 
   private Link start(String address) {

@@ -3,14 +3,11 @@ package io.rankmesh.internal.link;
 import akka.Done;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableException;
-import io.rankmesh.internal.error.Throwables;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The futures of the messages whose senders wait for the outcome. {@link #complete} uses an
@@ -19,8 +16,6 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("UndefinedEquals") // futures are compared by identity
 public final class PendingOutcomes {
-  private static final Logger LOG = LoggerFactory.getLogger(PendingOutcomes.class);
-
   private final Executor executor;
   private final Set<CompletableFuture<Done>> pending = ConcurrentHashMap.newKeySet();
   private volatile boolean isTerminated;
@@ -57,16 +52,6 @@ public final class PendingOutcomes {
             outcome.completeExceptionally(new UndeliverableException(returned));
           }
         });
-  }
-
-  /** Completes a future of {@link #add} successfully, and runs its continuations on this thread. */
-  public void completeHere(CompletableFuture<Done> outcome) {
-    pending.remove(outcome);
-    try {
-      outcome.complete(Done.getInstance());
-    } catch (Throwable e) { // if the exception of a continuation has an unreadable message
-      LOG.error("a continuation of a delivery threw an exception", Throwables.readable(e));
-    }
   }
 
   /** Fails all futures, on a thread that outlives the ActorSystem. */

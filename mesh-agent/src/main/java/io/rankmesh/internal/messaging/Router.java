@@ -93,7 +93,7 @@ public final class Router implements Extension {
   /** Counts a message towards the node's limits. Returns false if it was returned instead. */
   public boolean admit(Outgoing message) {
     Optional<FailureCause.Overflow> full =
-        links.sendMemory().admit(message, message.target().receiver());
+        links.sendMemory().admit(message, message.target().port());
     full.ifPresent(message::returned);
     return full.isEmpty();
   }

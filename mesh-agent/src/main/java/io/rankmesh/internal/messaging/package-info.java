@@ -1,6 +1,6 @@
 /**
- * The path of every application message. Casts, asks, replies, messages by name and those of
- * channels are all {@link io.rankmesh.protocol.routing.MessageEnvelope}s for one receiver.
+ * The path of every application message. Casts, asks, replies and messages by name are all {@link
+ * io.rankmesh.protocol.routing.MessageEnvelope}s for one receiver.
  *
  * <ol>
  *   <li>The {@link io.rankmesh.internal.messaging.Router} passes an envelope to the link to the

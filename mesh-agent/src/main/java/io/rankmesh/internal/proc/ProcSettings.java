@@ -17,7 +17,6 @@ import java.time.Duration;
  * @param joinIntervalMax maximum delay between join retries
  * @param retryInterval interval at which requests for addresses and reports of failures are resent
  *     until the control plane replies
- * @param controlPlaneGrace how long the host keeps its procs without a control plane
  * @param orphanTimeout maximum time that resources and actors keep running after their lease has
  *     expired; 0 disables the check
  * @param reportDelay time for which failures are collected before they are reported to the control
@@ -33,7 +32,6 @@ public record ProcSettings(
     Duration joinInterval,
     Duration joinIntervalMax,
     Duration retryInterval,
-    Duration controlPlaneGrace,
     Duration orphanTimeout,
     Duration reportDelay,
     int terminatedRetention,
@@ -61,7 +59,6 @@ public record ProcSettings(
         in.positiveDuration("advanced.join-interval"),
         in.positiveDuration("advanced.join-interval-max"),
         in.positiveDuration("advanced.retry-interval"),
-        Settings.at(root, "mesh.host").positiveDuration("control-plane-grace"),
         in.duration("advanced.orphan-timeout"),
         in.duration("advanced.report-delay"),
         in.integer("advanced.terminated-retention", 0, 1_000_000),

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.CannotDeserialize;
-import io.rankmesh.actor.FailureCause.ChannelClosed;
 import io.rankmesh.actor.FailureCause.LeaseExpired;
 import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.FailureCause.NodeRemoved;
@@ -14,7 +13,6 @@ import io.rankmesh.actor.FailureCause.StaleIncarnation;
 import io.rankmesh.actor.FailureCause.TooLarge;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
 import io.rankmesh.internal.link.LinkMessage.FrameMessage;
-import io.rankmesh.internal.link.core.ChannelId;
 import io.rankmesh.internal.link.core.Frame;
 import io.rankmesh.internal.link.core.LinkAck;
 import io.rankmesh.internal.link.core.LinkAck.LeaseState;
@@ -53,8 +51,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LinkSerializerTest {
   private static final String ACK_TO = "akka://mesh@127.0.0.1:25520/system/mesh-links-b#-17";
   private static final Target TARGET = new Target(PortId.parse("train[3].trainer[0][7]"), 42);
-  private static final Target CHANNEL =
-      Target.ofChannel(TARGET.port().owner(), 42, new ChannelId("token", "job", -7));
   private static final Target ANY = new Target(TARGET.port(), Target.ANY_INCARNATION);
 
   private static final Headers HEADERS =
@@ -124,7 +120,7 @@ class LinkSerializerTest {
                     new Announcement(AWAITED, 1L << 40, 3),
                     new Name(0, TARGET),
                     new Name(4095, ANY),
-                    new Name(Integer.MAX_VALUE, CHANNEL),
+                    new Name(Integer.MAX_VALUE, TARGET),
                     sample(3, 2, Optional.empty(), bytes(1)),
                     new Fragment(7, Integer.MAX_VALUE, ByteBuffer.wrap(bytes(50), 10, 20)),
                     sample(2, 2, Optional.empty(), bytes(100_000)))),
@@ -142,7 +138,6 @@ class LinkSerializerTest {
             new Reject(Integer.MAX_VALUE, 4, new TooLarge(1L << 31, 1L << 30)),
             new Reject(9, 6, new CannotDeserialize("")),
             new Reject(9, 8, new ProcLost(TARGET.port().owner().owner(), "is restarting", true)),
-            new Reject(9, 8, new ChannelClosed(TARGET.port().owner(), "has failed", true)),
             new Reject(9, 7, new CannotDeserialize("expected a caf\u00e9")));
     List<Progress> progress =
         List.of(

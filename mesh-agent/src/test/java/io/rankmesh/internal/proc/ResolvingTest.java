@@ -5,15 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
-import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.FailureCause.TimedOut;
-import io.rankmesh.actor.Ports.Channel;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.proc.messaging.ActorPorts;
-import io.rankmesh.internal.proc.messaging.MemberChannels;
 import io.rankmesh.internal.proc.messaging.ProcMessaging;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
@@ -143,24 +139,20 @@ class ResolvingTest {
   }
 
   @Test
-  @DisplayName(
-      "the first message of a channel waits for its address during an outage of the control plane")
-  void aChannelOutlastsTheDeliveryTimeout() {
+  @DisplayName("the search for a member goes on during an outage of the control plane")
+  void aRendezvousOutlastsTheDeliveryTimeout() {
     try (TestNode hasty = new TestNode(TestNode.SHORT_TIMEOUT)) {
       NodeProc sender = hasty.proc(world + "[2]");
       ProcMessaging messaging = (ProcMessaging) Links.get(hasty.kit.system()).local(sender.id);
       ActorId member = sender.actor("member");
-      MemberChannels channels = messaging.channels().onSpawned(member, Optional.empty());
+      messaging.newActor(member, Optional.empty(), Optional::empty);
 
-      CompletableFuture<?> outcome =
-          new ActorPorts(member, messaging, Optional::empty, Optional.of(channels))
-              .channel("c", String.class, text -> {})
-              .deliver(1, "text");
+      CompletableFuture<?> state = messaging.rendezvous(member).find(1, "sums");
 
       for (int retry = 0; retry < 20; retry++) { // four times the delivery timeout
         sender.expectAsks(far);
       }
-      assertThat(outcome).isNotDone();
+      assertThat(state).isNotDone();
     }
   }
 
@@ -453,34 +445,6 @@ class ResolvingTest {
   }
 
   @Test
-  @DisplayName("a new channel does not use the route to a predecessor")
-  void aChannelConfirmsTheAddress() {
-    near.hears(far);
-    NodeProc successor = there.proc(far.id.toString(), 2);
-    channel(successor);
-
-    channel(near).deliver(1, "1");
-    near.expectAsks(far);
-    near.hears(successor);
-
-    expect("1");
-  }
-
-  @Test
-  @DisplayName("a new channel uses the known route while the control plane is silent")
-  void aChannelWorksWithoutTheControlPlane() {
-    try (TestNode repeating = new TestNode("mesh.proc.advanced.retry-interval = 20ms")) {
-      NodeProc sender = repeating.proc(world + "[2]");
-      sender.hears(far);
-      channel(far);
-
-      channel(sender).deliver(1, "1");
-
-      expect("1");
-    }
-  }
-
-  @Test
   @DisplayName("RT-3: a proc subscribes to its routes again after a takeover")
   void resolvesAgainAfterATakeover() {
     near.hears(far);
@@ -493,35 +457,6 @@ class ResolvingTest {
         .tell(new JoinReply.Joined(near.id, next));
 
     near.expectAsks(far);
-  }
-
-  @Test
-  @DisplayName("after a takeover, the new control plane is asked about a channel's peers")
-  void aChannelSubscribesAgain() {
-    channel(near).deliver(1, "1");
-    near.expectAsks(far);
-    near.hears(far);
-    Epoch next = new Epoch(2);
-
-    near.agent.tell(new ProcMessage.JoinAgain(next));
-    SystemMessage.Join join = near.system.expectMessageClass(SystemMessage.Join.class);
-    join.replyTo().tell(new JoinReply.Joined(near.id, next));
-
-    near.expectAsks(far);
-  }
-
-  /** Spawns a member that opens a channel while it starts. */
-  private Channel<String> channel(NodeProc proc) {
-    CompletableFuture<Channel<String>> opened = new CompletableFuture<>();
-    proc.local()
-        .spawn(
-            "member",
-            String.class,
-            ports -> {
-              opened.complete(ports.channel("c", String.class, texts.getRef()::tell));
-              return Behaviors.empty();
-            });
-    return Waiting.get(opened);
   }
 
   private static void configure(NodeProc proc, Map<ProcId, ProcAddress> book) {

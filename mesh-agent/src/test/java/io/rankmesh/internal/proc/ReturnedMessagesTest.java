@@ -7,7 +7,6 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.admin.MeshLinks.NodeLinks;
-import io.rankmesh.internal.proc.messaging.ActorPorts;
 import io.rankmesh.internal.proc.messaging.ProcMessaging;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Configure;
@@ -204,8 +203,7 @@ class ReturnedMessagesTest {
   /** Sends a message to a missing actor, from one that has no listener. */
   private void returnToSender(String sender) {
     ProcMessaging messaging = (ProcMessaging) node.links.local(proc.id);
-    new ActorPorts(proc.actor(sender), messaging, Optional::empty, Optional.empty())
-        .send(nobody, "hello");
+    messaging.newActor(proc.actor(sender), Optional.empty(), Optional::empty).send(nobody, "hello");
   }
 
   private ReturnedMessage returned(String sender) {

@@ -1,6 +1,5 @@
 package io.rankmesh.internal.bootstrap;
 
-import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.Cluster;
 import akka.http.javadsl.ConnectionContext;
@@ -17,6 +16,7 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.Bootstrapper;
 import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.launch.SslEngines;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -92,7 +92,7 @@ public final class ManagementBootstrapper implements Bootstrapper {
    */
   private static Function<ManagementRouteProviderSettings, ManagementRouteProviderSettings> useTls(
       ActorSystem<?> system) {
-    SSLEngineProvider engines = sslEngineProvider(system);
+    SSLEngineProvider engines = SslEngines.of(system);
     Http http = Http.get(system);
     HttpsConnectionContext standard = http.defaultClientHttpsContext();
     http.setDefaultClientHttpsContext(
@@ -105,20 +105,5 @@ public final class ManagementBootstrapper implements Bootstrapper {
     HttpsConnectionContext server =
         ConnectionContext.httpsServer(() -> engines.createServerSSLEngine(host, port));
     return settings -> settings.withHttpsConnectionContext(server);
-  }
-
-  /** Creates the provider as Artery does, which has already loaded the same class. */
-  private static SSLEngineProvider sslEngineProvider(ActorSystem<?> system) {
-    ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
-    String name =
-        system.settings().config().getString("akka.remote.artery.ssl.ssl-engine-provider");
-    try {
-      return Class.forName(name, true, classic.dynamicAccess().classLoader())
-          .asSubclass(SSLEngineProvider.class)
-          .getConstructor(akka.actor.ActorSystem.class)
-          .newInstance(classic);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("the SSL engine provider " + name + " can't be created", e);
-    }
   }
 }

@@ -13,6 +13,7 @@ import io.rankmesh.topology.ProcId.Incarnation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** All messages that a ProcAgent handles. */
@@ -21,6 +22,7 @@ public sealed interface ProcMessage extends ProtocolMessage
         ProcMessage.HandOver,
         ProcMessage.JoinAgain,
         ProcMessage.Snapshot,
+        ProcMessage.FindMember,
         MeshAgentMessage,
         ResourceMessage,
         MailboxAdminMessage,
@@ -74,6 +76,46 @@ public sealed interface ProcMessage extends ProtocolMessage
 
   /** Requests what is running on this proc. Sent by clients; the reply is {@link ProcSnapshot}. */
   record Snapshot(ActorRef<ProcSnapshot> replyTo) implements ProcMessage {}
+
+  /**
+   * Asks where a member of an actor mesh receives the data of its collectives. Sent by another
+   * member, which repeats it until it has a reply.
+   *
+   * @param spawnId distinguishes the actor from those of the same name from other spawns
+   * @param endpoint the name under which all members communicate
+   * @param sender the rank of the member that asks
+   */
+  record FindMember(
+      String actor,
+      Optional<String> spawnId,
+      String endpoint,
+      int sender,
+      ActorRef<MemberState> replyTo)
+      implements ProcMessage {}
+
+  /** Reply to {@link FindMember}. */
+  sealed interface MemberState extends ProtocolMessage {
+    /** The proc knows no such actor. */
+    record NotSpawned() implements MemberState {}
+
+    /** The actor is running, and has not opened the endpoint yet. */
+    record NotOpen() implements MemberState {}
+
+    /**
+     * The endpoint is open.
+     *
+     * @param address where its node accepts direct connections
+     * @param endpoints the ids of all open endpoints of that name on the node, by rank
+     */
+    record Open(String address, Map<Integer, Long> endpoints) implements MemberState {}
+
+    /**
+     * The endpoint will receive nothing more.
+     *
+     * @param isFailure false if the actor has closed it, or was stopped
+     */
+    record Gone(String cause, boolean isFailure) implements MemberState {}
+  }
 
   /**
    * Reply to a Stop: the outcome of stopping a proc or host.

@@ -338,13 +338,7 @@ final class Lanes {
   }
 
   private static int nameBytes(Target target) {
-    return target.port().toString().length()
-        + target.lane().length()
-        + NAME_BYTES
-        + target
-            .channel()
-            .map(id -> id.owner().length() + id.name().length() + NAME_BYTES)
-            .orElse(0);
+    return target.port().toString().length() + target.lane().length() + NAME_BYTES;
   }
 
   private void addFragment(Batch batch, Lane lane, long maxLength) {

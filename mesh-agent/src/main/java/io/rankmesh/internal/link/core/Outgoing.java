@@ -109,7 +109,7 @@ public final class Outgoing {
   /** Sets the incarnation that the message is meant for. Call it before the message is posted. */
   public void bind(long incarnation) {
     if (target.incarnation() != incarnation) {
-      target = new Target(target.port(), incarnation, target.lane(), target.channel());
+      target = new Target(target.port(), incarnation, target.lane());
     }
   }
 

@@ -1,20 +1,15 @@
 package io.rankmesh.internal.link.core;
 
-import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.WorldId;
-import java.util.List;
-import java.util.Optional;
 
 /**
  * The destination of messages.
  *
  * @param incarnation start of the intended incarnation of the proc, or one of the constants
  * @param lane messages keep their order within a lane, and do not wait for those of other lanes
- * @param channel present if the messages are from this channel. They then go to the corresponding
- *     channel of the port's owner.
  */
-public record Target(PortId port, long incarnation, String lane, Optional<ChannelId> channel) {
+public record Target(PortId port, long incarnation, String lane) {
   /** Any incarnation of the proc. */
   public static final long ANY_INCARNATION = -1;
 
@@ -25,30 +20,14 @@ public record Target(PortId port, long incarnation, String lane, Optional<Channe
    */
   public static final long FOR_REPLIES = -2;
 
-  /** Creates the target for a port. */
-  public Target(PortId port, long incarnation, String lane) {
-    this(port, incarnation, lane, Optional.empty());
-  }
-
   /** Creates the target for a port of an actor, in the lane of that actor. */
   public Target(PortId port, long incarnation) {
     this(port, incarnation, lane(port.owner().owner().world(), port.owner().name()));
   }
 
-  /** Returns the target for the messages of a channel, which has its own lane. */
-  public static Target ofChannel(ActorId member, long incarnation, ChannelId channel) {
-    String lane = lane(member.world(), member.name()) + "/" + channel.name();
-    return new Target(member.inbox(), incarnation, lane, Optional.of(channel));
-  }
-
   /** Returns the lane of the messages to the actors of this name, on all ranks of a world. */
   public static String lane(WorldId world, String actor) {
     return world + "." + actor;
-  }
-
-  /** Returns what the messages to one receiver have in common, whatever its incarnation. */
-  public Object receiver() {
-    return channel.isEmpty() ? port : List.of(port, channel.get());
   }
 
   public boolean isForReplies() {

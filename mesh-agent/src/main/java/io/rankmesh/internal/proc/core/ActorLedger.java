@@ -6,6 +6,7 @@ import io.rankmesh.actor.Status;
 import io.rankmesh.admin.Inspection.ActorInfo;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
+import io.rankmesh.protocol.proc.ProcMessage.MemberState;
 import io.rankmesh.protocol.proc.ResourceMessage.RankStatus;
 import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
 import io.rankmesh.protocol.proc.ResourceMessage.ResourceState;
@@ -224,6 +225,16 @@ public final class ActorLedger {
   public boolean isRunning(ActorId actor, Optional<String> spawnId) {
     Entry entry = running.get(actor);
     return entry != null && (spawnId.isEmpty() || spawnId.equals(entry.origin.spawnId()));
+  }
+
+  /** Returns why an actor of a spawn is not running. */
+  public MemberState absence(ActorId actor, Optional<String> spawnId) {
+    Entry entry = ended.get(actor);
+    if (entry == null || !spawnId.equals(entry.origin.spawnId())) {
+      return new MemberState.NotSpawned();
+    }
+    String how = entry.failure.map("failed: "::concat).orElse("stopped: " + entry.stopReason);
+    return new MemberState.Gone(actor + " has " + how, entry.failure.isPresent());
   }
 
   /** Returns the running actors, ordered by name. */

@@ -21,8 +21,6 @@ import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLeases;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.core.ActorLedger.Origin;
-import io.rankmesh.internal.proc.messaging.ActorPorts;
-import io.rankmesh.internal.proc.messaging.MemberChannels;
 import io.rankmesh.internal.proc.messaging.ProcMessaging;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.Timers;
@@ -30,6 +28,7 @@ import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
+import io.rankmesh.protocol.proc.ProcMessage.FindMember;
 import io.rankmesh.protocol.system.SystemMessage.ReportCheckpoint;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
@@ -85,7 +84,6 @@ public final class ActorLifecycle {
       ActorGuard<?> guard,
       GuardedRuntime runtime,
       Class<?> messages,
-      MemberChannels channels,
       CompletableFuture<ActorRef<Object>> begun,
       AtomicReference<Optional<String>> refusal,
       List<StopRequest> stops) {}
@@ -169,8 +167,7 @@ public final class ActorLifecycle {
     CompletableFuture<ActorRef<Object>> begun = new CompletableFuture<>();
 
     AtomicReference<Optional<String>> refusal = new AtomicReference<>(Optional.empty());
-    MemberChannels channels = messaging.channels().onSpawned(actor, origin.spawnId());
-    Ports ports = new ActorPorts(actor, messaging, guard::delivery, Optional.of(channels));
+    Ports ports = messaging.newActor(actor, origin.spawnId(), guard::delivery);
     Supplier<Behavior<M>> factory = () -> create(() -> behavior.apply(ports, runtime), refusal);
     ActorRef<Object> ref =
         context.spawn(
@@ -178,8 +175,7 @@ public final class ActorLifecycle {
             name,
             DispatcherSelector.fromConfig(setup.settings().actorDispatcher()));
     context.watch(ref);
-    Child child =
-        new Child(ref, guard, runtime, messages, channels, begun, refusal, new ArrayList<>());
+    Child child = new Child(ref, guard, runtime, messages, begun, refusal, new ArrayList<>());
     children.put(actor, child);
     timers.startSingleTimer(
         actor, new Command.StartTimeout(actor), setup.settings().startActorTimeout());
@@ -244,6 +240,16 @@ public final class ActorLifecycle {
     child.begun().completeExceptionally(new IllegalStateException(why));
     context.stop(child.ref());
     interrupt(child);
+  }
+
+  public void onFindMember(FindMember request) {
+    ActorId actor = setup.proc().actor(request.actor(), 0);
+    request
+        .replyTo()
+        .tell(
+            ledger.isRunning(actor, request.spawnId())
+                ? messaging.rendezvous(actor).answer(request)
+                : ledger.absence(actor, request.spawnId()));
   }
 
   /**
@@ -373,7 +379,6 @@ public final class ActorLifecycle {
     boolean wasInterrupted = ledger.isInterrupted(actor);
     Cause cause = ledger.terminationCause(actor, failure(signal));
     messaging.closeAll(actor, unexpected(cause));
-    messaging.channels().onTerminated(child.channels(), cause);
     String notStarted =
         requireNonNull(child.refusal().get()).orElse("did not start: " + why(cause));
     String why = hasBegun ? why(cause) : text(actor.name(), notStarted);

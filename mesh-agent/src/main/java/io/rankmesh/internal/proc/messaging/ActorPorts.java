@@ -4,7 +4,6 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.Ports.CastPoint;
-import io.rankmesh.actor.Ports.Channel;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.topology.ActorId;
@@ -13,7 +12,6 @@ import io.rankmesh.topology.PortId;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The ports of one actor or client. */
@@ -21,24 +19,29 @@ public class ActorPorts implements Ports {
   private final ActorId id;
   private final ProcMessaging proc;
   private final Supplier<Optional<Delivery>> current;
-  private final Optional<MemberChannels> channels;
+  private final Optional<Rendezvous> rendezvous;
   private final AtomicLong nextPort = new AtomicLong(PortId.INBOX + 1);
 
   /**
    * Creates the ports.
    *
    * @param current returns the delivery of the message that is being handled
-   * @param channels empty for a client
+   * @param rendezvous empty for a client
    */
-  public ActorPorts(
+  ActorPorts(
       ActorId id,
       ProcMessaging proc,
       Supplier<Optional<Delivery>> current,
-      Optional<MemberChannels> channels) {
+      Optional<Rendezvous> rendezvous) {
     this.id = id;
     this.proc = proc;
     this.current = current;
-    this.channels = channels;
+    this.rendezvous = rendezvous;
+  }
+
+  /** Returns the rendezvous of an actor; empty for a client, and for an actor without a mesh. */
+  public static Optional<Rendezvous> rendezvous(Ports ports) {
+    return ports instanceof ActorPorts own ? own.rendezvous : Optional.empty();
   }
 
   @Override
@@ -73,14 +76,6 @@ public class ActorPorts implements Ports {
     if (port.owner().equals(id)) {
       proc.close(port);
     }
-  }
-
-  @Override
-  public <M> Channel<M> channel(String name, Class<M> messages, Consumer<M> receiver) {
-    return channels
-        .orElseThrow(
-            () -> new IllegalStateException(id + ": is a client; only actors can open channels"))
-        .open(name, messages, receiver);
   }
 
   @Override

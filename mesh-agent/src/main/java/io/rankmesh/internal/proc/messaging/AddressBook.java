@@ -27,7 +27,6 @@ import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
@@ -36,17 +35,14 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 
 /**
  * The addresses that a proc knows, and the one place where a message waits for an address.
@@ -54,11 +50,6 @@ import java.util.stream.Stream;
  * <p>Any thread may call {@link #send}. If the address is known and no earlier message waits for
  * it, the message goes to the router at once. Otherwise it goes to the proc's agent, which owns the
  * waiting messages, asks the control plane, and calls all other methods.
- *
- * <p>The first messages of a channel wait until the control plane has confirmed the address,
- * because the known one may be that of a predecessor. If it does not reply within the retry
- * interval, the known address is used. Without one, they wait for as long as the host keeps its
- * ranks without a control plane, so that a job outlasts the outage.
  */
 public final class AddressBook {
   private static final PortId CONTROL_PLANE = WorldId.SYSTEM.proc(0).actor("root", 0).inbox();
@@ -78,15 +69,13 @@ public final class AddressBook {
   private final Map<ProcId, Address> addresses = new ConcurrentHashMap<>();
   private final Queue<Waiting> forAgent = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isAgentNotified = new AtomicBoolean();
-  private final Map<Object, Integer> unsent =
-      new ConcurrentHashMap<>(); // by the key of their queue
+  private final Map<ProcId, Integer> unsent = new ConcurrentHashMap<>();
   private volatile ActorRef<SystemMessage> controlPlane;
   private volatile boolean isConfigured;
   private volatile boolean isClosed;
 
   // Only used by the agent.
-  private final Map<Object, Deque<Waiting>> queues = new LinkedHashMap<>();
-  private final Set<ChannelPeer> peers = new HashSet<>();
+  private final Map<ProcId, Deque<Waiting>> queues = new LinkedHashMap<>();
   private boolean isRetryScheduled;
 
   /**
@@ -111,7 +100,7 @@ public final class AddressBook {
   }
 
   /** The route to an incarnation of a proc. */
-  record Located(Route route, long incarnation) {
+  private record Located(Route route, long incarnation) {
     static Located back(FailureCause why) {
       return new Located(new Route.Back(why), Target.ANY_INCARNATION);
     }
@@ -122,10 +111,10 @@ public final class AddressBook {
     }
   }
 
-  /** A message by name, or one of a channel, and the time when it was sent. */
-  private record Waiting(Outgoing message, Optional<ChannelPeer> peer, long since) {
-    Object key() {
-      return peer.isPresent() ? peer.get() : procOf(message);
+  /** A message, and the time when it was sent. */
+  private record Waiting(Outgoing message, long since) {
+    ProcId to() {
+      return procOf(message);
     }
   }
 
@@ -163,15 +152,15 @@ public final class AddressBook {
     return isHere ? MessageBody.of(message) : router.serialize(message);
   }
 
-  /** Sends a message by name, or one of a channel. */
-  void send(Outgoing message, Optional<ChannelPeer> peer) {
-    Object key = peer.isPresent() ? peer.get() : procOf(message);
-    Optional<Located> located = unsent.containsKey(key) ? Optional.empty() : locate(message, peer);
+  /** Sends a message by name. */
+  void send(Outgoing message) {
+    ProcId to = procOf(message);
+    Optional<Located> located = unsent.containsKey(to) ? Optional.empty() : locate(message);
     if (located.isPresent()) {
       located.get().send(router, message);
     } else if (router.admit(message)) {
-      unsent.merge(key, 1, Integer::sum);
-      forAgent.add(new Waiting(message, peer, AwakeClock.nanos()));
+      unsent.merge(to, 1, Integer::sum);
+      forAgent.add(new Waiting(message, AwakeClock.nanos()));
       if (isClosed) {
         returnQueued();
       } else {
@@ -186,10 +175,7 @@ public final class AddressBook {
     }
   }
 
-  private Optional<Located> locate(Outgoing message, Optional<ChannelPeer> peer) {
-    if (peer.isPresent()) {
-      return peer.get().located();
-    }
+  private Optional<Located> locate(Outgoing message) {
     if (isClosed) { // a thread can outlive its proc, and the others may be those of a later world
       return Optional.of(Located.back(new NoSuchName(setup.proc())));
     }
@@ -220,6 +206,11 @@ public final class AddressBook {
     return isConfigured ? Optional.ofNullable(addresses.get(proc)) : Optional.empty();
   }
 
+  /** Returns whether messages to a proc need not wait for its address. Thread-safe. */
+  boolean knows(ProcId proc) {
+    return address(proc).isPresent();
+  }
+
   private static ProcId procOf(Outgoing message) {
     return message.target().port().owner().owner();
   }
@@ -229,11 +220,10 @@ public final class AddressBook {
     isAgentNotified.set(false);
     for (int taken = 0; taken < MAX_BATCH && !forAgent.isEmpty(); taken++) {
       Waiting waiting = forAgent.remove();
-      Deque<Waiting> queue = queues.computeIfAbsent(waiting.key(), first -> new ArrayDeque<>());
+      Deque<Waiting> queue = queues.computeIfAbsent(waiting.to(), first -> new ArrayDeque<>());
       queue.add(waiting);
-      waiting.peer().ifPresent(peers::add);
       if (!flush(queue) && queue.size() == 1) {
-        resolve(procOf(waiting.message()));
+        resolve(waiting.to());
       }
     }
     if (!forAgent.isEmpty()) {
@@ -248,7 +238,7 @@ public final class AddressBook {
    */
   private boolean flush(Deque<Waiting> queue) {
     while (!queue.isEmpty()) {
-      Optional<Located> to = locate(queue.element().message(), queue.element().peer());
+      Optional<Located> to = locate(queue.element().message());
       if (to.isEmpty()) {
         return false;
       }
@@ -260,7 +250,7 @@ public final class AddressBook {
   /** The count falls last, so that no later message of the sender overtakes this one. */
   private void send(Waiting waiting, Located to) {
     to.send(router, waiting.message());
-    unsent.computeIfPresent(waiting.key(), (key, count) -> count == 1 ? null : count - 1);
+    unsent.computeIfPresent(waiting.to(), (key, count) -> count == 1 ? null : count - 1);
   }
 
   /** Sends all messages whose route is known, and schedules a retry for the others. */
@@ -281,23 +271,16 @@ public final class AddressBook {
   public void retry() {
     isRetryScheduled = false;
     long now = AwakeClock.nanos();
-    for (Deque<Waiting> queue : queues.values()) {
-      Waiting oldest = queue.element();
-      ProcId to = procOf(oldest.message());
-      if (now - oldest.since() >= setup.settings().retryInterval().toNanos()) {
-        oldest.peer().ifPresent(peer -> address(to).ifPresent(known -> pin(peer, known)));
-      }
-      Duration timeout =
-          Duration.ofNanos(links.settings().delivery())
-              .plus(
-                  oldest.peer().isPresent() ? setup.settings().controlPlaneGrace() : Duration.ZERO);
-      while (!flush(queue) && now - queue.element().since() >= timeout.toNanos()) {
-        send(queue.remove(), Located.back(new TimedOut(timeout)));
-      }
-      if (!queue.isEmpty()) {
-        resolve(to);
-      }
-    }
+    Duration timeout = Duration.ofNanos(links.settings().delivery());
+    queues.forEach(
+        (to, queue) -> {
+          while (!flush(queue) && now - queue.element().since() >= timeout.toNanos()) {
+            send(queue.remove(), Located.back(new TimedOut(timeout)));
+          }
+          if (!queue.isEmpty()) {
+            resolve(to);
+          }
+        });
     settle();
   }
 
@@ -309,17 +292,12 @@ public final class AddressBook {
     known.forEach((proc, at) -> addresses.putIfAbsent(proc, new Address(at, Optional.empty())));
     isConfigured = true;
     settle();
-    queues.values().stream()
-        .map(queue -> procOf(queue.element().message()))
-        .distinct()
-        .forEach(this::resolve);
+    queues.keySet().forEach(this::resolve);
   }
 
   /** Asks a new control plane about all procs in use, because it notifies only those that have. */
   public void resolveAgain() {
-    Stream.concat(addresses.keySet().stream(), peers.stream().map(ChannelPeer::proc))
-        .distinct()
-        .forEach(this::resolve);
+    addresses.keySet().forEach(this::resolve);
   }
 
   /** Requests the address of a proc, and notifications of its changes. The agent receives both. */
@@ -331,7 +309,6 @@ public final class AddressBook {
 
   /** Applies what the control plane reports about other procs. */
   public void on(MailboxAdminMessage message) {
-    peers.removeIf(ChannelPeer::isFinished);
     if (message instanceof UpdateAddress update) {
       onUpdateAddress(update);
     } else if (message instanceof NoSuchProc missing) {
@@ -358,17 +335,7 @@ public final class AddressBook {
         .filter(known -> known.nodeUid() != incarnation.nodeUid())
         .ifPresent(known -> links.ended(known.nodeUid())); // another node has replaced it
     links.known(node, incarnation.nodeUid());
-    Address address = new Address(update.address(), Optional.of(incarnation));
-    addresses.put(update.proc(), address);
-    peersUnder(update.proc()).forEach(peer -> pin(peer, address));
-  }
-
-  private void pin(ChannelPeer peer, Address address) {
-    if (address.reference().node().equals(links.self()) && peer.located().isEmpty()) {
-      peer.onLost(new ProcLost(peer.proc(), "has exited")); // a running one would have been found
-    } else {
-      peer.onAddress(address.located());
-    }
+    addresses.put(update.proc(), new Address(update.address(), Optional.of(incarnation)));
   }
 
   private void onNoSuchProc(NoSuchProc missing) {
@@ -376,8 +343,6 @@ public final class AddressBook {
     Optional.ofNullable(queues.remove(missing.proc()))
         .ifPresent(
             queue -> queue.forEach(waiting -> send(waiting, Located.back(missing.reason()))));
-    ProcLost loss = missing.loss().orElse(new ProcLost(missing.proc(), "does not exist"));
-    peersUnder(missing.proc()).forEach(peer -> peer.onLost(loss));
   }
 
   /** Removes the addresses of procs that are gone, and closes the links to nodes that are gone. */
@@ -385,11 +350,6 @@ public final class AddressBook {
     Optional<Address> lost = unbind.loss().map(ProcLost::proc).map(addresses::get);
     // First, so that the listeners of returned messages do not find the old address again.
     addresses.keySet().removeIf(unbind.prefix()::contains);
-    // The other channels wait for a reply, and may be meant for a successor.
-    peersUnder(unbind.prefix())
-        .filter(peer -> peer.located().isPresent())
-        .forEach(
-            peer -> peer.onLost(unbind.loss().orElse(new ProcLost(peer.proc(), "was restarted"))));
     lost.ifPresent(address -> closeLink(address, unbind));
     unbind.ended().forEach(links::ended);
     unbind.removed().forEach(links::removed);
@@ -406,10 +366,6 @@ public final class AddressBook {
       ProcLost why = unbind.loss().orElseThrow();
       links.procLost(new NodeLost(address.reference().node(), uid, why, hasExited));
     }
-  }
-
-  private Stream<ChannelPeer> peersUnder(MeshName prefix) {
-    return peers.stream().filter(peer -> prefix.contains(peer.proc()));
   }
 
   /**
@@ -442,11 +398,6 @@ public final class AddressBook {
     return !unsent.isEmpty();
   }
 
-  /** Forgets the channels of actors that have terminated. */
-  void forgetFinishedChannels() {
-    peers.removeIf(ChannelPeer::isFinished);
-  }
-
   /** Returns all waiting messages when the proc terminates. */
   void close() {
     isClosed = true;
@@ -462,11 +413,6 @@ public final class AddressBook {
   }
 
   private void returnAtClose(Waiting waiting) {
-    send(
-        waiting,
-        Located.back(
-            waiting.peer().isPresent()
-                ? new FailureCause.SenderTerminated()
-                : new NoSuchName(setup.proc())));
+    send(waiting, Located.back(new NoSuchName(setup.proc())));
   }
 }

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.proc.messaging;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.Done;
 import akka.actor.SuppressedDeadLetter;
 import akka.actor.typed.ActorRef;
@@ -11,10 +13,11 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.LeaseExpired;
 import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.FailureCause.ProcLost;
+import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.link.core.ChannelId;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
@@ -45,6 +48,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,19 +64,19 @@ public final class ProcMessaging implements LinkedProc {
    */
   private static final int MAX_EVENTS = 1000;
 
+  private final ActorSystem<?> system;
   private final ProcSetup setup;
-
   private final Links links;
   private final ActorLeases leases;
   private final ActorRef<Command> commands;
   private final Map<PortId, MailboxPort> ports = new ConcurrentHashMap<>();
   private final Map<ActorId, ActorRef<Undeliverable>> listeners = new ConcurrentHashMap<>();
+  private final Map<ActorId, Rendezvous> members = new ConcurrentHashMap<>();
   private final Set<ActorId> owners = ConcurrentHashMap.newKeySet(); // may open ports
   private final Set<ActorId> terminated = ConcurrentHashMap.newKeySet(); // while awaitsSpawns
   private final AtomicInteger events = new AtomicInteger();
   private final Router router;
   private final AddressBook addresses;
-  private final Channels channels;
   private volatile Optional<ProcLost> plannedStop = Optional.empty();
   private volatile boolean awaitsSpawns;
   private @Nullable Target lastTarget; // written by any thread
@@ -83,13 +88,12 @@ public final class ProcMessaging implements LinkedProc {
       ActorRef<Command> commands,
       ActorLeases leases) {
     this.leases = leases;
+    this.system = system;
     this.setup = setup;
-
     this.links = Links.get(system);
     this.commands = commands;
     this.router = Router.get(system);
     this.addresses = new AddressBook(system, setup, this, agent, commands);
-    this.channels = new Channels(system, setup, addresses);
 
     ActorId name = setup.proc().actor(ActorLedger.AGENT, 0);
     owners.add(name);
@@ -104,8 +108,17 @@ public final class ProcMessaging implements LinkedProc {
     return addresses;
   }
 
-  public Channels channels() {
-    return channels;
+  /** Returns the ports of an actor that is being spawned. */
+  public Ports newActor(
+      ActorId actor, Optional<String> spawnId, Supplier<Optional<Delivery>> current) {
+    Rendezvous rendezvous = new Rendezvous(system, setup, this, actor, spawnId);
+    members.put(actor, rendezvous);
+    return new ActorPorts(actor, this, current, Optional.of(rendezvous));
+  }
+
+  /** Returns the rendezvous of an actor that has not terminated. */
+  public Rendezvous rendezvous(ActorId actor) {
+    return requireNonNull(members.get(actor));
   }
 
   public ProcClient newClient(ActorId client, ActorRef<Undeliverable> returned) {
@@ -122,15 +135,21 @@ public final class ProcMessaging implements LinkedProc {
   void send(ActorId sender, PortId destination, Object message, Labels labels) {
     Target target = target(destination);
     MessageEnvelope envelope = envelope(sender, target, message, labels);
-    addresses.send(new Outgoing(envelope, target, this::returned), Optional.empty());
+    addresses.send(new Outgoing(envelope, target, this::returned));
   }
 
   /** Sends a message by name, and returns its outcome. */
   CompletableFuture<Done> deliver(ActorId sender, PortId destination, Object message) {
+    return deliver(sender, destination, message, this::returned);
+  }
+
+  /** Like {@link #deliver(ActorId, PortId, Object)}, with a listener in place of the sender's. */
+  CompletableFuture<Done> deliver(
+      ActorId sender, PortId destination, Object message, Consumer<ReturnedMessage> onReturned) {
     Target target = target(destination);
     MessageEnvelope envelope = envelope(sender, target, message, Labels.none());
-    Outcome outcome = new Outcome(router, 1, this::returned);
-    addresses.send(new Outgoing(envelope, target, outcome), Optional.empty());
+    Outcome outcome = new Outcome(router, 1, onReturned);
+    addresses.send(new Outgoing(envelope, target, outcome));
     return outcome.future();
   }
 
@@ -209,6 +228,7 @@ public final class ProcMessaging implements LinkedProc {
       terminated.add(owner);
     }
     owners.remove(owner);
+    Optional.ofNullable(members.remove(owner)).ifPresent(Rendezvous::end);
     listeners.remove(owner);
     ports.keySet().stream()
         .filter(port -> port.owner().equals(owner))
@@ -236,7 +256,7 @@ public final class ProcMessaging implements LinkedProc {
   /** Returns buffered messages and closes all ports when the proc terminates. */
   public void close() {
     addresses.close();
-    channels.close();
+    members.values().forEach(Rendezvous::end);
     owners.clear();
     ports.keySet().forEach(this::close);
     links.remove(this); // last, so that the listeners get what the ports have returned
@@ -255,11 +275,6 @@ public final class ProcMessaging implements LinkedProc {
   @Override
   public Optional<InboundPort> find(PortId port) {
     return Optional.ofNullable(ports.get(port));
-  }
-
-  @Override
-  public InboundPort channel(ActorId actor, ChannelId sender) {
-    return channels.port(actor, sender);
   }
 
   @Override

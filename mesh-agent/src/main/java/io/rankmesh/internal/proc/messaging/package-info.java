@@ -1,5 +1,5 @@
 /**
- * The messaging of one proc: the ports and channels of its actors and clients, and the address book
- * that finds the routes for what they send.
+ * The messaging of one proc: the ports of its actors and clients, and the address book that finds
+ * the routes for what they send.
  */
 package io.rankmesh.internal.proc.messaging;

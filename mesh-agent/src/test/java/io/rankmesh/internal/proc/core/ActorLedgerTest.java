@@ -6,6 +6,7 @@ import io.rankmesh.actor.Status;
 import io.rankmesh.internal.proc.core.ActorLedger.Origin;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
+import io.rankmesh.protocol.proc.ProcMessage.MemberState;
 import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
 import io.rankmesh.protocol.proc.ResourceMessage.ResourceState;
 import io.rankmesh.protocol.proc.ResourceMessage.ResourceState.ActorState;
@@ -34,6 +35,18 @@ class ActorLedgerTest {
 
   private final SupervisionEvents events = new SupervisionEvents();
   private final ActorLedger ledger = new ActorLedger(ProcId.parse("train[3]"), 2, events);
+
+  @Test
+  @DisplayName("CO-14: only the members of its own spawn learn how an actor has ended")
+  void tellsWhyAMemberIsAbsent() {
+    ledger.start("a", ACTOR, T0);
+    ledger.began(A, T0);
+    ledger.terminated(A, true, "broken", T0);
+
+    assertThat(ledger.absence(A, Optional.of("me")))
+        .isEqualTo(new MemberState.Gone("train[3].a[0] has failed: broken", true));
+    assertThat(ledger.absence(A, Optional.of("other"))).isEqualTo(new MemberState.NotSpawned());
+  }
 
   @Test
   @DisplayName("PA-3: a name is in use until its actor has ended")

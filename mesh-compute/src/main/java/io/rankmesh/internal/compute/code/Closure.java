@@ -1,12 +1,15 @@
 package io.rankmesh.internal.compute.code;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.internal.compute.transport.LargeValues;
 import java.time.Duration;
 
 /**
  * A serialized function with the values that it has captured.
  *
+ * @param bytes the function, or a reference of {@link LargeValues} to it
  * @param driver serves the classes that a rank lacks, and the initializers of its state
  * @param source identifies the class loader of the function on the driver
  * @param version grows when the driver has redefined a class, as JShell does
@@ -20,4 +23,9 @@ public record Closure(
     int version,
     boolean isOfShell,
     Duration lease)
-    implements MeshSerializable {}
+    implements MeshSerializable {
+  /** Returns the form for the ranks, which is valid for as long as this one is reachable. */
+  public Closure offer(ActorSystem<?> system) {
+    return new Closure(LargeValues.offer(system, bytes), driver, source, version, isOfShell, lease);
+  }
+}

@@ -1,6 +1,5 @@
 package io.rankmesh.internal.compute.code;
 
-import akka.Done;
 import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -9,9 +8,11 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.MeshException;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.internal.compute.graph.GraphCodec;
+import io.rankmesh.internal.compute.transport.LargeValues;
 import io.rankmesh.internal.link.LinkTransport;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ public final class CodeServer implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(CodeServer.class);
   private static final Id ID = new Id();
 
+  private final ActorSystem<?> system;
   private final GraphCodec codec;
   private final LinkTransport transport;
   private final ActorRef<Command> actor;
@@ -93,6 +95,7 @@ public final class CodeServer implements Extension {
       Set<ShellVariables.Value> variables) {}
 
   private CodeServer(ActorSystem<?> system) {
+    this.system = system;
     this.codec = GraphCodec.of(system);
     this.transport = LinkTransport.get(system);
     this.actor =
@@ -246,16 +249,7 @@ public final class CodeServer implements Extension {
 
   private Behavior<Command> onFetch(Fetch fetch) {
     if (!transport.isSendingTo(fetch.replyTo())) {
-      transport
-          .deliver(fetch.replyTo(), new Fetched(find(fetch).orElse(new byte[0])))
-          .exceptionally(
-              failure -> {
-                if (failure instanceof IllegalArgumentException) { // a repetition would fail too
-                  LOG.error("cannot send the initializer of a RankLocal: {}", failure.getMessage());
-                  fetch.replyTo().tell(new Fetched(new byte[0]));
-                }
-                return Done.getInstance();
-              });
+      transport.deliver(fetch.replyTo(), new Fetched(find(fetch).orElse(new byte[0])));
     }
     return Behaviors.same();
   }
@@ -265,9 +259,17 @@ public final class CodeServer implements Extension {
       case CLASS -> loaderOf(fetch.source()).map(loader -> ClassFiles.read(loader, fetch.name()));
       case DIGESTS ->
           loaderOf(fetch.source()).map(loader -> codec.serialize(digests(loader, fetch.name())));
-      case INITIALIZER ->
-          Optional.ofNullable(initializers.get(fetch.name())).map(Initializer::bytes);
+      case INITIALIZER -> Optional.ofNullable(initializers.get(fetch.name())).flatMap(this::offer);
     };
+  }
+
+  private Optional<byte[]> offer(Initializer initializer) {
+    try {
+      return Optional.of(LargeValues.offer(system, initializer.bytes()));
+    } catch (MeshException e) {
+      LOG.error("cannot send the initializer of a RankLocal: {}", e.getMessage());
+      return Optional.empty();
+    }
   }
 
   /** A class of a shell is identified by those that can change. */

@@ -3,14 +3,18 @@ package io.rankmesh.internal.compute.code;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
+import io.rankmesh.internal.compute.transport.Connections;
+import io.rankmesh.internal.compute.transport.LargeValues;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.topology.ProcId;
 import java.lang.ref.WeakReference;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** What the ranks of a node keep between calls. Thread-safe. */
@@ -22,6 +26,10 @@ final class RankResources implements Extension {
 
   /** The ranks share the classes of a driver, which stay for as long as a session has them. */
   private final Map<String, WeakReference<DriverClassLoader>> loaders = new HashMap<>();
+
+  /** They also share its large functions, by reference, for as long as a site has them. */
+  private final Map<ByteBuffer, WeakReference<CompletableFuture<byte[]>>> functions =
+      new HashMap<>();
 
   private RankResources(ActorSystem<?> system) {
     this.system = system;
@@ -42,6 +50,22 @@ final class RankResources implements Extension {
     return loader;
   }
 
+  /** Returns the bytes of a function, which are fetched again only after a failure. */
+  synchronized CompletableFuture<byte[]> fetch(Closure function) {
+    if (!LargeValues.isReference(function.bytes())) {
+      return CompletableFuture.completedFuture(function.bytes());
+    }
+    functions.values().removeIf(reference -> reference.refersTo(null));
+    ByteBuffer key = ByteBuffer.wrap(function.bytes());
+    CompletableFuture<byte[]> bytes =
+        Optional.ofNullable(functions.get(key))
+            .map(WeakReference::get)
+            .filter(known -> !known.isCompletedExceptionally())
+            .orElseGet(() -> LargeValues.fetch(system, function.bytes()));
+    functions.put(key, new WeakReference<>(bytes));
+    return bytes;
+  }
+
   /** A proc that has just terminated gets a session that keeps nothing. */
   synchronized Session session(ProcId id, Closure function) {
     Optional<LocalProc> proc = LocalProcs.get(system).find(id);
@@ -50,6 +74,7 @@ final class RankResources implements Extension {
       ended.store().end();
       return ended;
     }
+    Connections.get(system).keepOpenFor(id);
     Sessions sessions = procs.get(proc.get());
     if (sessions == null) {
       sessions = new Sessions(proc.get());

@@ -5,10 +5,12 @@ import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.compute.RankLocal;
 import io.rankmesh.compute.TaskContext;
 import io.rankmesh.internal.compute.graph.GraphCodec;
+import io.rankmesh.internal.compute.transport.LargeValues;
 import io.rankmesh.topology.ProcId;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A call of a function on a rank, or a batch of tasks. Thread-safe. */
@@ -34,6 +36,7 @@ public final class RankScope implements TaskContext, AutoCloseable {
 
   /** A function on the actor that calls it. */
   public static final class Site {
+    private final ActorSystem<?> system;
     private final SpawnContext spawn;
     private final int index;
     private final int size;
@@ -42,6 +45,7 @@ public final class RankScope implements TaskContext, AutoCloseable {
     private final DriverClassLoader driver;
     private final ClassLoader loader;
     private final GraphCodec codec;
+    private volatile @Nullable CompletableFuture<byte[]> bytes; // of the function
 
     /**
      * Creates a site without blocking.
@@ -50,6 +54,7 @@ public final class RankScope implements TaskContext, AutoCloseable {
      * @throws IllegalStateException if the node does not accept code
      */
     public Site(ActorSystem<?> system, SpawnContext spawn, Closure function, int index, int size) {
+      this.system = system;
       this.spawn = spawn;
       this.index = index;
       this.size = size;
@@ -64,12 +69,20 @@ public final class RankScope implements TaskContext, AutoCloseable {
       return codec;
     }
 
-    /** Returns a new copy of the function. May block while classes are fetched. */
-    public Received function() throws ClassNotFoundException {
+    /** Returns a new copy of the function. May block while it or its classes are fetched. */
+    public Received function() throws ClassNotFoundException, InterruptedException {
       if (loader instanceof ShellClassLoader shell) {
         session.discardOutdated(function, shell);
       }
-      return Received.of(function.bytes(), codec);
+      bytes = RankResources.get(system).fetch(function);
+      return Received.of(LargeValues.await(bytes), codec);
+    }
+
+    /** Returns a value that the driver has offered. May block. */
+    public byte[] fetch(byte[] offered) throws InterruptedException {
+      return LargeValues.isReference(offered)
+          ? LargeValues.await(LargeValues.fetch(system, offered))
+          : offered;
     }
   }
 
@@ -145,11 +158,10 @@ public final class RankScope implements TaskContext, AutoCloseable {
     if (key.initializer != null) {
       return new RankValue(key, key.initializer, this);
     }
-    byte[] bytes = site.driver.initializer(key.id);
+    byte[] bytes = site.fetch(site.driver.initializer(key.id));
     if (bytes.length == 0) {
       throw new IllegalStateException(
-          "the driver has not sent the initializer; capture the RankLocal in the function, and keep"
-              + " its values below mesh.max-message-size and a third of the rank's heap");
+          "the driver has not sent the initializer; capture the RankLocal in the function");
     }
     Received initializer = Received.of(bytes, site.codec);
     Map<Field, Object> ofFunction = initializer.variables().assign();

@@ -9,6 +9,7 @@ import io.rankmesh.Reply;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.client.ClientSettings;
+import io.rankmesh.internal.compute.transport.Connections;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,9 @@ public final class SessionLeases {
 
   /** Returns the lease. It is twice that of actors, because state is worth more than a call. */
   Duration add(WorldSlice ranks) {
-    used.putIfAbsent(List.of(ranks.ref(), ranks.slice()), ranks);
+    List<?> key = List.of(ranks.ref(), ranks.slice());
+    used.putIfAbsent(key, ranks);
+    Connections.get(ranks.system()).keepOpenFor(key, () -> used.containsKey(key));
     return ranks.defaultLease().multipliedBy(2);
   }
 

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * different calls still talk to each other, and none of them completes its call.
  */
 public final class Collective {
-  /** Data up to this size is sent in the exchange. It fits into one frame of a link. */
+  /** Data up to this size is sent in the exchange. */
   public static final int SMALL_BYTES = 112 << 10;
 
   /** The largest number of ranks that take part in the recursive doubling; a power of two. */

@@ -6,10 +6,7 @@ import akka.Done;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.actor.ActorRuntime.PeerProgress;
 import io.rankmesh.actor.ActorRuntime.PeerWait;
-import io.rankmesh.actor.FailureCause;
-import io.rankmesh.actor.Ports.Channel;
 import io.rankmesh.actor.SpawnContext;
-import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.compute.RankException;
 import io.rankmesh.internal.compute.collective.Matching.Wait;
 import io.rankmesh.internal.compute.collective.Packet.Content;
@@ -24,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
@@ -37,11 +33,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Blocking sends and receives of one rank over a {@link Channel}. After the first {@link Fault},
+ * Blocking sends and receives of one rank over its {@link Peers}. After the first {@link Fault},
  * they throw {@link RankException}. Thread-safe.
  *
- * <p>The channel calls a receiver in the same JVM on the sender's thread, so nothing is sent while
- * the lock is held.
+ * <p>A receiver on the same node is called on the sender's thread, so nothing is sent while the
+ * lock is held.
  */
 public final class Endpoint {
   private static final Logger LOG = LoggerFactory.getLogger(Endpoint.class);
@@ -54,16 +50,10 @@ public final class Endpoint {
   /** The first probe that looks for a deadlock; after that, those whose number is a power of 2. */
   private static final int FIRST_CHASE = 4;
 
-  /** With these, the packets in flight stay within the limits of a link in size and in number. */
+  /** These limit the size and the number of the packets that have not arrived. */
   private static final long BACKLOG_BYTES = 8 << 20;
 
   private static final int PACKET_BYTES = 4 << 10;
-
-  /**
-   * A rank may stop with this much in flight, because it arrives before the peer's probe is
-   * returned. That does not hold for the first packet to a peer, which therefore counts as more.
-   */
-  static final long UNCONFIRMED_BYTES = 64 << 10;
 
   private final ProcId self;
   private final String name;
@@ -77,7 +67,7 @@ public final class Endpoint {
   private final WaitTime waitTime = new WaitTime();
   private volatile boolean isClosing;
   private final Map<String, Long> entered = new HashMap<>(); // collectives, by group
-  private final CompletableFuture<Channel<Packet>> channel = new CompletableFuture<>();
+  private final Peers peers;
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
   private long backlogBytes;
 
@@ -96,6 +86,7 @@ public final class Endpoint {
     this.executor = system.executionContext();
     this.isSingleThreaded = isSingleThreaded;
     this.matching = new Matching(self, isSingleThreaded, this::signal);
+    this.peers = new Peers(system, spawn, name, this::onPacket);
   }
 
   /**
@@ -111,10 +102,10 @@ public final class Endpoint {
       String name,
       boolean isSingleThreaded) {
     Endpoint endpoint = new Endpoint(system, spawn, codec, name, isSingleThreaded);
-    Channel<Packet> channel = spawn.ports().channel(name, Packet.class, endpoint::onPacket);
-    endpoint.channel.complete(channel);
+    endpoint.peers.open();
     Runnable withdraw = spawn.runtime().reportProgress(endpoint::progress);
-    channel
+    endpoint
+        .peers
         .whenClosed()
         .thenRun(() -> endpoint.isClosing = true)
         .thenRun(withdraw)
@@ -149,10 +140,8 @@ public final class Endpoint {
     Stream stream = new Stream(self.rank().value(), call.group().id(), call.tag());
     Admission admitted = locked(() -> admit(call, rank, stream, body.size()));
     try {
-      channel
-          .join()
-          .deliver(rank, Packet.of(stream, admitted.number(), isChecked ? call.text() : "", body))
-          .whenComplete((done, failure) -> onOutcome(rank, admitted.cost(), reason(failure)));
+      Packet packet = Packet.of(stream, admitted.number(), isChecked ? call.text() : "", body);
+      peers.send(rank, packet, loss -> onOutcome(admitted.cost(), loss));
     } catch (RuntimeException | Error e) {
       fail(Fault.threw(self, e)); // the packet is counted, and the peer may wait for it
       throw e;
@@ -164,29 +153,18 @@ public final class Endpoint {
       await(call, new int[] {rank}, () -> matching.hasCredit(rank));
     }
     awaitBacklog(call, BACKLOG_BYTES);
-    long cost = bytes + PACKET_BYTES + (matching.isNew(rank) ? UNCONFIRMED_BYTES : 0);
+    long cost = bytes + PACKET_BYTES;
     backlogBytes += cost;
     return new Admission(matching.onSent(rank, stream, bytes), cost);
   }
 
-  private void onOutcome(int rank, long cost, Optional<FailureCause> returned) {
-    returned.ifPresent(why -> change(() -> matching.onReturned(rank, why)));
+  private void onOutcome(long cost, Optional<Peers.Loss> loss) {
+    loss.map(Peers.Loss::fault).ifPresent(this::fail);
     update(
         () -> {
           backlogBytes -= cost;
           drained.signalAll();
         });
-  }
-
-  /** Returns why a delivery has failed, or empty for null. */
-  private static Optional<FailureCause> reason(Throwable failure) {
-    return Optional.ofNullable(failure)
-        .map(e -> e instanceof CompletionException ? e.getCause() : e)
-        .map(
-            e ->
-                e instanceof UndeliverableException undeliverable
-                    ? undeliverable.returned().get(0).cause()
-                    : new FailureCause.SenderTerminated());
   }
 
   /** Blocks until the next packet from an index of the call's group has arrived. */
@@ -212,12 +190,12 @@ public final class Endpoint {
         });
   }
 
-  private void await(Call call, int[] peers, BooleanSupplier isOver) {
+  private void await(Call call, int[] ranks, BooleanSupplier isOver) {
     throwIfFailed(call);
     if (isOver.getAsBoolean()) {
       return;
     }
-    Wait wait = matching.begin(call, peers, isOver, System.nanoTime());
+    Wait wait = matching.begin(call, ranks, isOver, System.nanoTime());
     boolean isHeldUp = isSingleThreaded || call.isCollective(); // actors work during a receive
     if (isHeldUp) {
       waitTime.begin(wait.sinceNanos());
@@ -247,13 +225,16 @@ public final class Endpoint {
     throwIfFailed(call);
   }
 
-  /** Blocks until the packets in flight take at most this many bytes. */
-  public void flush(Call call, long bytes) {
-    update(() -> awaitBacklog(call, bytes));
+  /** Blocks until all packets that were sent have arrived. */
+  public void flush(Call call) {
+    update(() -> awaitBacklog(call, 0));
   }
 
-  /** Needs no probes, because the channel reports an outcome for each packet. */
+  /** Needs no probes, because each packet has an outcome. */
   private void awaitBacklog(Call call, long bytes) {
+    if (backlogBytes > bytes) {
+      peers.flush();
+    }
     try {
       while (backlogBytes > bytes && matching.fault().isEmpty()) {
         drained.await();
@@ -303,7 +284,7 @@ public final class Endpoint {
   }
 
   public void close() {
-    channel.join().close();
+    peers.close();
   }
 
   /** Completes when the endpoint is closed, and so has failed. */
@@ -337,7 +318,7 @@ public final class Endpoint {
                 RankSet.of(sources)));
   }
 
-  /** Runs on the thread of a link or of a sender. */
+  /** Runs on the thread of a connection or of a sender. */
   private void onPacket(Packet packet) {
     Content content = packet.read();
     if (content.stream().tag() == Packet.SIGNAL) {
@@ -359,15 +340,16 @@ public final class Endpoint {
   }
 
   private void signal(int rank, Signal signal) {
-    channel.thenAcceptAsync(open -> sendSignal(open, rank, signal), executor);
+    executor.execute(() -> sendSignal(rank, signal));
   }
 
-  private void sendSignal(Channel<Packet> open, int rank, Signal signal) {
+  private void sendSignal(int rank, Signal signal) {
     Stream stream = new Stream(self.rank().value(), "", Packet.SIGNAL);
     Body body = Body.of(ByteBuffer.wrap(codec.serialize(signal)));
-    open.deliver(rank, Packet.of(stream, 0, "", body))
-        .whenComplete(
-            (done, failure) -> change(() -> matching.onOutcome(rank, signal, reason(failure))));
+    peers.send(
+        rank,
+        Packet.of(stream, 0, "", body),
+        loss -> change(() -> matching.onOutcome(rank, signal, loss)));
   }
 
   private PeerProgress progress() {

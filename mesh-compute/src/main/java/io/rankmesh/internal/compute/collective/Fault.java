@@ -2,13 +2,10 @@ package io.rankmesh.internal.compute.collective;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rankmesh.actor.FailureCause;
-import io.rankmesh.actor.FailureCause.CannotDeserialize;
-import io.rankmesh.actor.FailureCause.Overflow;
-import io.rankmesh.actor.FailureCause.TooLarge;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.compute.RankException;
 import io.rankmesh.internal.compute.code.RankScope;
+import io.rankmesh.internal.compute.transport.TransferException;
 import io.rankmesh.topology.ProcId;
 import java.util.Optional;
 
@@ -23,7 +20,11 @@ public record Fault(int rank, boolean isLoss, String text, Optional<Thrown> thro
     implements MeshSerializable {
   public static Fault threw(ProcId proc, Throwable exception) {
     boolean isOfState = exception instanceof RankScope.InitializerException;
-    Thrown thrown = Thrown.of(isOfState ? requireNonNull(exception.getCause()) : exception);
+    Throwable cause = isOfState ? requireNonNull(exception.getCause()) : exception;
+    if (cause instanceof TransferException transfer) {
+      return untransferred(proc, "could not get a value from its driver", transfer);
+    }
+    Thrown thrown = Thrown.of(cause);
     String what = isOfState ? " could not create its RankLocal: " : " threw ";
     String remedy =
         thrown.has(UnsatisfiedLinkError.class)
@@ -42,11 +43,19 @@ public record Fault(int rank, boolean isLoss, String text, Optional<Thrown> thro
     return new Fault(proc.rank().value(), true, proc + " was stopped on request", Optional.empty());
   }
 
-  /** Returns the fault for a returned message. One that is too large would be so again. */
-  static Fault returned(ProcId sender, ProcId receiver, FailureCause why) {
-    return why instanceof TooLarge || why instanceof Overflow || why instanceof CannotDeserialize
-        ? of(sender, "could not send to " + receiver + ": " + why)
-        : lost(receiver, why.toString());
+  /** Returns the fault for a connection that has failed between two running ranks. */
+  static Fault unreachable(ProcId proc, ProcId from, String why) {
+    String text = "%s can't be reached from %s: %s".formatted(proc, from, why);
+    return new Fault(proc.rank().value(), true, text, Optional.empty());
+  }
+
+  /** Returns the fault for a large value that has not arrived; {@code what} follows the rank. */
+  public static Fault untransferred(ProcId proc, String what, TransferException why) {
+    return new Fault(
+        proc.rank().value(),
+        why.kind() != TransferException.Kind.TOO_LARGE,
+        proc + " " + what + ": " + why.getMessage(),
+        Optional.empty());
   }
 
   /** Returns a fault of the program; {@code what} follows the name of the rank. */

@@ -1,10 +1,9 @@
 package io.rankmesh.internal.compute.collective;
 
-import io.rankmesh.actor.FailureCause;
-import io.rankmesh.actor.FailureCause.ChannelClosed;
 import io.rankmesh.internal.compute.collective.Packet.Content;
 import io.rankmesh.internal.compute.collective.Packet.Sequence;
 import io.rankmesh.internal.compute.collective.Packet.Stream;
+import io.rankmesh.internal.compute.collective.Peers.Loss;
 import io.rankmesh.internal.compute.collective.Signal.Chain;
 import io.rankmesh.topology.ProcId;
 import java.util.ArrayList;
@@ -69,7 +68,7 @@ public final class Matching {
     private long creditDue;
     private boolean hasLeft;
     private boolean isProbed; // a probe has no outcome yet
-    private Optional<FailureCause> loss = Optional.empty();
+    private Optional<Loss> loss = Optional.empty();
   }
 
   /**
@@ -119,11 +118,6 @@ public final class Matching {
 
   boolean hasCredit(int destination) {
     return peer(destination).bufferedBytes < CREDIT_BYTES + PORTION_BYTES;
-  }
-
-  /** Returns whether a packet to this rank would be the first. */
-  boolean isNew(int destination) {
-    return peer(destination).numbered.isEmpty();
   }
 
   /** Counts a packet, and returns its number. */
@@ -232,22 +226,14 @@ public final class Matching {
    * Records the outcome of a signal. A peer that is gone is a fault only if it is awaited. One that
    * has missed a {@code Left} or {@code Failed} gets it again when it probes.
    */
-  void onOutcome(int rank, Signal signal, Optional<FailureCause> returned) {
+  void onOutcome(int rank, Signal signal, Optional<Loss> returned) {
     Peer peer = peer(rank);
     if (signal instanceof Signal.Probe) {
       peer.isProbed = false;
       peer.loss = peer.loss.or(() -> returned);
     } else if (signal instanceof Signal.Credit) {
-      returned.filter(why -> !isOrderly(why)).ifPresent(why -> onReturned(rank, why));
+      returned.filter(why -> !why.isOrderly()).map(Loss::fault).ifPresent(this::fail);
     }
-  }
-
-  void onReturned(int rank, FailureCause why) {
-    fail(Fault.returned(self, proc(rank), why));
-  }
-
-  private static boolean isOrderly(FailureCause why) {
-    return why instanceof ChannelClosed closed && !closed.isFailure();
   }
 
   Wait begin(Call call, int[] peers, BooleanSupplier isOver, long nowNanos) {
@@ -272,8 +258,8 @@ public final class Matching {
     for (int rank : wait.peers()) {
       peer(rank)
           .loss
-          .filter(why -> areAllGone || !isOrderly(why))
-          .ifPresent(why -> onReturned(rank, why));
+          .filter(why -> areAllGone || !why.isOrderly())
+          .ifPresent(why -> fail(why.fault()));
     }
     if (areAllGone) {
       fail(

@@ -61,7 +61,7 @@ public final class Operations {
     T value;
     try {
       value = operation.code().get();
-      endpoint.flush(operation.call(), Endpoint.UNCONFIRMED_BYTES);
+      endpoint.flush(operation.call());
     } catch (Throwable e) { // Kotlin and Scala also throw checked exceptions
       endpoint.fail(Fault.threw(endpoint.proc(), e));
       next(operation).ifPresent(this::start);

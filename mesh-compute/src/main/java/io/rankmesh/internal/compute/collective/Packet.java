@@ -88,6 +88,11 @@ public record Packet(byte[] bytes, Optional<Body> shared) {
         .orElse(bytes);
   }
 
+  /** Returns the rank of its sender. */
+  int source() {
+    return ByteBuffer.wrap(bytes).getInt();
+  }
+
   Content read() {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     int source = in.getInt();

@@ -55,7 +55,7 @@ final class Attempt {
     hasBegun = true;
     try {
       byte[] result = call();
-      endpoint.flush(new Call(group, "the end of the function", Packet.COLLECTIVE), 0);
+      endpoint.flush(new Call(group, "the end of the function", Packet.COLLECTIVE));
       endpoint.leave();
       return new JobMember.Returned(result);
     } catch (Throwable e) {

@@ -66,6 +66,8 @@ public final class Job {
 
   private record Replied(int attempt, int index, Reply<Report> reply) implements Command {}
 
+  private record Fetched(int attempt, int index, Outcome outcome) implements Command {}
+
   /** The end of the spawn; empty if it has failed. */
   public record Spawned(Optional<OwnedActorMesh<JobMember.Command>> members) implements Command {}
 
@@ -166,6 +168,7 @@ public final class Job {
     }
     return Behaviors.receive(Command.class)
         .onMessage(Replied.class, this::onReplied)
+        .onMessage(Fetched.class, this::onFetched)
         .onMessage(MemberLost.class, lost -> onMemberLost(lost.failure()))
         .onMessage(MemberRestarted.class, restarted -> onMemberRestarted(restarted.replacement()))
         .onMessage(GraceExpired.class, expired -> onGraceExpired(expired.attempt()))
@@ -226,7 +229,12 @@ public final class Job {
   }
 
   private void onReport(int attempt, int index, Report report) {
-    if (report instanceof Outcome outcome) {
+    if (report instanceof Outcome outcome && outcome.isOffered()) {
+      ActorRef<Command> self = context.getSelf();
+      outcome
+          .fetch(context.getSystem(), ranks.id().proc(members.slice().baseRank(index)))
+          .thenAccept(fetched -> self.tell(new Fetched(attempt, index, fetched)));
+    } else if (report instanceof Outcome outcome) {
       state.onOutcome(attempt, index, outcome);
     } else if (report instanceof JobMember.AtCheckpoint at && state.awaits(attempt, index)) {
       if (state.checkpoint().isEmpty() && at.number() > 0) {
@@ -235,6 +243,11 @@ public final class Job {
       state.onCheckpoint(at.number());
       ask(index);
     }
+  }
+
+  private Behavior<Command> onFetched(Fetched fetched) {
+    state.onOutcome(fetched.attempt(), fetched.index(), fetched.outcome());
+    return advance();
   }
 
   /** Returns empty if the function is still running. */

@@ -2,11 +2,13 @@ package io.rankmesh.internal.compute.job;
 
 import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.rankmesh.MeshException;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
@@ -16,9 +18,13 @@ import io.rankmesh.internal.compute.checkpoint.Checkpoints;
 import io.rankmesh.internal.compute.code.Closure;
 import io.rankmesh.internal.compute.code.RankScope;
 import io.rankmesh.internal.compute.collective.Fault;
+import io.rankmesh.internal.compute.transport.LargeValues;
+import io.rankmesh.internal.compute.transport.TransferException;
+import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Slice;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 
@@ -72,7 +78,38 @@ public final class JobMember {
   record AtCheckpoint(long number) implements Report {}
 
   /** How an attempt has ended on one rank. */
-  public sealed interface Outcome extends Report {}
+  public sealed interface Outcome extends Report {
+    /** Returns the form for a message, which is valid for as long as this one is reachable. */
+    default Outcome offer(ActorSystem<?> system, ProcId rank) {
+      try {
+        return this instanceof Returned own
+            ? new Returned(LargeValues.offer(system, own.result()))
+            : this;
+      } catch (MeshException e) {
+        return new Failed(Fault.of(rank, "could not return its result: " + e.getMessage()));
+      }
+    }
+
+    /** Returns whether the result is a reference of {@link LargeValues}. */
+    default boolean isOffered() {
+      return this instanceof Returned own && LargeValues.isReference(own.result());
+    }
+
+    /** Undoes {@link #offer}. A failed transfer becomes a fault of the rank. */
+    default CompletableFuture<Outcome> fetch(ActorSystem<?> system, ProcId rank) {
+      if (!(this instanceof Returned offered)) {
+        return CompletableFuture.completedFuture(this);
+      }
+      return LargeValues.fetch(system, offered.result())
+          .handle(
+              (result, failure) ->
+                  failure == null
+                      ? new Returned(result)
+                      : new Failed(
+                          Fault.untransferred(
+                              rank, "could not return its result", (TransferException) failure)));
+    }
+  }
 
   /** {@code result} is serialized, and empty for a procedure. */
   public record Returned(byte[] result) implements Outcome {}
@@ -248,7 +285,7 @@ public final class JobMember {
       return start(run);
     }
     if (run.attempt() == attempt.number()) {
-      run.replyTo().tell(outcome);
+      run.replyTo().tell(outcome.offer(context.getSystem(), spawn.proc()));
     }
     return ended(attempt, outcome);
   }

@@ -19,6 +19,7 @@ final class Task {
   boolean isFatal;
 
   int losses;
+  int failedTransfers;
   boolean runsAlone;
 
   Task(long index, byte[] item, long digest) {

@@ -65,12 +65,13 @@ final class TaskBatch {
     return finished == end;
   }
 
-  /** Makes the current item the last, and returns the outcomes since the previous call. */
+  /** Makes the current item the last, and returns what has happened since the previous call. */
   synchronized Report cut() {
     end = Math.min(end, finished + 1);
     Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
     Report report = new Report(List.copyOf(unreported), !hasEnded(), elapsed, fatal);
     unreported.clear();
+    fatal = Optional.empty();
     return report;
   }
 }

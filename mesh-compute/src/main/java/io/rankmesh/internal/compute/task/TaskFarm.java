@@ -19,10 +19,15 @@ import io.rankmesh.WorldSlice;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.compute.Compute.TaskProgress;
 import io.rankmesh.internal.client.UnfinishedWork;
+import io.rankmesh.internal.compute.code.Closure;
 import io.rankmesh.internal.compute.code.CodeServer;
 import io.rankmesh.internal.compute.code.SessionLeases;
+import io.rankmesh.internal.compute.collective.Fault;
+import io.rankmesh.internal.compute.job.JobMember.Outcome;
 import io.rankmesh.internal.compute.task.TaskWorker.Report;
+import io.rankmesh.internal.compute.transport.LargeValues;
 import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +36,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,6 +88,7 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
     private final String name = "map-" + UUID.randomUUID().toString().substring(0, 8);
     private final ActorMesh<TaskWorker.Command> workers =
         ranks.actors(name, TaskWorker.Command.class);
+    private final Closure closure = map.function().closure().offer(ranks.system());
     private final Outages outages = new Outages(workers.size(), ranks.restartsLostRanks());
     private final TaskScheduler scheduler =
         new TaskScheduler(
@@ -200,8 +207,7 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
     }
 
     private CompletableFuture<Void> spawn(WorldSlice on) {
-      var params =
-          new TaskWorker.Params(map.function().closure(), ranks.slice().baseRanks().toArray());
+      var params = new TaskWorker.Params(closure, ranks.slice().baseRanks().toArray());
       Ownership ownership = // failed asks report the same failures
           Ownership.continueOnFailure().withFailureListener(failure -> LOG.debug("{}", failure));
       return on.spawn(name, TaskWorker.TYPE, params, ownership)
@@ -232,14 +238,19 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
     }
 
     private void ask(TaskScheduler.Request request, long number) {
+      ask(request, number, report -> fetch(request.worker(), number, report));
+    }
+
+    private void ask(TaskScheduler.Request request, long number, Consumer<Report> onReport) {
       int worker = request.worker();
+      List<byte[]> items =
+          request.items().stream().map(item -> LargeValues.offer(ranks.system(), item)).toList();
       then(
           workers
               .at(worker)
               .ask(
                   Report.class,
-                  replyTo ->
-                      new TaskWorker.Run(number, request.items(), request.indices(), replyTo))
+                  replyTo -> new TaskWorker.Run(number, items, request.indices(), replyTo))
               .withTimeout(POLL)
               .gather(),
           (gathered, unsent) -> {
@@ -248,9 +259,45 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
             } else if (gathered.replies().get(0) instanceof Reply.Failure<Report> failure) {
               onFailure(worker, number, failure);
             } else {
-              onReport(worker, gathered.valuesOrThrow().get(0));
+              onReport.accept(gathered.valuesOrThrow().get(0));
             }
           });
+    }
+
+    private void fetch(int worker, long number, Report report) {
+      if (report.outcomes().stream().noneMatch(Outcome::isOffered)) {
+        onFetched(worker, number, report);
+        return;
+      }
+      ProcId rank = ranks.id().proc(ranks.slice().baseRank(worker));
+      List<CompletableFuture<Outcome>> all =
+          report.outcomes().stream().map(outcome -> outcome.fetch(ranks.system(), rank)).toList();
+      then(
+          CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)),
+          (done, never) ->
+              onFetched(
+                  worker, number, report.with(all.stream().map(CompletableFuture::join).toList())));
+    }
+
+    /** After a failed transfer, the request is repeated, because a lost rank has a better cause. */
+    private void onFetched(int worker, long number, Report report) {
+      report
+          .loss()
+          .ifPresentOrElse(
+              loss ->
+                  ask(
+                      new TaskScheduler.Request(worker, List.of(), List.of()),
+                      number,
+                      same -> onUntransferred(worker, loss)),
+              () -> onReport(worker, report));
+    }
+
+    private void onUntransferred(int worker, Fault loss) {
+      if (scheduler.onUntransferred(worker)) {
+        LOG.warn("{}: retrying tasks: {}", workers, loss.text());
+      } else {
+        abort(loss.text());
+      }
     }
 
     private void onReport(int worker, Report report) {

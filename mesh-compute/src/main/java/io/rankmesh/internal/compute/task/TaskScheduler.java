@@ -291,6 +291,20 @@ final class TaskScheduler {
     worker.items.clear();
   }
 
+  /**
+   * Queues the items of a worker again, because its connection has failed. Returns false if that
+   * has happened to one of them too often, as with a blocked port.
+   */
+  boolean onUntransferred(int index) {
+    Worker worker = workers.get(index);
+    worker.items.forEach(task -> task.failedTransfers++);
+    boolean mayRetry = worker.items.stream().allMatch(task -> task.failedTransfers < MAX_ATTEMPTS);
+    queue.addAll(worker.items);
+    worker.items.clear();
+    worker.state = State.UNCONFIRMED;
+    return mayRetry;
+  }
+
   boolean hasItems(int index) {
     return !workers.get(index).items.isEmpty();
   }

@@ -17,6 +17,7 @@ import io.rankmesh.internal.compute.code.RankScope;
 import io.rankmesh.internal.compute.collective.Fault;
 import io.rankmesh.internal.compute.job.JobMember;
 import io.rankmesh.internal.compute.job.JobMember.Outcome;
+import io.rankmesh.internal.compute.transport.TransferException;
 import io.rankmesh.internal.time.Timers;
 import java.time.Duration;
 import java.util.List;
@@ -56,10 +57,24 @@ final class TaskWorker {
    *
    * @param isBusy whether the next item is running. All others are handed back.
    * @param elapsed time since the start of the batch
-   * @param fatal why no task can succeed on this rank, which ends the map
+   * @param fatal why no task can succeed on this rank. That ends the map, unless it is a loss.
    */
   record Report(List<Outcome> outcomes, boolean isBusy, Duration elapsed, Optional<Fault> fatal)
-      implements MeshSerializable {}
+      implements MeshSerializable {
+    Report with(List<Outcome> others) {
+      return new Report(others, isBusy, elapsed, fatal);
+    }
+
+    /** Returns the fault if the function, an item or a result has not been transferred. */
+    Optional<Fault> loss() {
+      for (Outcome outcome : outcomes) {
+        if (outcome instanceof JobMember.Failed failed && failed.fault().isLoss()) {
+          return Optional.of(failed.fault());
+        }
+      }
+      return fatal.filter(Fault::isLoss);
+    }
+  }
 
   private final ActorContext<Command> context;
   private final Timers<Command> timers;
@@ -100,7 +115,7 @@ final class TaskWorker {
     boolean isRepeated = request.filter(last -> last.number() == run.number()).isPresent();
     request = Optional.of(run);
     if (isRepeated) {
-      reply.ifPresent(run.replyTo()::tell);
+      reply.ifPresent(this::send);
       return Behaviors.same();
     }
     reply = Optional.empty();
@@ -134,7 +149,7 @@ final class TaskWorker {
       try (RankScope scope = new RankScope(site, function)) {
         tasks.run(item -> call(scope, item));
       }
-    } catch (ClassNotFoundException | RuntimeException | Error e) {
+    } catch (ClassNotFoundException | InterruptedException | RuntimeException | Error e) {
       tasks.fail(Fault.threw(spawn.proc(), e));
     }
   }
@@ -143,13 +158,17 @@ final class TaskWorker {
   private Outcome call(RankScope scope, byte[] item) {
     try {
       var task = (TaskFunction<Object, ?>) requireNonNull(function).code();
-      Object result = task.apply(scope, site.codec().deserialize(item, Object.class));
+      Object result = task.apply(scope, site.codec().deserialize(site.fetch(item), Object.class));
       requireNonNull(result, "the function has returned null; return an Optional");
       return new JobMember.Returned(site.codec().serialize(result));
     } catch (RankScope.InitializerException e) {
       throw e;
     } catch (Throwable e) {
-      return new JobMember.Failed(Fault.threw(spawn.proc(), e));
+      Fault fault = Fault.threw(spawn.proc(), e);
+      if (fault.isLoss()) { // the item has not arrived
+        throw (TransferException) e;
+      }
+      return new JobMember.Failed(fault);
     }
   }
 
@@ -160,8 +179,16 @@ final class TaskWorker {
   private Behavior<Command> reply() {
     timers.cancelAll();
     reply = Optional.of(batch.cut());
-    request.orElseThrow().replyTo().tell(reply.get());
+    send(reply.get());
     return Behaviors.same();
+  }
+
+  private void send(Report report) {
+    List<Outcome> offered =
+        report.outcomes().stream()
+            .map(outcome -> outcome.offer(context.getSystem(), spawn.proc()))
+            .toList();
+    request.orElseThrow().replyTo().tell(report.with(offered));
   }
 
   /** The interrupt alone would not end the batch, because a task may clear it. */

@@ -2,8 +2,6 @@ package io.rankmesh.internal.compute.collective;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.actor.FailureCause;
-import io.rankmesh.actor.FailureCause.ChannelClosed;
 import io.rankmesh.internal.compute.collective.Matching.Wait;
 import io.rankmesh.internal.compute.collective.Packet.Content;
 import io.rankmesh.internal.compute.collective.Packet.Stream;
@@ -11,7 +9,6 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -97,11 +94,11 @@ class MatchingTest {
 
     own.take(new Stream(1, "", 0));
     assertThat(own.isOver(wait)).isFalse();
-    assertThat(own.fault()).map(Fault::text).hasValue("w[1] is lost: w[1].a[0] has ended");
+    assertThat(own.fault()).map(Fault::text).hasValue("w[1] is lost: it has ended");
   }
 
   private static void returnProbe(Matching own, int rank, boolean isFailure) {
-    var why = new ChannelClosed(new WorldId("w").proc(rank).actor("a", 0), "has ended", isFailure);
+    var why = new Peers.Loss(Fault.lost(new WorldId("w").proc(rank), "it has ended"), !isFailure);
     own.onOutcome(rank, new Signal.Probe(0, Optional.empty()), Optional.of(why));
   }
 
@@ -136,7 +133,7 @@ class MatchingTest {
 
   @Test
   void failsIfCreditIsLost() {
-    var why = new FailureCause.TimedOut(Duration.ofSeconds(30));
+    var why = new Peers.Loss(Fault.lost(new WorldId("w").proc(1), "it was killed"), false);
 
     ranks.get(0).onOutcome(1, new Signal.Credit(1), Optional.of(why));
 

@@ -1,0 +1,249 @@
+package io.rankmesh.internal.compute.transport;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import akka.remote.artery.tcp.SSLEngineProvider;
+import io.rankmesh.MeshException;
+import io.rankmesh.internal.compute.graph.GraphCodec;
+import io.rankmesh.internal.launch.SslEngines;
+import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.os.PortRange;
+import io.rankmesh.topology.ProcId;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The direct connections of a node, and the receivers of their frames. The port and the connections
+ * are opened on demand, and closed when no world uses them any more. Thread-safe.
+ */
+public final class Connections implements Extension {
+  public static final byte[] NO_BYTES = new byte[0];
+
+  private static final Id ID = new Id();
+  private static final String ARTERY = "akka.remote.artery.";
+  private static final Duration TICK = Duration.ofMillis(100);
+
+  private final ActorSystem<?> system;
+  private final Links links;
+  private final Duration timeout;
+  private final PortRange ports;
+  private final SecureRandom ids = new SecureRandom();
+  private final Map<Long, Receiver> receivers = new ConcurrentHashMap<>();
+  private final Map<String, Outbound> outbound = new ConcurrentHashMap<>(); // by address
+  private final Set<Wire> wires = ConcurrentHashMap.newKeySet();
+
+  // Guarded by "this".
+  private final Map<Object, BooleanSupplier> users = new HashMap<>();
+  private @Nullable Listener listener;
+  private @Nullable SSLEngineProvider engines;
+  private volatile String address = "";
+
+  /** Gets the frames for one id, in order for each connection. */
+  public interface Receiver {
+    /** Returns the response, or null to refuse the frame. Must not block. */
+    byte @Nullable [] receive(long sender, byte[] bytes);
+  }
+
+  private Connections(ActorSystem<?> system) {
+    this.system = system;
+    this.links = Links.get(system);
+    this.timeout = Duration.ofNanos(links.settings().delivery());
+    this.ports = PortRange.from(system.settings().config()).orElse(PortRange.DEFAULT);
+    system.scheduler().scheduleWithFixedDelay(TICK, TICK, this::onTick, system.executionContext());
+    system.scheduler().scheduleWithFixedDelay(TICK, TICK, this::flush, system.executionContext());
+    system.classicSystem().registerOnTermination(this::close);
+  }
+
+  /**
+   * Returns the connections of a node.
+   *
+   * @throws IllegalStateException if it does not accept code
+   */
+  public static Connections get(ActorSystem<?> system) {
+    GraphCodec.of(system); // Akka would wrap the refusal, and remember it
+    return ID.apply(system);
+  }
+
+  /** Keeps the port and the connections open while a condition holds. A user counts once. */
+  public synchronized void keepOpenFor(Object user, BooleanSupplier isActive) {
+    users.putIfAbsent(user, isActive);
+  }
+
+  /** Keeps the port and the connections open while a proc runs on this node. */
+  public void keepOpenFor(ProcId proc) {
+    keepOpenFor(proc, () -> links.local(proc) != null);
+  }
+
+  /** Adds a receiver, and returns its id, which is unique in the mesh. */
+  public long register(Receiver receiver) {
+    long id = ids.nextLong() | 1;
+    receivers.put(id, receiver);
+    return id;
+  }
+
+  public void unregister(long id) {
+    receivers.remove(id);
+  }
+
+  /**
+   * Returns the address for {@link #send}, and opens the port if necessary.
+   *
+   * @throws MeshException if that fails
+   */
+  public synchronized String address() {
+    Optional<String> host = system.address().getHost();
+    if (address.isEmpty() && host.isPresent()) {
+      try {
+        listener = Listener.open(this, networkInterface(host.get()), host.get(), ports);
+      } catch (IOException e) {
+        throw new MeshException(
+            "%s can't open a port for the data of jobs: %s".formatted(name(), e.getMessage()), e);
+      }
+      address = listener.address().text();
+    } else if (address.isEmpty()) {
+      address = UUID.randomUUID().toString(); // without remoting, only this node uses it
+    }
+    return address;
+  }
+
+  /** Both of Artery's placeholders, such as {@code <getHostName>}, stand for the local host. */
+  private InetAddress networkInterface(String canonical) throws IOException {
+    String bound = system.settings().config().getString(ARTERY + "bind.hostname");
+    return bound.startsWith("<")
+        ? InetAddress.getLocalHost()
+        : InetAddress.getByName(bound.isEmpty() ? canonical : bound);
+  }
+
+  /**
+   * Sends a frame, without blocking. Frames from one thread to one address arrive in order, unless
+   * one of them fails. The caller must limit the bytes in flight, and not change them.
+   *
+   * @return the response, up to 0.1 s late if it is empty; or a {@link TransferException}. It
+   *     completes on a thread of the connection, so its continuations must not block.
+   */
+  public CompletableFuture<byte[]> send(String to, long receiver, long sender, byte[] bytes) {
+    if (!to.equals(address)) {
+      return outbound.computeIfAbsent(to, this::connect).send(receiver, sender, bytes);
+    }
+    return Optional.ofNullable(receiver(receiver))
+        .map(own -> own.receive(sender, bytes))
+        .map(CompletableFuture::completedFuture)
+        .orElseGet(() -> CompletableFuture.failedFuture(TransferException.refused()));
+  }
+
+  private Outbound connect(String to) {
+    DataAddress parsed = DataAddress.parse(to);
+    Outbound connection = new Outbound(this, parsed);
+    start("frames to " + parsed, connection::run);
+    return connection;
+  }
+
+  /** Asks for the responses to all frames so far, without the delay. */
+  public void flush() {
+    outbound.values().forEach(Outbound::ping);
+  }
+
+  private void onTick() {
+    wires.removeIf(Wire::closeIfSilent);
+    closeIfUnused();
+  }
+
+  private synchronized void closeIfUnused() {
+    users.values().removeIf(isActive -> !isActive.getAsBoolean());
+    if (users.isEmpty()) {
+      close();
+    }
+  }
+
+  /** Closes the port too. Its next one has another address. */
+  synchronized void close() {
+    if (listener != null) {
+      listener.close();
+    }
+    listener = null;
+    address = "";
+    outbound.clear();
+    disconnect();
+  }
+
+  /** Closes the sockets in both directions. */
+  void disconnect() {
+    wires.forEach(Wire::close);
+  }
+
+  @Nullable Receiver receiver(long id) {
+    return receivers.get(id);
+  }
+
+  /** Returns the streams of a socket, which is closed when it has been silent for too long. */
+  Wire watch(Socket socket) throws IOException {
+    Wire wire = new Wire(socket, timeout, timeout.plus(pingInterval()));
+    wires.add(wire);
+    return wire;
+  }
+
+  void forget(DataAddress to, Outbound failed) {
+    outbound.remove(to.text(), failed);
+  }
+
+  /** A thread that a job's own thread had created would keep the classes of its driver. */
+  void start(String name, Runnable task) {
+    system
+        .executionContext()
+        .execute(
+            () -> {
+              Thread thread = new Thread(null, task, "mesh-data: " + name, 0, false);
+              thread.setContextClassLoader(system.dynamicAccess().classLoader());
+              thread.setDaemon(true);
+              thread.start();
+            });
+  }
+
+  boolean hasTls() {
+    return system.settings().config().getString(ARTERY + "transport").equals("tls-tcp");
+  }
+
+  synchronized SSLEngineProvider engines() {
+    if (engines == null) {
+      engines = SslEngines.of(system);
+    }
+    return engines;
+  }
+
+  /** Returns how long a peer may take to answer. */
+  public Duration timeout() {
+    return timeout;
+  }
+
+  Duration pingInterval() {
+    return timeout.dividedBy(6);
+  }
+
+  void countSent(int bytes) {
+    links.countSent(bytes);
+  }
+
+  String name() {
+    return system.address().hostPort();
+  }
+
+  private static final class Id extends ExtensionId<Connections> {
+    @Override
+    public Connections createExtension(ActorSystem<?> system) {
+      return new Connections(system);
+    }
+  }
+}

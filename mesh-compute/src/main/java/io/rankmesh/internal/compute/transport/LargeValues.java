@@ -1,0 +1,73 @@
+package io.rankmesh.internal.compute.transport;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import akka.actor.typed.ActorSystem;
+import java.lang.ref.Cleaner;
+import java.lang.ref.WeakReference;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * Keeps large values out of actor messages. A message carries a reference instead, and its receiver
+ * fetches the value over a direct connection. Values are the bytes of {@code GraphCodec}.
+ */
+public final class LargeValues {
+  /** Values up to this size stay in the message, which saves a round trip. */
+  public static final int INLINE_BYTES = 64 << 10;
+
+  /** The first byte of a reference, and of no value. The id and the address follow. */
+  private static final byte REFERENCE = -1;
+
+  private static final int HEADER_BYTES = 1 + Long.BYTES;
+  private static final Cleaner CLEANER = Cleaner.create();
+
+  private LargeValues() {}
+
+  /**
+   * Returns a small value itself, and otherwise a reference. That is valid for as long as the
+   * caller keeps the array reachable.
+   *
+   * @throws io.rankmesh.MeshException if the node can't open its port
+   */
+  public static byte[] offer(ActorSystem<?> system, byte[] value) {
+    if (value.length <= INLINE_BYTES) {
+      return value;
+    }
+    Connections node = Connections.get(system);
+    byte[] address = node.address().getBytes(UTF_8);
+    WeakReference<byte[]> kept = new WeakReference<>(value);
+    long id = node.register((sender, request) -> kept.get());
+    CLEANER.register(value, () -> node.unregister(id));
+    return ByteBuffer.allocate(HEADER_BYTES + address.length)
+        .put(REFERENCE)
+        .putLong(id)
+        .put(address)
+        .array();
+  }
+
+  public static boolean isReference(byte[] offered) {
+    return offered.length > HEADER_BYTES && offered[0] == REFERENCE;
+  }
+
+  /** Returns the value for a result of {@link #offer}. Completes like {@link Connections#send}. */
+  public static CompletableFuture<byte[]> fetch(ActorSystem<?> system, byte[] offered) {
+    if (!isReference(offered)) {
+      return CompletableFuture.completedFuture(offered);
+    }
+    String address = new String(offered, HEADER_BYTES, offered.length - HEADER_BYTES, UTF_8);
+    long id = ByteBuffer.wrap(offered).getLong(1);
+    return Connections.get(system).send(address, id, 0, Connections.NO_BYTES);
+  }
+
+  /** Waits for the result of {@link #fetch}, and throws its {@link TransferException}. */
+  public static byte[] await(CompletableFuture<byte[]> fetched) throws InterruptedException {
+    try {
+      return fetched.get();
+    } catch (ExecutionException e) {
+      throw (TransferException) requireNonNull(e.getCause());
+    }
+  }
+}

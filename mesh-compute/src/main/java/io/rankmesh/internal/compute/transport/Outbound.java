@@ -1,0 +1,243 @@
+package io.rankmesh.internal.compute.transport;
+
+import io.rankmesh.internal.time.AwakeClock;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ProtocolException;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A connection that this node opens, with one thread that writes frames and one that reads replies.
+ * A sender never waits for the socket, so a job can be cancelled without harming the others.
+ * Thread-safe.
+ */
+final class Outbound {
+  /** A listener may drop a connection before it has accepted it, such as during a flood. */
+  private static final int OPENING_ATTEMPTS = 3;
+
+  /** A new socket after this time avoids TCP's backoff, which would prolong a loss of packets. */
+  private static final int CONNECT_MILLIS = 3000;
+
+  private static final String FIREWALLS =
+      "; firewalls must allow the ports of mesh.port-range between the machines of a job and its"
+          + " driver";
+
+  /** No receiver has this id, so a frame for it is answered at once. */
+  private static final long NOBODY = 0;
+
+  /** This much in flight fits into the kernel's buffer, so the sender can write it itself. */
+  private static final int DIRECT_BYTES = 16 << 10;
+
+  /** What a frame takes in that buffer in addition to its bytes. */
+  private static final int FRAME_BYTES = 128;
+
+  private final Connections node;
+  private final DataAddress address;
+  private final BlockingQueue<Frame> unwritten = new LinkedBlockingQueue<>();
+
+  // Guarded by "this".
+  private final Queue<Sent> unacknowledged = new ArrayDeque<>();
+  private @Nullable TransferException failure;
+  private @Nullable Wire idle; // while the writer has nothing to do
+  private long bytesInFlight;
+  private long sentAtNanos;
+  private boolean isPingLast;
+
+  private record Frame(long receiver, long sender, byte[] bytes) {}
+
+  private record Sent(int length, CompletableFuture<byte[]> response) {}
+
+  Outbound(Connections node, DataAddress address) {
+    this.node = node;
+    this.address = address;
+  }
+
+  synchronized CompletableFuture<byte[]> send(long receiver, long sender, byte[] bytes) {
+    if (failure != null) {
+      return CompletableFuture.failedFuture(failure);
+    }
+    Sent sent = new Sent(bytes.length, new CompletableFuture<>());
+    unacknowledged.add(sent);
+    bytesInFlight += FRAME_BYTES + (long) bytes.length;
+    sentAtNanos = System.nanoTime();
+    isPingLast = receiver == NOBODY;
+    Frame frame = new Frame(receiver, sender, bytes);
+    if (idle != null && bytesInFlight <= DIRECT_BYTES) {
+      writeNow(idle, frame);
+    } else {
+      idle = null;
+      unwritten.add(frame);
+    }
+    return sent.response();
+  }
+
+  /** Saves waking the writer. The reader notices a failure. */
+  private void writeNow(Wire wire, Frame frame) {
+    try {
+      write(wire, frame);
+      wire.out.flush();
+    } catch (IOException e) {
+      wire.close();
+    }
+  }
+
+  /** Asks for the acknowledgement of all frames so far, or keeps an idle connection open. */
+  synchronized void ping() {
+    boolean isDue =
+        unacknowledged.isEmpty()
+            ? System.nanoTime() - sentAtNanos > node.pingInterval().toNanos()
+            : !isPingLast;
+    if (isDue) {
+      send(NOBODY, NOBODY, Connections.NO_BYTES);
+    }
+  }
+
+  /** Opens the connection, and writes frames until it fails. */
+  void run() {
+    long startNanos = AwakeClock.nanos();
+    int attempts = 0;
+    while (true) {
+      Socket socket = new Socket(Proxy.NO_PROXY); // unlike a channel, it ignores interrupts
+      Wire wire = null;
+      try {
+        wire = node.watch(socket);
+        open(socket, wire);
+        exchange(wire);
+        return;
+      } catch (IOException | RuntimeException | Error e) {
+        Wire.close(socket);
+        boolean isLate = AwakeClock.since(startNanos).compareTo(node.timeout()) >= 0;
+        if (isLate || (!(e instanceof SocketTimeoutException) && ++attempts == OPENING_ATTEMPTS)) {
+          String advice = e instanceof SSLException ? "" : FIREWALLS;
+          fail(
+              "%s can't connect to %s: %s%s".formatted(node.name(), address, why(wire, e), advice));
+          return;
+        }
+      }
+    }
+  }
+
+  private void open(Socket socket, Wire wire) throws IOException {
+    socket.connect(
+        new InetSocketAddress(InetAddress.getByName(address.host()), address.port()),
+        CONNECT_MILLIS);
+    socket.getOutputStream().write(address.tokenBytes().array());
+    if (node.hasTls()) {
+      wire.startTlsAsClient(node.engines(), address);
+    }
+    if (wire.in.readLong() != 0 || wire.in.readInt() != 0) {
+      throw new ProtocolException("another program has answered");
+    }
+  }
+
+  private void exchange(Wire wire) {
+    node.start("replies from " + address, () -> guard(wire, () -> readReplies(wire)));
+    guard(wire, () -> writeFrames(wire));
+  }
+
+  private void guard(Wire wire, Callable<?> loop) {
+    try {
+      loop.call();
+    } catch (Exception | Error e) {
+      wire.close();
+      fail(
+          "the connection from %s to %s has failed: %s"
+              .formatted(node.name(), address, why(wire, e)));
+    }
+  }
+
+  private static String why(@Nullable Wire wire, Throwable e) {
+    if (e instanceof SocketTimeoutException || (wire != null && wire.hasTimedOut())) {
+      return "no answer within mesh.link.delivery-timeout";
+    }
+    return e instanceof EOFException ? "the other side has closed it" : e.toString();
+  }
+
+  private Void writeFrames(Wire wire) throws IOException, InterruptedException {
+    while (true) {
+      if (unwritten.isEmpty()) {
+        wire.out.flush();
+        onIdle(wire);
+      }
+      write(wire, unwritten.take());
+    }
+  }
+
+  private synchronized void onIdle(Wire wire) {
+    if (failure != null) {
+      throw failure;
+    }
+    idle = unwritten.isEmpty() ? wire : null;
+  }
+
+  private void write(Wire wire, Frame frame) throws IOException {
+    wire.out.writeLong(frame.receiver());
+    wire.out.writeLong(frame.sender());
+    wire.out.writeInt(frame.bytes().length);
+    wire.out.write(frame.bytes());
+    node.countSent(frame.bytes().length);
+  }
+
+  private Void readReplies(Wire wire) throws IOException {
+    long acknowledged = 0;
+    while (true) {
+      long handled = wire.in.readLong();
+      int lengthOrError = wire.in.readInt();
+      byte[] response = lengthOrError < 0 ? null : Wire.allocate(lengthOrError);
+      wire.read(response, lengthOrError, bytes -> {});
+      while (acknowledged < handled) {
+        Sent sent = takeOldest();
+        if (++acknowledged < handled) {
+          sent.response().complete(Connections.NO_BYTES);
+        } else if (response != null) {
+          sent.response().complete(response);
+        } else {
+          sent.response().completeExceptionally(error(lengthOrError, sent));
+        }
+      }
+    }
+  }
+
+  private synchronized Sent takeOldest() {
+    Sent oldest = unacknowledged.remove();
+    bytesInFlight -= FRAME_BYTES + (long) oldest.length();
+    return oldest;
+  }
+
+  private static TransferException error(int lengthOrError, Sent sent) {
+    return lengthOrError == Inbound.REFUSED
+        ? TransferException.refused()
+        : TransferException.tooLarge(lengthOrError < 0 ? sent.length() : lengthOrError);
+  }
+
+  /** Fails the frames in flight. The next frame for the address gets a new connection. */
+  private void fail(String text) {
+    node.forget(address, this);
+    TransferException first;
+    List<Sent> lost;
+    synchronized (this) {
+      if (failure == null) {
+        failure = new TransferException(TransferException.Kind.DISCONNECTED, text);
+      }
+      first = failure;
+      lost = List.copyOf(unacknowledged);
+      unacknowledged.clear();
+      unwritten.clear();
+      unwritten.add(new Frame(NOBODY, NOBODY, Connections.NO_BYTES)); // wakes the writer
+    }
+    lost.forEach(sent -> sent.response().completeExceptionally(first));
+  }
+}

@@ -1,0 +1,13 @@
+/**
+ * Direct TCP connections between nodes, which carry the data of jobs (docs/adr/0024).
+ *
+ * <p>A connection carries frames from the node that has opened it, and replies in the other
+ * direction. All numbers are big-endian.
+ *
+ * <pre>
+ * opening: the token of the listener (16 bytes), and then the TLS handshake, if Artery has one
+ * frame:   id of the receiver (long), id of the sender (long), length (int), bytes
+ * reply:   number of frames handled (long), length or error (int), response to the last frame
+ * </pre>
+ */
+package io.rankmesh.internal.compute.transport;

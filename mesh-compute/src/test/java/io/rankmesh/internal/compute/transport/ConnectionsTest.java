@@ -1,0 +1,328 @@
+package io.rankmesh.internal.compute.transport;
+
+import static io.rankmesh.testing.Waiting.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.actor.BootstrapSetup;
+import akka.actor.setup.ActorSystemSetup;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.remote.artery.tcp.ConfigSSLEngineProvider;
+import akka.remote.artery.tcp.SSLEngineProviderSetup;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.NodeConfig;
+import io.rankmesh.TlsKeys;
+import io.rankmesh.internal.compute.transport.TransferException.Kind;
+import io.rankmesh.internal.os.PortReservation;
+import io.rankmesh.testing.Waiting;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real nodes and sockets, without a mesh. */
+class ConnectionsTest {
+  private static final String PLAIN = "mesh.host.accept-code = on";
+  private static final String HASTY =
+      PLAIN + ", mesh.link { delivery-timeout = 500ms, advanced.lease = 200ms }";
+  private static final byte[] HELLO = {1, 2, 3};
+
+  private final List<ActorSystem<Void>> systems = new ArrayList<>();
+  private final AtomicBoolean isUsed = new AtomicBoolean(true);
+  private final AtomicInteger received = new AtomicInteger();
+
+  @AfterEach
+  void terminate() {
+    systems.forEach(ActorSystem::terminate);
+    systems.forEach(system -> get(system.getWhenTerminated()));
+  }
+
+  private static Config config(Config settings) {
+    return NodeConfig.detached()
+        .withAddress("127.0.0.1", 0)
+        .over(settings.withFallback(ConfigFactory.parseString("mesh.link.delivery-timeout = 5m")));
+  }
+
+  private Connections node(String settings) {
+    return node(ConfigFactory.parseString(settings));
+  }
+
+  private Connections node(Config settings) {
+    return node(ActorSystemSetup.create(BootstrapSetup.create(config(settings))));
+  }
+
+  private Connections node(ActorSystemSetup setup) {
+    ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "node", setup);
+    systems.add(system);
+    Connections node = Connections.get(system);
+    node.keepOpenFor(this, isUsed::get);
+    return node;
+  }
+
+  private long echo(Connections node) {
+    return node.register(
+        (sender, bytes) -> {
+          received.incrementAndGet();
+          return bytes;
+        });
+  }
+
+  private static TransferException failure(CompletableFuture<byte[]> response) {
+    return (TransferException) get(response.handle((bytes, failure) -> failure));
+  }
+
+  private static Socket socketTo(Connections node) throws IOException {
+    return new Socket("127.0.0.1", DataAddress.parse(node.address()).port());
+  }
+
+  private static boolean isDropped(Socket socket) {
+    try {
+      socket.setSoTimeout((int) Waiting.LIMIT.toMillis());
+      socket.getInputStream().readAllBytes();
+      return true;
+    } catch (IOException e) {
+      return e instanceof SocketException;
+    }
+  }
+
+  @Test
+  @DisplayName("CO-14: with TLS, only a node with the mesh's keys reaches a receiver")
+  void usesTheKeysOfTheNode(@TempDir Path directory) throws IOException {
+    Config keys = TlsKeys.create(directory.resolve("ours")).settings();
+    Connections server = node(keys);
+    long echo = echo(server);
+    byte[] large = new byte[3_000_001];
+    new Random(1).nextBytes(large);
+
+    Connections stranger = node(TlsKeys.create(directory.resolve("theirs")).settings());
+    assertThat(failure(stranger.send(server.address(), echo, 0, HELLO)))
+        .hasMessageContainingAll("can't connect", "SSL");
+    assertThat(failure(node(HASTY).send(server.address(), echo, 0, HELLO)).kind())
+        .isEqualTo(Kind.DISCONNECTED);
+    assertThat(received).hasValue(0);
+
+    assertThat(Arrays.mismatch(get(node(keys).send(server.address(), echo, 0, large)), large))
+        .isEqualTo(-1);
+  }
+
+  @Test
+  @DisplayName("CO-14: an application's own SSL engine provider secures the connections")
+  void usesTheProviderOfTheApplication(@TempDir Path directory) {
+    Config keys = TlsKeys.create(directory).settings();
+    Connections server = node(keys);
+    Config withoutProvider =
+        ConfigFactory.parseString(PLAIN + ", akka.remote.artery.ssl.ssl-engine-provider = none")
+            .withFallback(keys);
+    Connections embedded =
+        node(
+            ActorSystemSetup.create(
+                BootstrapSetup.create(config(withoutProvider)),
+                SSLEngineProviderSetup.create(ConfigSSLEngineProvider::new)));
+
+    assertThat(get(embedded.send(server.address(), echo(server), 0, HELLO))).isEqualTo(HELLO);
+  }
+
+  @Test
+  @DisplayName("CO-14: a node that does not accept code has no connections")
+  void needsPermissionForCode() {
+    assertThatThrownBy(() -> node("mesh.host.accept-code = auto"))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("mesh.host.accept-code");
+  }
+
+  @Test
+  @DisplayName("CO-14: garbage and a thousand silent connections reach no receiver, and harm none")
+  void survivesStrangers() throws IOException {
+    Connections server = node(PLAIN);
+    long echo = echo(server);
+    List<Socket> silent = new ArrayList<>();
+    try (Socket garbage = socketTo(server)) {
+      for (int i = 0; i < 1000; i++) {
+        silent.add(socketTo(server));
+      }
+      try (Socket late = socketTo(server)) {
+        late.getOutputStream().write(new byte[100]);
+        assertThat(isDropped(late)).isTrue();
+      }
+      assertThat(isDropped(garbage)).isTrue();
+
+      assertThat(get(node(PLAIN).send(server.address(), echo, 0, HELLO))).isEqualTo(HELLO);
+      assertThat(received).hasValue(1);
+    } finally {
+      silent.forEach(Wire::close);
+    }
+  }
+
+  @Test
+  @DisplayName("CO-14: a peer that sends a negative length or falls silent is dropped")
+  void dropsAPeerThatBreaksTheProtocol() throws IOException {
+    Connections server = node(HASTY);
+    long echo = echo(server);
+
+    for (int length : new int[] {-1, 100}) {
+      try (Socket peer = socketTo(server)) {
+        peer.getOutputStream()
+            .write(
+                ByteBuffer.allocate(36)
+                    .put(DataAddress.parse(server.address()).tokenBytes())
+                    .putLong(echo)
+                    .putLong(0)
+                    .putInt(length)
+                    .array());
+        assertThat(isDropped(peer)).isTrue();
+      }
+    }
+    assertThat(received).hasValue(0);
+  }
+
+  @Test
+  @DisplayName(
+      "CO-14: a frame for an unknown receiver is refused, and the later ones arrive in order")
+  void refusesFramesOneByOne() {
+    Connections server = node(PLAIN);
+    Connections client = node(PLAIN);
+    Queue<Long> senders = new ConcurrentLinkedQueue<>();
+    long sink =
+        server.register((sender, bytes) -> senders.add(sender) ? Connections.NO_BYTES : null);
+
+    var first = client.send(server.address(), sink, 1, new byte[1 << 20]);
+    var stray = client.send(server.address(), sink + 2, 2, new byte[1 << 20]);
+    var last = client.send(server.address(), sink, 3, HELLO);
+
+    assertThat(get(first)).isEmpty();
+    assertThat(failure(stray).kind()).isEqualTo(Kind.REFUSED);
+    assertThat(get(last)).isEmpty();
+    assertThat(senders).containsExactly(1L, 3L);
+  }
+
+  @Test
+  @DisplayName("CO-14: a later listener at the same port gets no frames for its predecessor")
+  void checksTheIdentityOfTheListener() {
+    Connections server = node(PLAIN);
+    DataAddress current = DataAddress.parse(server.address());
+    DataAddress former = new DataAddress(UUID.randomUUID(), current.host(), current.port());
+
+    assertThat(failure(node(PLAIN).send(former.text(), echo(server), 0, HELLO)).kind())
+        .isEqualTo(Kind.DISCONNECTED);
+    assertThat(received).hasValue(0);
+  }
+
+  @Test
+  @DisplayName("CO-13: a reset fails the frames in flight, and later ones get a new connection")
+  void replacesAConnection() {
+    Connections server = node(PLAIN);
+    Connections client = node(PLAIN);
+    long resetting =
+        server.register(
+            (sender, bytes) -> {
+              server.disconnect();
+              return bytes;
+            });
+
+    assertThat(failure(client.send(server.address(), resetting, 0, HELLO)))
+        .hasMessageContainingAll(client.name(), DataAddress.parse(server.address()).toString());
+    assertThat(get(client.send(server.address(), echo(server), 0, HELLO))).isEqualTo(HELLO);
+  }
+
+  @Test
+  @DisplayName(
+      "CO-13: a port that does not answer gives an error with both addresses and the setting")
+  void namesABlockedPort() throws IOException {
+    Connections client = node(HASTY);
+    try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      DataAddress address = new DataAddress(UUID.randomUUID(), "127.0.0.1", mute.getLocalPort());
+
+      assertThat(failure(client.send(address.text(), 1, 0, HELLO)))
+          .hasMessageContainingAll(client.name(), address.toString(), "mesh.port-range");
+    }
+  }
+
+  @Test
+  @DisplayName("CO-13: a write ends when the peer has stopped reading")
+  void givesUpOnAPausedPeer() throws IOException {
+    Connections client = node(HASTY);
+    try (ServerSocket paused = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      DataAddress address = new DataAddress(UUID.randomUUID(), "127.0.0.1", paused.getLocalPort());
+      var response = client.send(address.text(), 1, 0, new byte[32 << 20]);
+
+      try (Socket accepted = paused.accept()) {
+        accepted.getOutputStream().write(new byte[Long.BYTES + Integer.BYTES]);
+
+        assertThat(failure(response)).hasMessageContaining("mesh.link.delivery-timeout");
+      }
+    }
+  }
+
+  @Test
+  void pingsAnIdleConnection() throws IOException {
+    Connections client = node(PLAIN + ", mesh.link.delivery-timeout = 12s");
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      DataAddress address = new DataAddress(UUID.randomUUID(), "127.0.0.1", server.getLocalPort());
+      client.send(address.text(), 1, 0, Connections.NO_BYTES);
+
+      try (Socket accepted = server.accept()) {
+        accepted.getOutputStream().write(new byte[Long.BYTES + Integer.BYTES]);
+        accepted.getInputStream().skipNBytes(16 + 2 * 20); // the token, the frame and a ping
+        accepted.getOutputStream().write(ByteBuffer.allocate(12).putLong(2).array());
+
+        assertThat(accepted.getInputStream().readNBytes(20)).hasSize(20);
+      }
+    }
+  }
+
+  @Test
+  @DisplayName("the port is in mesh.port-range, and closes with its last user")
+  void closesWhenUnused() throws IOException {
+    Connections server = node(PLAIN + ", mesh.port-range = 19000-19999");
+    int port = DataAddress.parse(server.address()).port();
+    assertThat(port).isBetween(19_000, 19_999);
+
+    try (Socket peer = socketTo(server)) {
+      peer.getOutputStream().write(DataAddress.parse(server.address()).tokenBytes().array());
+      isUsed.set(false);
+
+      assertThat(isDropped(peer)).isTrue();
+      Waiting.until("the port is free", () -> PortReservation.isFree(port));
+    }
+  }
+
+  @Test
+  @DisplayName("a large value can be fetched until its owner drops it")
+  void freesALargeValue() {
+    node(PLAIN);
+    node(PLAIN);
+    AtomicReference<byte[]> value = new AtomicReference<>(new byte[LargeValues.INLINE_BYTES + 1]);
+    byte[] reference = LargeValues.offer(systems.get(0), value.get());
+
+    assertThat(reference).hasSizeLessThan(100);
+    assertThat(get(LargeValues.fetch(systems.get(1), reference))).isEqualTo(value.get());
+
+    value.set(null);
+    Waiting.until(
+        "the release",
+        () -> {
+          System.gc();
+          return get(LargeValues.fetch(systems.get(1), reference).handle((it, e) -> e != null));
+        });
+  }
+}
