@@ -91,6 +91,8 @@ public final class FaultInjector {
       Order.CREATE_LARGE_WORLDS.give(run);
     } else if (fault instanceof Fault.LostCheckpoints) {
       Order.LOSE_CHECKPOINTS.give(run);
+    } else if (fault instanceof Fault.ResetJob) {
+      return "on " + Machine.of(Machine.Role.HOST).stream().filter(this::resetJob).toList();
     }
     return "";
   }
@@ -125,6 +127,19 @@ public final class FaultInjector {
       netlab.run("resume", machine.toString());
       fleet.release(machine);
     }
+  }
+
+  /** The job's ranks run in the JVMs of the nodes. Returns whether this one had a connection. */
+  private boolean resetJob(Machine host) {
+    String script =
+        """
+        port=$(ss -Hltnp | awk -v pid="pid=$1," -v node=":$2$" \\
+          'index($0, pid) && $4 !~ node { sub(/.*:/, "", $4); print $4; exit }')
+        [ -n "$port" ] || exit 0
+        for i in $(seq 10); do ss -HtK state established "sport = :$port"; sleep 0.02; done
+        """;
+    String pid = Long.toString(fleet.pidOf(host));
+    return !netlab.exec(host.toString(), "sh", "-c", script, "sh", pid, Programs.PORT).isBlank();
   }
 
   private void reject(Fault.Firewall firewall) {

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 
 /** The command lines of the nodes, which use the packaged programs. */
 final class Programs {
-  private static final String PORT = "25520";
+  static final String PORT = "25520";
   private static final String MAIN = "io.rankmesh.cli.Main";
   private static final List<String> OPTIONS =
       List.of(

@@ -252,6 +252,19 @@ public sealed interface Fault {
     }
   }
 
+  /** Resets the direct connections of the job several times in a row, and no others. */
+  record ResetJob() implements Fault {
+    @Override
+    public Set<Machine> hurts() {
+      return Set.of();
+    }
+
+    @Override
+    public String toString() {
+      return "resets of the job's connections";
+    }
+  }
+
   /** Disconnects the network interface. */
   record Unplug(Machine machine) implements Fault {
     @Override

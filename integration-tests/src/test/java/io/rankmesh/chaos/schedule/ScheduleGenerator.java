@@ -110,8 +110,14 @@ public final class ScheduleGenerator {
       Duration at = Duration.ofMillis(atMs);
       place(() -> anyStep(at));
     }
+    List<Step> solos = solos();
+    for (long atMs = between(FIRST_AFTER_MS, MAX_GAP_MS);
+        atMs < length.toMillis();
+        atMs += between(MAX_GAP_MS, LONGEST_MS)) {
+      steps.add(new Step(Duration.ofMillis(atMs), Duration.ZERO, new Fault.ResetJob()));
+    }
     steps.sort(Comparator.comparing(Step::at));
-    return new Schedule(seed, EnumSet.copyOf(machines), solos(), length, steps);
+    return new Schedule(seed, EnumSet.copyOf(machines), solos, length, steps);
   }
 
   /** Only a sole control plane node may be down without the loss of running work. */

@@ -12,6 +12,7 @@ import io.rankmesh.compute.Op;
 import io.rankmesh.compute.RankContext;
 import java.io.File;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -25,6 +26,7 @@ import java.util.stream.IntStream;
 public final class Training implements Activity {
   private static final int RANKS = 2;
   private static final long STEP_MS = 100;
+  private static final int LENGTH = 50_000;
   private static final int STEPS_A_CHECKPOINT = 20;
 
   private final Mesh mesh;
@@ -104,7 +106,7 @@ public final class Training implements Activity {
     Model model = rank.restore(Model.class).orElse(Model.initial(rank.index()));
     while (rank.allReduce(Phase.now().isSending() ? 0 : 1, Op.SUM) == 0) {
       Thread.sleep(STEP_MS);
-      model = model.next(rank.allReduce(model.value(), Op.SUM));
+      model = model.next(sum(rank, model.value()));
       if (model.step() % STEPS_A_CHECKPOINT == 0) {
         rank.checkpoint(model);
         if (rank.index() == 0) {
@@ -113,5 +115,12 @@ public final class Training implements Activity {
       }
     }
     return model;
+  }
+
+  /** Adds up many copies of the values, so that faults strike while data is in flight. */
+  private static long sum(RankContext rank, long value) {
+    long[] copies = new long[LENGTH];
+    Arrays.fill(copies, value);
+    return Arrays.stream(rank.allReduce(copies, Op.SUM)).sum() / LENGTH;
   }
 }
