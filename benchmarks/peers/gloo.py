@@ -10,3 +10,5 @@ for row, length, times in (("SMALL", 2, 500), ("MEDIUM", 25_000, 200), ("LARGE",
     millis = calls.median(distributed.all_reduce, torch.zeros(length), times)
     if distributed.get_rank() == 0:
         print(f"{row}_REDUCTION {millis}", flush=True)
+distributed.barrier()
+distributed.destroy_process_group()

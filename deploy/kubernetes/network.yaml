@@ -23,7 +23,8 @@ spec:
   ports:
     - {name: mesh, port: 25520}
 ---
-# Procs and commands listen on free ports, so the pods of the mesh reach all ports of each other. Others reach only HTTP.
+# Procs, commands and the data of jobs use free ports, so the pods of this namespace reach all ports of each other.
+# Others reach only HTTP, so run the driver of a job in this namespace.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -14,12 +14,15 @@ import java.util.stream.Collectors;
 /** Runs the same work on the mesh and on other systems, one after the other, and prints a table. */
 final class Comparison {
   private static final String WORKLOAD =
-      "./mesh run --port=0 --main io.rankmesh.benchmarks.Workload benchmarks/target/classes ";
+      "./mesh run --port=0 %s --main io.rankmesh.benchmarks.Workload benchmarks/target/classes %d";
 
   private static final List<Contestant> CONTESTANTS =
       List.of(
-          new Contestant("one shared JVM", WORKLOAD + 4),
-          new Contestant("a JVM per rank", WORKLOAD + 1),
+          new Contestant("one shared JVM", WORKLOAD.formatted("", 4)),
+          new Contestant("two JVMs", WORKLOAD.formatted("", 2)),
+          new Contestant("a JVM per rank", WORKLOAD.formatted("", 1)),
+          new Contestant("the same without TLS", WORKLOAD.formatted("--insecure", 1)),
+          new Contestant("Spark", "benchmarks/peers/spark.sh"),
           new Contestant("Monarch", "python3 -B benchmarks/peers/monarch_calls.py"),
           new Contestant("Ray", "python3 -B benchmarks/peers/ray_calls.py"),
           new Contestant(
@@ -34,8 +37,10 @@ final class Comparison {
     READY("command to first result"),
     COLD_CALL("call to all, first 500"),
     WARM_CALL("call to all, warm"),
-    LARGE_CALL("25 MB to all and back"),
-    EMPTY_JOB("empty `Compute.run`"),
+    LARGE_CALL("call with 25 MB to all and back"),
+    EMPTY_JOB("empty job"),
+    LARGE_JOB("job with 25 MB to all and back"),
+    COLD_REDUCTION("`allReduce` of 8 B, first 500"),
     SMALL_REDUCTION("`allReduce` of 8 B"),
     MEDIUM_REDUCTION("`allReduce` of 100 kB"),
     LARGE_REDUCTION("`allReduce` of 25 MB");

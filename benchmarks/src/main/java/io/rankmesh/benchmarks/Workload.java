@@ -29,6 +29,7 @@ public final class Workload {
       Compute compute = Compute.on(world);
       compute.run(rank -> rank.allReduce(1, Op.SUM)).join();
       System.out.println(Row.READY);
+      print(Row.COLD_REDUCTION, compute.run(rank -> median(500, sum(rank, 8))).join().get(0));
 
       ActorMesh<Member.Message> members =
           world.spawn("member", Member.TYPE, new Member.Params()).join();
@@ -37,6 +38,7 @@ public final class Workload {
       print(Row.WARM_CALL, calls(members, 8, 500));
       print(Row.LARGE_CALL, calls(members, 25 * MB, 7));
       print(Row.EMPTY_JOB, median(300, () -> Results.time(() -> compute.run(rank -> 0).join())));
+      print(Row.LARGE_JOB, jobs(compute, 25 * MB, 7));
       print(Row.SMALL_REDUCTION, allReduce(compute, 8, 4000));
       print(Row.MEDIUM_REDUCTION, allReduce(compute, 100_000, 500));
       print(Row.LARGE_REDUCTION, allReduce(compute, 25 * MB, 10));
@@ -61,22 +63,32 @@ public final class Workload {
     return median(times, () -> Results.time(call));
   }
 
+  /** Returns the median time of a job that captures bytes, and returns them from each rank. */
+  private static Duration jobs(Compute compute, int size, int times) {
+    byte[] bytes = new byte[size];
+    new Random(size).nextBytes(bytes);
+    return median(times, () -> Results.time(() -> compute.run(rank -> bytes).join()));
+  }
+
   /** Returns the median time on rank 0, after as many calls of warm-up. */
   static Duration allReduce(Compute compute, int bytes, int times) {
     return compute.run(rank -> allReduce(rank, bytes, times)).join().get(0);
   }
 
   private static Duration allReduce(RankContext rank, int bytes, int times) {
-    float[] array = new float[bytes / Float.BYTES];
-    Supplier<Duration> call =
-        () -> {
-          Arrays.fill(array, 1);
-          Duration time = Results.time(() -> rank.allReduce(array, Op.SUM));
-          Results.require(array[array.length - 1] == rank.size(), "the sum is wrong");
-          return time;
-        };
+    Supplier<Duration> call = sum(rank, bytes);
     median(times, call);
     return median(times, call);
+  }
+
+  private static Supplier<Duration> sum(RankContext rank, int bytes) {
+    float[] array = new float[bytes / Float.BYTES];
+    return () -> {
+      Arrays.fill(array, 1);
+      Duration time = Results.time(() -> rank.allReduce(array, Op.SUM));
+      Results.require(array[array.length - 1] == rank.size(), "the sum is wrong");
+      return time;
+    };
   }
 
   private static Duration median(int times, Supplier<Duration> operation) {
