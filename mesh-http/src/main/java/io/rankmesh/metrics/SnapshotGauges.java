@@ -61,7 +61,9 @@ final class SnapshotGauges {
       add(ranks(name, hasFailedActor ? "ACTOR_FAILED" : Words.constant(proc.health())), 1);
     }
     for (PendingRanks pending : world.pending()) {
-      add(ranks(name, RankState.PENDING.name()), pending.count());
+      add(
+          ranks(name, pending.end().map(Words::constant).orElse(RankState.PENDING.name())),
+          pending.count());
     }
     samples.merge(
         Metric.WORLD_UNHEALTHY.with("world", name),

@@ -2,9 +2,10 @@ package io.rankmesh.internal.view;
 
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** The state of a rank as one word and one symbol, so that many ranks fit on a screen. */
 public enum RankState {
@@ -36,6 +37,11 @@ public enum RankState {
     return (state == ALIVE || state == STOPPED) && proc.failure().isPresent()
         ? ACTOR_FAILED
         : state;
+  }
+
+  /** Ranks that have ended never join the control plane that takes over. */
+  static RankState of(PendingRanks ranks) {
+    return ranks.end().map(RankState::of).orElse(PENDING);
   }
 
   static RankState of(ProcHealth health) {
@@ -72,9 +78,15 @@ public enum RankState {
     return symbol;
   }
 
-  /** Returns the state of each rank that has joined. */
+  /** Returns the state of each rank that has joined or ended. */
   static Map<Integer, RankState> byRank(WorldSnapshot world) {
-    return world.procs().stream()
-        .collect(Collectors.toMap(proc -> proc.proc().rank().value(), RankState::of));
+    Map<Integer, RankState> states = new HashMap<>();
+    world.procs().forEach(proc -> states.put(proc.proc().rank().value(), of(proc)));
+    for (PendingRanks ranks : world.pending()) {
+      for (int i = 0; ranks.end().isPresent() && i < ranks.count(); i++) {
+        states.put(ranks.first().rank().value() + i, of(ranks));
+      }
+    }
+    return states;
   }
 }

@@ -91,13 +91,13 @@ public record RankView(
                 new RankView(
                     pending.first().world().proc(rank),
                     rank,
-                    RankState.PENDING.name(),
+                    RankState.of(pending).name(),
                     Optional.of(pending.activity()),
                     List.of(),
                     Optional.empty(),
                     Optional.empty(),
                     Labels.none(),
-                    RankState.PENDING));
+                    RankState.of(pending)));
   }
 
   /** Returns why a proc is not alive, without its stderr. */

@@ -114,7 +114,9 @@ public record WorldSummary(
       WorldSnapshot world, Optional<FinishedWorld> finished) {
     Map<RankState, Integer> counts = new EnumMap<>(RankState.class);
     world.procs().forEach(proc -> counts.merge(RankState.of(proc), 1, Integer::sum));
-    world.pending().forEach(ranks -> counts.merge(RankState.PENDING, ranks.count(), Integer::sum));
+    world
+        .pending()
+        .forEach(ranks -> counts.merge(RankState.of(ranks), ranks.count(), Integer::sum));
     if (world.procs().isEmpty()) { // the summary of a finished world has only their exits
       for (FinishedWorld.Exit exit : finished.map(FinishedWorld::exits).orElse(List.of())) {
         counts.merge(RankState.of(exit.health()), exit.ranks().size(), Integer::sum);

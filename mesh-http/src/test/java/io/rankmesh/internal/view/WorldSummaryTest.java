@@ -2,6 +2,11 @@ package io.rankmesh.internal.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.PendingRanks;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +33,18 @@ class WorldSummaryTest {
             last stderr lines of train[1]:
               no license
               ?[31mbye""");
+  }
+
+  @Test
+  @DisplayName("SA-8: a rank that has completed before a takeover is not shown as starting")
+  void showsRanksThatHaveEndedWithoutJoining() {
+    var ended =
+        new PendingRanks(Scenes.TRAIN.proc(2), 1, "", Optional.of(new ProcHealth.Completed()), 0);
+    WorldSnapshot world = Scenes.UNHEALTHY;
+
+    assertThat(Rendered.world(world.with(world.hosts(), world.procs(), List.of(ended))).jsonLine())
+        .contains("\"COMPLETED\":1", "■×✓")
+        .doesNotContain("PENDING");
   }
 
   @Test
