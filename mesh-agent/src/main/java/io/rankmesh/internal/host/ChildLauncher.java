@@ -33,6 +33,7 @@ import io.rankmesh.internal.process.LeaseTerm;
 import io.rankmesh.internal.process.ProcLauncher;
 import io.rankmesh.internal.process.ProgramLauncher;
 import io.rankmesh.internal.process.environment.JvmCommand;
+import io.rankmesh.internal.process.environment.MemoryShare;
 import io.rankmesh.internal.process.environment.ProcConfig;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
 import io.rankmesh.internal.process.environment.ProgramEnvironment;
@@ -395,8 +396,13 @@ final class ChildLauncher {
     variables.put(ProcConfig.FILE, config.file().toString());
     variables.put(ProcConfig.HAS_CODE, Boolean.toString(!jars.isEmpty()));
     variables.putAll(Signals.FREE_USR2);
+    MemoryShare memory = MemoryShare.of(jvms);
+    Optional<String> shortage = memory.shortage();
+    if (shortage.isPresent() && !jvm.hasHeapSize(world.options(), variables)) {
+      throw new IOException(shortage.get());
+    }
     return new ArrayList<>(
-        jvm.sizedFor(jvms, Runtime.getRuntime().availableProcessors())
+        jvm.sizedFor(memory, Runtime.getRuntime().availableProcessors())
             .command(world.options(), variables));
   }
 

@@ -46,6 +46,8 @@ public record JvmCommand(
           "(?<!\\S)(?=[\"']?-(javaagent:|agentlib:|agentpath:|Xrun|Dcom\\.sun\\.management\\.))"
               + "(\"[^\"]*\"|'[^']*'|[^\\s\"']+)+");
 
+  private static final Pattern MAX_HEAP = Pattern.compile("-Xmx|-XX:Max(HeapSize|RAMPercentage)=");
+
   private static final List<String> HEAP_SIZES =
       List.of("-XX:MaxRAMPercentage=", "-XX:InitialRAMPercentage=");
 
@@ -80,12 +82,12 @@ public record JvmCommand(
 
   /**
    * Adds a heap and a collector for one of several JVMs on a machine, unless the options have
-   * chosen them. Together, the heaps may take half of the memory of the machine or container. A JVM
-   * with several cores gets the collector with the highest throughput.
+   * chosen them. A JVM with several cores gets the collector with the highest throughput.
    */
-  public JvmCommand sizedFor(int jvms, int cores) {
+  public JvmCommand sizedFor(MemoryShare memory, int cores) {
+    int jvms = memory.jvms();
     List<String> all = new ArrayList<>();
-    all.add(String.format(Locale.ROOT, "-XX:MaxRAMPercentage=%.3f", 50.0 / jvms));
+    all.add(String.format(Locale.ROOT, "-XX:MaxRAMPercentage=%.3f", memory.heapPercentage()));
     all.add(String.format(Locale.ROOT, "-XX:InitialRAMPercentage=%.3f", 3.0 / jvms));
     if (options.stream().noneMatch(COLLECTOR.asPredicate())) {
       all.addAll(
@@ -97,6 +99,19 @@ public record JvmCommand(
     return new JvmCommand(javaHome, classPath, mainClass, all, cdsArchive);
   }
 
+  /** Returns whether the mesh, the world or the environment has chosen the size of the heap. */
+  public boolean hasHeapSize(List<String> worldOptions, Map<String, String> variables) {
+    return Stream.of(options, worldOptions, List.of(optionsIn(variables)))
+        .flatMap(List::stream)
+        .anyMatch(MAX_HEAP.asPredicate());
+  }
+
+  private static String optionsIn(Map<String, String> variables) {
+    return UserEnvironment.JVM_OPTIONS.stream()
+        .map(name -> variables.getOrDefault(name, System.getenv().getOrDefault(name, "")))
+        .collect(Collectors.joining(" "));
+  }
+
   /**
    * Returns the command line with the options of a world, which override those of the mesh. If the
    * world or the environment selects a garbage collector, that of the mesh and its tuning are
@@ -106,10 +121,7 @@ public record JvmCommand(
    * @param variables those that the JVM gets in addition to the environment of this one
    */
   public List<String> command(List<String> worldOptions, Map<String, String> variables) {
-    String ofVariables =
-        UserEnvironment.JVM_OPTIONS.stream()
-            .map(name -> variables.getOrDefault(name, System.getenv().getOrDefault(name, "")))
-            .collect(Collectors.joining(" "));
+    String ofVariables = optionsIn(variables);
     boolean otherCollector =
         Stream.concat(worldOptions.stream(), Stream.of(ofVariables))
             .anyMatch(option -> COLLECTOR.matcher(option).find());
