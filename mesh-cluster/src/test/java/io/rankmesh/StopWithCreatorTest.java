@@ -2,9 +2,11 @@ package io.rankmesh;
 
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
+import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.testing.Waiting;
 import java.util.List;
@@ -58,11 +60,33 @@ class StopWithCreatorTest {
     }
   }
 
+  @Test
+  @Tag("faults")
+  @DisplayName(
+      "SA-3: a rerun waits for the world of a dead creator, but not for that of a live one")
+  void aRerunWaitsForTheWorldOfItsPredecessor() {
+    try (LocalMesh local =
+        LocalMesh.start(
+            1,
+            ConfigFactory.parseString("mesh.system.subscription-lease = 10s")
+                .withFallback(ConfigFactory.defaultApplication()))) {
+      ActorSystem<Void> first = driver(local.system(), "job");
+      WorldSpec same = WorldSpec.named("job");
+      assertThatThrownBy(() -> get(local.mesh().createWorld(same)))
+          .hasMessageContaining("already exists");
+
+      first.terminate(); // sends nothing
+      get(first.getWhenTerminated());
+
+      assertThat(get(local.mesh().createWorld(same)).procs()).hasSize(1);
+    }
+  }
+
   /** Starts an application that creates a world and ends with it. */
-  private ActorSystem<Void> driver(ActorSystem<Void> contact, String world) {
+  private ActorSystem<Void> driver(ActorSystem<?> contact, String world) {
     ActorSystem<Void> driver =
         outside.client("remote", "mesh.client.advanced.subscription-renewal = 200ms");
-    Mesh mesh = get(Mesh.attach(driver, List.of(Nodes.address(contact))));
+    Mesh mesh = get(Mesh.attach(driver, List.of(contact.address().toString())));
     get(mesh.createWorld(WorldSpec.named(world).withStopOnCreatorExit()));
     return driver;
   }

@@ -22,7 +22,6 @@ public final class ResumableProgram {
     try (Mesh mesh = Mesh.connect()) {
       WorldSpec spec =
           WorldSpec.named("train").withShape("host=2,slot=1").withJvmProcs().withRespawn();
-      mesh.stop(spec.id()).join(); // a killed run may have left its world behind
       World world = mesh.createWorld(spec).join();
 
       ValueMesh<Model> models =

@@ -3,11 +3,13 @@ package io.rankmesh.internal.client;
 import akka.actor.ActorIdentity;
 import akka.actor.ActorRef;
 import akka.actor.ActorSelection;
+import akka.actor.DeadLetterSuppression;
 import akka.actor.Identify;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.internal.membership.ContactList;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.system.SystemMessage;
 import java.time.Duration;
@@ -15,12 +17,13 @@ import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Forwards the messages of an attached application to the control plane, through one of several
  * nodes. Fails over to the next node if one does not reply. Messages may be lost in the meantime;
- * requests are retried.
+ * requests are retried. It follows the {@link ContactList}, so it outlasts all nodes that it was
+ * given.
  *
  * <p>Akka drops all messages to a node that has terminated, even after it has restarted, until the
  * node has replied to an {@link ActorSelection}. It keeps the messages to a node that has never
@@ -30,47 +33,75 @@ final class ContactPoints {
   /** How long a node may be unresponsive before the next one is tried. */
   private static final Duration SILENCE = Duration.ofSeconds(1);
 
-  private final List<String> nodes;
+  /** An update takes longer than this to replace a node. */
+  private static final Duration REFRESH = Duration.ofSeconds(5);
+
+  private final List<String> seeds;
   private final InstantSource clock;
-  private final Set<Object> hasReplied = new HashSet<>(Set.of(0)); // indexes of nodes
-  private volatile int current; // written by the actor
+  private final Set<Object> hasReplied = new HashSet<>(); // addresses
+  private List<String> nodes;
+  private volatile String current; // written by the actor
   private long askedAt;
   private boolean isSilent;
 
+  private record Refresh() implements DeadLetterSuppression {}
+
   /**
-   * @param nodes addresses of the nodes; the first one has replied, and is used first
+   * @param seeds addresses of the nodes; the first one has replied, and is used first
    */
-  ContactPoints(List<String> nodes, InstantSource clock) {
-    this.nodes = nodes;
+  ContactPoints(List<String> seeds, InstantSource clock) {
+    this.seeds = seeds;
+    this.nodes = seeds;
+    this.current = seeds.get(0);
     this.clock = clock;
+    hasReplied.add(current);
   }
 
   /** Returns the address of the node in use. Thread-safe. */
   String current() {
-    return nodes.get(current);
+    return current;
   }
 
   /** Returns the behavior of the actor that forwards the messages. */
   Behavior<SystemMessage> behavior() {
     Behavior<Object> behavior =
         Behaviors.setup(
-            context -> {
-              IntStream.range(1, nodes.size()).forEach(node -> identify(node, context));
-              return Behaviors.receiveMessage(
-                  message -> {
-                    if (message instanceof ActorIdentity reply) {
-                      hasReplied.add(reply.correlationId());
-                      isSilent &= !reply.correlationId().equals(current);
-                    } else {
-                      forward(message, context);
-                    }
-                    return Behaviors.same();
-                  });
-            });
+            context ->
+                Behaviors.withTimers(
+                    timers -> {
+                      timers.startTimerWithFixedDelay(new Refresh(), REFRESH);
+                      seeds.stream().skip(1).forEach(node -> identify(node, context));
+                      return Behaviors.receiveMessage(message -> on(message, context));
+                    }));
     return behavior.narrow();
   }
 
-  private void forward(Object message, ActorContext<?> context) {
+  private Behavior<Object> on(Object message, ActorContext<Object> context) {
+    if (message instanceof ActorIdentity reply) {
+      hasReplied.add(reply.correlationId());
+      isSilent &= !reply.correlationId().equals(current);
+    } else if (message instanceof ContactList.Contacts contacts) {
+      onContacts(contacts.nodes(), context);
+    } else if (message instanceof Refresh) {
+      ContactList.ask(context.getSystem(), contact(context), context.getSelf().narrow());
+    } else {
+      NodeActors.receptionists(context.getSystem(), contact(context))
+          .tell(message, ActorRef.noSender());
+    }
+    return Behaviors.same();
+  }
+
+  /** A seed that is not listed may be gone, so it must reply again before it is used. */
+  private void onContacts(List<String> listed, ActorContext<?> context) {
+    nodes = Stream.of(listed, List.of(current), seeds).flatMap(List::stream).distinct().toList();
+    hasReplied.removeIf(node -> !node.equals(current) && !listed.contains(node));
+    listed.stream()
+        .filter(node -> !hasReplied.contains(node))
+        .forEach(node -> identify(node, context));
+  }
+
+  /** Returns the node for the next message, and checks that it still responds. */
+  private String contact(ActorContext<?> context) {
     long now = clock.millis();
     if (isSilent && now - askedAt > SILENCE.toMillis()) {
       failOver(context);
@@ -80,21 +111,21 @@ final class ContactPoints {
       askedAt = now;
     }
     identify(current, context);
-    NodeActors.receptionists(context.getSystem(), current()).tell(message, ActorRef.noSender());
+    return current;
   }
 
   /** Skips the nodes that have never replied, and asks them again. */
   private void failOver(ActorContext<?> context) {
-    int next = (current + 1) % nodes.size();
-    for (; !hasReplied.contains(next); next = (next + 1) % nodes.size()) {
-      identify(next, context);
+    int next = (nodes.indexOf(current) + 1) % nodes.size();
+    for (; !hasReplied.contains(nodes.get(next)); next = (next + 1) % nodes.size()) {
+      identify(nodes.get(next), context);
     }
-    current = next;
+    current = nodes.get(next);
     isSilent = false;
   }
 
-  private void identify(int node, ActorContext<?> context) {
-    NodeActors.receptionists(context.getSystem(), nodes.get(node))
+  private void identify(String node, ActorContext<?> context) {
+    NodeActors.receptionists(context.getSystem(), node)
         .tell(new Identify(node), Adapter.toClassic(context.getSelf()));
   }
 }

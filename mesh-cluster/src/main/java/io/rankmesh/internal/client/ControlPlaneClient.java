@@ -269,7 +269,7 @@ public final class ControlPlaneClient {
                 replyTo -> new SystemMessage.UpsertWorld(world, replyTo)))
         .thenApply(
             reply -> {
-              if (reply instanceof UpsertWorldReply.Refused) {
+              if (!(reply instanceof UpsertWorldReply.Accepted)) {
                 withdraw(new WorldRef(spec.id(), uid));
               }
               return reply;

@@ -10,13 +10,18 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.client.Verdict.Reached;
 import io.rankmesh.internal.client.WorldWaiter.Wait;
+import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
+import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply.NameTaken;
 import io.rankmesh.protocol.system.SystemMessage.WorldComparison;
 import io.rankmesh.topology.WorldId.WorldRef;
 import io.rankmesh.topology.WorldId.WorldUid;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /** Creates worlds. The code of each specification must have been uploaded. */
 public record WorldCreator(ControlPlaneClient client) {
@@ -33,15 +38,54 @@ public record WorldCreator(ControlPlaneClient client) {
     }
   }
 
-  /** Returns the world once it is LIVE. A world that does not become LIVE is stopped. */
+  /**
+   * Returns the world once it is LIVE. A world that does not become LIVE is stopped. If the name
+   * belongs to the world of a creator that has fallen silent, waits until that world is gone.
+   */
   public CompletableFuture<WorldSnapshot> create(WorldSpec spec) {
     CompletableFuture<WorldSnapshot> result = client.pending();
-    client.start(creation(spec, result), "create");
+    create(spec, AwakeClock.nanos(), Optional.empty(), result);
     return result;
   }
 
+  private void create(
+      WorldSpec spec,
+      long sinceNanos,
+      Optional<NameTaken> before,
+      CompletableFuture<WorldSnapshot> result) {
+    CompletableFuture<WorldSnapshot> attempt = client.pending();
+    AtomicReference<NameTaken> taken = new AtomicReference<>();
+    result.whenComplete((world, failure) -> attempt.cancel(false));
+    client.start(creation(spec, attempt, taken::set), "create");
+    attempt.whenComplete(
+        (world, failure) -> {
+          Optional<NameTaken> now = Optional.ofNullable(taken.get());
+          Duration limit = WaitLimits.ofCreation(spec, client.settings()).total().orElseThrow();
+          if (failure == null) {
+            result.complete(world);
+          } else if (now.isEmpty()
+              || before.filter(earlier -> hasRenewed(earlier, now.get())).isPresent()
+              || AwakeClock.since(sinceNanos).compareTo(limit) > 0) {
+            result.completeExceptionally(failure);
+          } else if (!result.isDone()) {
+            if (before.isEmpty()) {
+              CodeUpload.PROGRESS.info(
+                  "world {} belongs to another run; waiting in case that has died", spec.id());
+            }
+            AwakeClock.after(client.settings().retryInterval())
+                .thenRun(() -> create(spec, sinceNanos, now, result));
+          }
+        });
+  }
+
+  private static boolean hasRenewed(NameTaken before, NameTaken now) {
+    return before.silence().isPresent()
+        && now.silence().filter(its -> its.compareTo(before.silence().get()) < 0).isPresent();
+  }
+
   /** Returns the behavior that completes the result of {@link #create}. */
-  Behavior<?> creation(WorldSpec spec, CompletableFuture<WorldSnapshot> result) {
+  Behavior<?> creation(
+      WorldSpec spec, CompletableFuture<WorldSnapshot> result, Consumer<NameTaken> onTaken) {
     WorldRef ref = new WorldRef(spec.id(), WorldUid.random());
     WorldCreation goal = new WorldCreation(spec, client.settings());
     Wait<Optional<WorldSnapshot>, WorldSnapshot> wait =
@@ -62,7 +106,7 @@ public record WorldCreator(ControlPlaneClient client) {
               }
             });
     return WorldWaiter.ofNewWorld(
-        spec, ref.uid(), owner -> upsert(spec, ref.uid(), owner, accepted), wait);
+        spec, ref.uid(), owner -> upsert(spec, ref.uid(), owner, accepted, onTaken), wait);
   }
 
   /** Completes when the control plane has accepted the world. */
@@ -74,7 +118,7 @@ public record WorldCreator(ControlPlaneClient client) {
     wait.result().exceptionallyCompose(failure -> stopIfAccepted(ref, accepted));
     client.start(
         WorldWaiter.ofNewWorld(
-            spec, ref.uid(), owner -> upsert(spec, ref.uid(), owner, accepted), wait),
+            spec, ref.uid(), owner -> upsert(spec, ref.uid(), owner, accepted, taken -> {}), wait),
         "create");
     return wait.result().copy();
   }
@@ -84,13 +128,17 @@ public record WorldCreator(ControlPlaneClient client) {
       WorldSpec spec,
       WorldUid uid,
       Optional<ActorRef<WorldEvent>> owner,
-      CompletableFuture<Done> accepted) {
+      CompletableFuture<Done> accepted,
+      Consumer<NameTaken> onTaken) {
     return client
         .upsert(spec, uid, owner)
         .thenAccept(
             reply -> {
               if (reply instanceof UpsertWorldReply.Refused refused) {
                 throw new MeshException(refused.refusal().toString());
+              } else if (reply instanceof NameTaken taken) {
+                onTaken.accept(taken);
+                throw new MeshException(taken.refusal().toString());
               }
               accepted.complete(Done.getInstance());
             });

@@ -27,6 +27,7 @@ import io.rankmesh.internal.host.FailureDetection;
 import io.rankmesh.internal.host.HostSettings;
 import io.rankmesh.internal.host.HostSetup;
 import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.membership.ContactList;
 import io.rankmesh.internal.membership.DowningCheck;
 import io.rankmesh.internal.membership.ManualDowning;
 import io.rankmesh.internal.membership.MeshVersion;
@@ -96,6 +97,7 @@ public final class MeshNode implements Extension {
     }
     MeshVersion.publish(system);
     ManualDowning.start(system);
+    ContactList.start(system);
     system.systemActorOf(
         Receptionist.create(controlPlane), NodeActors.RECEPTIONIST, ProcSettings.AGENT_DISPATCHER);
     system.systemActorOf(linkNotifier(), "mesh-link-notifier", ProcSettings.AGENT_DISPATCHER);

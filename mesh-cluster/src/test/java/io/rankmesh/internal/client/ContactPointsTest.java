@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.internal.membership.ContactList;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.ReservedPorts;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -75,8 +77,23 @@ class ContactPointsTest {
                 .containsExactly(request("first").filter(), request("second").filter()));
   }
 
+  @Test
+  @DisplayName("a client goes on with a node that it has learned of when all its seeds are gone")
+  void followsTheControlPlaneToOtherAddresses() {
+    ActorRef<SystemMessage> forwarder = forwardTwoRequests(ReservedPorts.next());
+
+    forwarder.unsafeUpcast().tell(new ContactList.Contacts(List.of(address(port))));
+
+    Waiting.until(
+        "a request at the node",
+        () -> {
+          forwarder.tell(request("later"));
+          return !received.isEmpty();
+        });
+  }
+
   /** Both requests precede any reply, and the first contact is overdue at the second. */
-  private ActorRef<SystemMessage> forwardTwoRequests(int firstPort, int secondPort) {
+  private ActorRef<SystemMessage> forwardTwoRequests(int... ports) {
     node.system()
         .systemActorOf(
             Behaviors.<SystemMessage.Snapshot>receiveMessage(
@@ -88,7 +105,7 @@ class ContactPointsTest {
             Props.empty());
     ContactPoints contacts =
         new ContactPoints(
-            List.of(address(firstPort), address(secondPort)),
+            IntStream.of(ports).mapToObj(ContactPointsTest::address).toList(),
             () -> now.updateAndGet(before -> before.plusSeconds(2)));
     return client.spawn(
         Behaviors.setup(

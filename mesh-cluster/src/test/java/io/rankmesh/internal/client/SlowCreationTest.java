@@ -53,7 +53,7 @@ class SlowCreationTest {
   void aCreationMayTakeAsLongAsItMakesProgress() {
     KIT.spawn(
         new WorldCreator(new ControlPlaneClient(KIT.system(), controlPlane.ref()))
-            .creation(WorldSpec.named("train").withShape("slot=3"), result));
+            .creation(WorldSpec.named("train").withShape("slot=3"), result, taken -> {}));
     ActorRef<WorldEvent> events =
         controlPlane.expectMessageClass(SystemMessage.Subscribe.class).subscriber();
     controlPlane

@@ -135,7 +135,7 @@ class SubscribersTest {
     var creation =
         kit.spawn(
             new WorldCreator(new ControlPlaneClient(kit.system(), system.ref()))
-                .creation(WorldSpec.named("slow"), live));
+                .creation(WorldSpec.named("slow"), live, taken -> {}));
     var first = system.expectMessageClass(SystemMessage.Subscribe.class);
     system
         .expectMessageClass(SystemMessage.UpsertWorld.class)

@@ -87,7 +87,7 @@ class WorldCreationTest {
     creation =
         KIT.spawn(
             new WorldCreator(new ControlPlaneClient(KIT.system(), controlPlane.ref()))
-                .creation(spec, result));
+                .creation(spec, result, taken -> {}));
     subscription = controlPlane.expectMessageClass(SystemMessage.Subscribe.class);
     upsert = next(SystemMessage.UpsertWorld.class, any -> true);
   }

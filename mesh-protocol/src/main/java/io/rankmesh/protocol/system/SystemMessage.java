@@ -298,6 +298,14 @@ public sealed interface SystemMessage extends ProtocolMessage
 
     /** The request was refused and changed nothing. */
     record Refused(Refusal refusal) implements UpsertWorldReply {}
+
+    /**
+     * The request was refused, because its name belongs to a world that stops with its creator. A
+     * later one succeeds if that creator has died.
+     *
+     * @param silence time since the creator has renewed its lease; empty if it is known to be gone
+     */
+    record NameTaken(Refusal refusal, Optional<Duration> silence) implements UpsertWorldReply {}
   }
 
   /** Reply to CompareWorld. */

@@ -17,9 +17,11 @@ import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.protocol.Unavailable;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.StopReply;
+import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
 import io.rankmesh.protocol.system.SystemMessage.WorldSupervisionReply;
 import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +63,14 @@ public final class Requests {
   }
 
   public Runnable onUpsertWorld(SystemMessage.UpsertWorld upsert) {
-    return tell(upsert.replyTo(), worlds.upsert(upsert.request(), setup.now()));
+    UpsertWorldReply reply = worlds.upsert(upsert.request(), setup.now());
+    Optional<ProcAddress> owner = worlds.ownerOf(upsert.request().world());
+    if (reply instanceof UpsertWorldReply.Refused refused && owner.isPresent()) {
+      Optional<Duration> silence =
+          subscriptions.silence(creator -> effects.addressOf(creator).equals(owner.get()));
+      reply = new UpsertWorldReply.NameTaken(refused.refusal(), silence);
+    }
+    return tell(upsert.replyTo(), reply);
   }
 
   public Runnable onQuerySupervision(SystemMessage.QuerySupervision query) {

@@ -11,16 +11,19 @@ import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.protocol.ControlTransport;
 import io.rankmesh.internal.protocol.MeshShutDown;
+import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.system.SystemMessage.ReadHistory;
 import io.rankmesh.protocol.system.SystemMessage.Subscribe;
 import io.rankmesh.system.SystemActor;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +42,7 @@ public final class Subscriptions {
   private final ControlTransport transport;
   private final Duration lease;
   private final Map<ActorRef<WorldEvent>, SnapshotFilter> filters = new LinkedHashMap<>();
-
+  private final Map<ActorRef<WorldEvent>, Long> renewedAtNanos = new HashMap<>();
   private final Set<ActorRef<WorldEvent>> recorders = new LinkedHashSet<>();
   private final SilentCreators creators;
 
@@ -69,7 +72,16 @@ public final class Subscriptions {
 
   void renew(ActorRef<WorldEvent> subscriber) {
     creators.forget(subscriber);
+    renewedAtNanos.put(subscriber, AwakeClock.nanos());
     startLease(subscriber);
+  }
+
+  /** Returns the time since a creator has renewed its lease, unless it is known to be gone. */
+  Optional<Duration> silence(Predicate<ActorRef<WorldEvent>> isCreator) {
+    return renewedAtNanos.entrySet().stream()
+        .filter(renewal -> isCreator.test(renewal.getKey()))
+        .map(renewal -> AwakeClock.since(renewal.getValue()))
+        .findAny();
   }
 
   private void startLease(ActorRef<WorldEvent> subscriber) {
@@ -107,6 +119,7 @@ public final class Subscriptions {
       startLease(subscriber);
     } else {
       creators.forget(subscriber);
+      renewedAtNanos.remove(subscriber);
     }
   }
 

@@ -285,6 +285,11 @@ public final class Worlds {
 
   // Queries
 
+  /** Returns the subscriber with which a world stops, also while it is stopping. */
+  public Optional<ProcAddress> ownerOf(WorldId world) {
+    return state.world(world).flatMap(WorldState::request).flatMap(WorldRequest::owner);
+  }
+
   /** Returns whether a world stops with this subscriber. */
   public boolean hasOwner(ProcAddress subscriber) {
     return state.worlds().stream().anyMatch(world -> world.isOwnedBy(subscriber));
