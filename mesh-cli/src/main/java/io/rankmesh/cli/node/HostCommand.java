@@ -1,5 +1,12 @@
 package io.rankmesh.cli.node;
 
+import akka.Done;
+import akka.actor.typed.ActorSystem;
+import akka.cluster.Cluster;
+import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import akka.stream.javadsl.Tcp;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
@@ -74,6 +81,14 @@ public final class HostCommand extends NodeCommand {
       description = "Label for all procs on this host, such as zone=a. Repeatable.")
   private List<Labels> labels = List.of();
 
+  @Option(
+      names = "--ready-port",
+      paramLabel = "PORT",
+      description =
+          "Accept and close connections at this port once the host can take ranks, for a readiness probe.",
+      converter = Arguments.Port.class)
+  private Optional<Integer> readyPort = Optional.empty();
+
   @Override
   public Integer call() {
     ApplicationLoader.add(ClassPath.parse(classPath));
@@ -85,6 +100,28 @@ public final class HostCommand extends NodeCommand {
         ConfigFactory.empty()
             .withValue("mesh.host.labels", ConfigValueFactory.fromMap(all.entries()));
     return run(name, node, settings, NodeOptions.defaults(0, Arguments.DEFAULT_SEED));
+  }
+
+  @Override
+  void onStarted(ActorSystem<?> system) {
+    readyPort.ifPresent(
+        port -> Cluster.get(system).registerOnMemberUp((Runnable) () -> listen(system, port)));
+  }
+
+  private static void listen(ActorSystem<?> system, int port) {
+    Tcp.get(system)
+        .bind(system.address().getHost().orElseThrow(), port)
+        .runForeach(
+            probe ->
+                probe.handleWith(Flow.fromSinkAndSource(Sink.ignore(), Source.empty()), system),
+            system)
+        .exceptionally(
+            failure -> {
+              if (!Cluster.get(system).isTerminated()) {
+                System.err.println("host: can't listen at --ready-port " + port + ": " + failure);
+              }
+              return Done.getInstance();
+            });
   }
 
   /** {@code mesh host drain}. */

@@ -41,7 +41,7 @@ abstract class NodeCommand implements Callable<Integer> {
       names = "--log-format",
       paramLabel = "FORMAT",
       description =
-          "Format of the log on stderr, including that of JVM procs: text (default) or json.")
+          "Format of all that the node prints, including the output of its procs: text (default) or json.")
   private LogSettings.Format logFormat = LogSettings.Format.text;
 
   /**
@@ -53,6 +53,7 @@ abstract class NodeCommand implements Callable<Integer> {
     NodeConfig chosen = fast ? node.withFastFailureDetection() : node;
     if (logFormat == LogSettings.Format.json) {
       System.setProperty(LogSettings.FORMAT, logFormat.name()); // before the first log event
+      JsonLines.install();
     }
     Config all =
         port.map(ConfigValueFactory::fromAnyRef)

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -31,15 +32,16 @@ public final class NodeOptions {
       paramLabel = "HOST",
       description = {
         "Host name or address at which other nodes can reach this machine.",
-        "Default: 127.0.0.1."
+        "Default: $MESH_BIND, or 127.0.0.1."
       })
-  private Optional<String> bind = Optional.empty();
+  private Optional<String> bind = variable("MESH_BIND");
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "Configuration file (HOCON). Options take precedence over it.")
-  private Optional<Path> file = Optional.empty();
+      description =
+          "Configuration file (HOCON). Options take precedence over it. Default: $MESH_CONFIG.")
+  private Optional<Path> file = variable("MESH_CONFIG").map(Path::of);
 
   @ArgGroup private TlsOptions tls = new TlsOptions();
 
@@ -51,7 +53,8 @@ public final class NodeOptions {
         description = {
           "Address of a node, as HOST:PORT or as an Akka address. HOST must match the node's"
               + " --bind. Repeatable.",
-          "Default: 127.0.0.1:25520, except for `mesh system` and `mesh run`."
+          "Default: $MESH_SEED, separated by commas, or 127.0.0.1:25520, except for `mesh system`"
+              + " and `mesh run`."
         },
         converter = Arguments.Seed.class)
     private List<String> seeds = List.of();
@@ -62,10 +65,30 @@ public final class NodeOptions {
         description = {
           "Find the mesh without --seed, through a list of its control plane nodes: dns:NAME for the"
               + " addresses of a DNS name, config:NAME for a service in the file of --config, or"
-              + " kubernetes:SELECTOR for the pods with these labels."
+              + " kubernetes:SELECTOR for the pods with these labels.",
+          "Default: $MESH_DISCOVER."
         },
         converter = Arguments.Source.class)
     private Optional<String> source = Optional.empty();
+
+    /** Either option overrides both variables. */
+    List<String> seeds() {
+      return !seeds.isEmpty() || source.isPresent()
+          ? seeds
+          : variable("MESH_SEED").stream()
+              .flatMap(list -> Stream.of(list.split(",")))
+              .map(seed -> seed("MESH_SEED", seed.strip()))
+              .toList();
+    }
+
+    Optional<String> source() {
+      return source.or(() -> variable("MESH_DISCOVER"));
+    }
+  }
+
+  /** Returns the default of an option from the environment. An empty variable counts as unset. */
+  static Optional<String> variable(String name) {
+    return Optional.ofNullable(System.getenv(name)).filter(value -> !value.isEmpty());
   }
 
   /**
@@ -124,7 +147,7 @@ public final class NodeOptions {
   /** Returns whether the options or the file say how to find a running mesh. */
   public boolean namesMesh() {
     Config settings = file();
-    return !others.seeds.isEmpty()
+    return !others.seeds().isEmpty()
         || !source(settings).equals(OFF)
         || (settings.hasPath(SEEDS) && !settings.getStringList(SEEDS).isEmpty());
   }
@@ -138,12 +161,14 @@ public final class NodeOptions {
   }
 
   private String source(Config settings) {
-    return others.source.orElse(settings.hasPath(DISCOVERY) ? settings.getString(DISCOVERY) : OFF);
+    return others
+        .source()
+        .orElse(settings.hasPath(DISCOVERY) ? settings.getString(DISCOVERY) : OFF);
   }
 
   /** The option for seeds overrides a source in the file. */
   private NodeConfig withOthers(NodeConfig node, Config settings) {
-    List<String> seeds = others.seeds;
+    List<String> seeds = others.seeds();
     String found = source(settings);
     return seeds.isEmpty() && !found.equals(OFF)
         ? node.withDiscovery(found)
@@ -156,10 +181,14 @@ public final class NodeOptions {
   }
 
   private static List<String> seedsOf(Config settings) {
+    return settings.getStringList(SEEDS).stream().map(seed -> seed(SEEDS, seed)).toList();
+  }
+
+  private static String seed(String origin, String address) {
     try {
-      return settings.getStringList(SEEDS).stream().map(new Arguments.Seed()::convert).toList();
+      return new Arguments.Seed().convert(address);
     } catch (TypeConversionException e) {
-      throw new IllegalArgumentException(SEEDS + ": " + e.getMessage(), e);
+      throw new IllegalArgumentException(origin + ": " + e.getMessage(), e);
     }
   }
 

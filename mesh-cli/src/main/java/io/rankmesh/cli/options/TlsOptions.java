@@ -20,9 +20,9 @@ public final class TlsOptions {
       paramLabel = "DIR",
       description = {
         "Use the keys that `mesh tls new` created in DIR.",
-        "Default: ~/.local/state/rankmesh/keys, created on first use."
+        "Default: $MESH_TLS, or ~/.local/state/rankmesh/keys, created on first use."
       })
-  private Optional<Path> directory = Optional.empty();
+  private Optional<Path> directory = NodeOptions.variable("MESH_TLS").map(Path::of);
 
   @Option(
       names = "--insecure",
