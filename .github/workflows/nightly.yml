@@ -32,3 +32,20 @@ jobs:
         with:
           name: coverage
           path: integration-tests/target/site/jacoco-aggregate
+
+  kubernetes:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+      - uses: helm/kind-action@v1
+        with:
+          cluster_name: kind
+      - run: mvn -B package -DskipTests
+      - run: docker build -t rankmesh:dev -f deploy/image/Dockerfile .
+      - run: kind load docker-image rankmesh:dev
+      - run: deploy/kubernetes/test-cluster

@@ -7,7 +7,9 @@ RUN --mount=type=bind,source=deploy/image,target=/image \
 
 # `mesh system` stores its state in /var/lib/rankmesh/HOST_PORT. All containers of a mesh share /var/lib/rankmesh/keys.
 ENV XDG_STATE_HOME=/var/lib
-VOLUME /var/lib/rankmesh
+# The home directory stays writable if the root file system is not.
+VOLUME /var/lib/rankmesh /home/mesh
+WORKDIR /home/mesh
 USER 10001:10001
 ENTRYPOINT ["/usr/bin/tini", "--", "mesh"]
 CMD ["--help"]

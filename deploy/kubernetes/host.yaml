@@ -6,7 +6,6 @@ spec:
   replicas: 3
   serviceName: mesh-host
   podManagementPolicy: Parallel
-  minReadySeconds: 60 # an update drains the next host when this one can take its ranks
   selector:
     matchLabels: {app: mesh-host}
   template:
@@ -21,32 +20,33 @@ spec:
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch # a job refuses checkpoints that its group can write to
         seccompProfile: {type: RuntimeDefault}
       containers:
-        - name: mesh # has no probes, because a host exits when it is removed from the cluster
+        - name: mesh # needs no liveness probe, because a host exits when it is removed from the cluster
           image: rankmesh
           args:
             - host
-            - --config=/etc/rankmesh/mesh.conf
-            - --bind=$(POD_NAME).mesh-host
             - --port=25520
-            - --tls=/etc/rankmesh/keys
+            - --ready-port=8081
             - --log-format=json
-          env:
-            - name: POD_NAME
+          env: # also for `kubectl exec POD -- mesh ps`
+            - name: MESH_BIND
               valueFrom:
-                fieldRef: {fieldPath: metadata.name}
+                fieldRef: {fieldPath: status.podIP}
+            - {name: MESH_DISCOVER, value: "dns:mesh-system"}
+            - {name: MESH_CONFIG, value: /etc/rankmesh/mesh.conf}
+            - {name: MESH_TLS, value: /etc/rankmesh/keys}
           ports:
             - {name: mesh, containerPort: 25520}
+            - {name: ready, containerPort: 8081}
+          readinessProbe: # an update drains the next host when this one can take its ranks
+            tcpSocket: {port: ready}
+            periodSeconds: 2
           lifecycle:
             preStop:
               exec:
-                command:
-                  - sh
-                  - -c
-                  - >-
-                    timeout 300 mesh host drain "$POD_NAME.mesh-host:25520" --force
-                    --config=/etc/rankmesh/mesh.conf --bind="$POD_NAME.mesh-host" --tls=/etc/rankmesh/keys
+                command: [sh, -c, 'timeout 300 mesh host drain "$MESH_BIND:25520" --force']
           resources:
             requests: {cpu: "1", memory: 2Gi}
             limits: {memory: 2Gi}
@@ -56,10 +56,13 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: tmp, mountPath: /tmp}
+            - {name: home, mountPath: /home/mesh}
             - {name: config, mountPath: /etc/rankmesh/mesh.conf, subPath: mesh.conf}
             - {name: keys, mountPath: /etc/rankmesh/keys}
       volumes:
         - name: tmp
+          emptyDir: {}
+        - name: home
           emptyDir: {}
         - name: config
           configMap: {name: mesh-config}

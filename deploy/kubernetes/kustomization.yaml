@@ -1,4 +1,5 @@
 # deploy/kubernetes/create-secrets && kubectl apply --server-side -k deploy/kubernetes
+# Requests 4.5 CPUs and 9 GiB. ../kind is for a first try.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: rankmesh

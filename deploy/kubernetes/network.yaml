@@ -1,4 +1,4 @@
-# Each pod has a name that others resolve before the pod is ready, because it becomes ready only with the others.
+# Lists the addresses of the control plane pods before they are ready, because each becomes ready only with the others.
 apiVersion: v1
 kind: Service
 metadata:
@@ -18,7 +18,6 @@ metadata:
   name: mesh-host
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
   selector: {app: mesh-host}
   ports:
     - {name: mesh, port: 25520}

@@ -34,16 +34,17 @@ spec:
           image: rankmesh
           args:
             - system
-            - --config=/etc/rankmesh/mesh.conf
-            - --bind=$(POD_NAME).mesh-system
-            - --tls=/etc/rankmesh/keys
+            - --store=/var/lib/rankmesh/store
             - --http=0.0.0.0:8080
             - --http-token=/etc/rankmesh/http/token
             - --log-format=json
-          env:
-            - name: POD_NAME
+          env: # also for `kubectl exec POD -- mesh ps`
+            - name: MESH_BIND
               valueFrom:
-                fieldRef: {fieldPath: metadata.name}
+                fieldRef: {fieldPath: status.podIP}
+            - {name: MESH_DISCOVER, value: "dns:mesh-system"}
+            - {name: MESH_CONFIG, value: /etc/rankmesh/mesh.conf}
+            - {name: MESH_TLS, value: /etc/rankmesh/keys}
           ports:
             - {name: mesh, containerPort: 25520}
             - {name: management, containerPort: 26520} # Cluster Bootstrap
@@ -70,11 +71,14 @@ spec:
           volumeMounts:
             - {name: state, mountPath: /var/lib/rankmesh}
             - {name: tmp, mountPath: /tmp}
+            - {name: home, mountPath: /home/mesh}
             - {name: config, mountPath: /etc/rankmesh/mesh.conf, subPath: mesh.conf}
             - {name: keys, mountPath: /etc/rankmesh/keys}
             - {name: http, mountPath: /etc/rankmesh/http}
       volumes:
         - name: tmp
+          emptyDir: {}
+        - name: home
           emptyDir: {}
         - name: config
           configMap: {name: mesh-config}

@@ -5,13 +5,17 @@ import io.rankmesh.compute.Op;
 import io.rankmesh.compute.RankContext;
 import io.rankmesh.compute.RankFunction;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The function that runs on each rank. After a lost rank, it is called again on all of them.
  *
+ * @param pauseMillis makes each step slower, so that there is time to disturb the job
  * @param killAt the step at which the JVM of the last rank dies, in the first attempt
  */
-record Trainer(int steps, Optional<Integer> killAt) implements RankFunction<Trainer.Outcome> {
+record Trainer(int steps, int pauseMillis, Optional<Integer> killAt)
+    implements RankFunction<Trainer.Outcome> {
   private static final int STEPS_PER_CHECKPOINT = 100;
 
   /** The trained model, the attempt that finished it, and the step at which that one started. */
@@ -23,6 +27,7 @@ record Trainer(int steps, Optional<Integer> killAt) implements RankFunction<Trai
     int firstStep = model.step();
     while (model.step() < steps) {
       killIfDue(rank, model.step());
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMillis));
       float[] gradient = model.gradient(rank.index(), rank.size());
       rank.allReduce(gradient, Op.SUM);
       model = model.update(gradient);

@@ -38,6 +38,9 @@ public final class Training implements Callable<Integer> {
   @Option(names = "--steps", description = "Total number of steps.")
   private int steps = 1000;
 
+  @Option(names = "--pause", paramLabel = "MS", description = "Pause in each step.")
+  private int pauseMillis;
+
   @Option(names = "--kill-at", paramLabel = "STEP", description = "Kill the last rank, once.")
   private Integer killAt;
 
@@ -53,9 +56,8 @@ public final class Training implements Callable<Integer> {
             .withJvmProcs()
             .withRespawn()
             .withStopOnCreatorExit();
-    Trainer trainer = new Trainer(steps, Optional.ofNullable(killAt));
+    Trainer trainer = new Trainer(steps, pauseMillis, Optional.ofNullable(killAt));
     try (Mesh mesh = Mesh.connect()) {
-      mesh.stop(spec.id()).join(); // a killed run may have left its world behind
       World world = mesh.createWorld(spec).join();
       Outcome outcome = Compute.on(world).withCheckpoints(directory).run(trainer).join().get(0);
       world.stop().join();

@@ -41,7 +41,7 @@ class TrainingTest {
 
   private Outcome train(World world, String checkpoints, int steps) {
     Compute compute = Compute.on(world).withCheckpoints(directory.resolve(checkpoints));
-    return Waiting.get(compute.run(new Trainer(steps, Optional.empty()))).get(0);
+    return Waiting.get(compute.run(new Trainer(steps, 0, Optional.empty()))).get(0);
   }
 
   private static Model sequential(int steps) {

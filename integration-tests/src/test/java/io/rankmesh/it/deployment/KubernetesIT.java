@@ -7,15 +7,15 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.testing.ReservedPorts;
+import io.rankmesh.testing.Waiting;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.KeyStore;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.KeyManagerFactory;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes find each other in Kubernetes, whose API server and names are imitated. */
+/** Nodes find each other in Kubernetes, whose API server is imitated. */
 @Tag("ecosystem")
 class KubernetesIT {
   private static final String NODE = "127.0.0.47";
@@ -56,7 +56,9 @@ class KubernetesIT {
             "127.0.0.1",
             "KUBERNETES_SERVICE_PORT",
             Integer.toString(kubernetes.getAddress().getPort()));
-    String settings = "--config=" + serviceAccount();
+    int ready = ReservedPorts.next();
+    Path file = serviceAccount();
+    String settings = "--config=" + file;
     String pods = "--discover=kubernetes:app=mesh-system:" + port;
     try (Program system =
             Program.meshWith(
@@ -68,20 +70,35 @@ class KubernetesIT {
                 "--store=off",
                 settings,
                 pods);
-        Program host = Program.meshWith(variables, "host", settings, pods)) {
+        Program host =
+            Program.meshWith(
+                variables, "host", settings, pods, "--ready-port=" + ready, "--log-format=json")) {
       system.stdout().awaitLine("system is up at akka://mesh@" + NODE + ":" + port);
       host.stdout().awaitLine("host is up at ");
-      try (Program command = Program.meshWith(variables, "ps", settings, pods)) {
+      Waiting.until("the host is ready", () -> accepts(ready));
+      assertThat(host.stdout().lines()).allMatch(line -> line.startsWith("{\"timestamp\""));
+      Map<String, String> ofPod = new HashMap<>(variables);
+      ofPod.put("MESH_CONFIG", file.toString());
+      ofPod.put("MESH_DISCOVER", "kubernetes:app=mesh-system:" + port);
+      try (Program command = Program.meshWith(ofPod, "ps")) {
         assertThat(command.awaitExit()).as(command.stderr().text()).isZero();
       }
       String others = "--discover=kubernetes:app=other";
-      try (Program command = Program.meshWith(variables, "ps", settings, others)) {
+      try (Program command = Program.meshWith(ofPod, "ps", others)) {
         assertThat(command.awaitExit()).isEqualTo(1);
         assertThat(command.stderr().text())
             .contains("kubernetes:app=other lists no addresses: no running pod");
       }
     } finally {
       kubernetes.stop(0);
+    }
+  }
+
+  private static boolean accepts(int port) {
+    try (Socket probe = new Socket("127.0.0.1", port)) {
+      return probe.isConnected();
+    } catch (IOException refused) {
+      return false;
     }
   }
 
@@ -134,67 +151,5 @@ class KubernetesIT {
         mesh.discovery.management-port-offset = %d
         """
             .formatted(directory, token, namespace, offset));
-  }
-
-  @Test
-  @DisplayName("SY-8: with the settings of the manifests, the control plane pods form a mesh")
-  void thePodsFormAMesh() throws Exception {
-    Path names =
-        Files.writeString(
-            directory.resolve("hosts"),
-            "127.0.0.1 localhost\n127.0.0.1 " + InetAddress.getLocalHost().getHostName() + "\n");
-    Map<String, String> variables =
-        Map.of(
-            "JAVA_TOOL_OPTIONS",
-            "-Djdk.net.hosts.file=" + names + " -Dsun.net.inetaddr.negative.ttl=0");
-    try (Program first = pod(variables, "system", 0, "--store=off");
-        Program second = pod(variables, "system", 1, "--store=off");
-        Program third = pod(variables, "system", 2, "--store=off")) {
-      List<Program> systems = List.of(first, second, third);
-      systems.forEach(node -> node.stderr().awaitLine("nodes (3) to create one; config:mesh:"));
-      for (int number = 0; number < systems.size(); number++) {
-        addName(names, "system", number); // Kubernetes knows the name of a pod only when it runs
-      }
-      for (int number = 0; number < systems.size(); number++) {
-        String node = "akka://mesh@mesh-system-%d.mesh-system:%s".formatted(number, port);
-        systems.get(number).stdout().awaitLine("system is up at " + node);
-      }
-      addName(names, "host", 0);
-      try (Program host = pod(variables, "host", 0)) {
-        host.stdout().awaitLine("host is up at akka://mesh@mesh-host-0.mesh-host:" + port);
-      }
-    }
-  }
-
-  private Program pod(Map<String, String> variables, String name, int number, String... more)
-      throws IOException {
-    Path settings =
-        Files.writeString(
-            directory.resolve(name + number + ".conf"),
-            """
-            include required(file("%s/deploy/kubernetes/mesh.conf"))
-            akka.remote.artery.bind.hostname = "%s"
-            mesh.discovery.management-port-offset = %d
-            """
-                .formatted(
-                    Path.of(System.getProperty("mesh.checkout")).toRealPath(),
-                    address(name, number),
-                    offset));
-    List<String> arguments = new ArrayList<>(List.of(name, "--config=" + settings));
-    arguments.add("--bind=mesh-%s-%d.mesh-%s".formatted(name, number, name));
-    arguments.addAll(List.of("--port=" + port, "--discover=config:mesh:" + port));
-    arguments.addAll(List.of(more));
-    return Program.meshWith(variables, arguments.toArray(String[]::new));
-  }
-
-  private static void addName(Path names, String name, int number) throws IOException {
-    Files.writeString(
-        names,
-        "%s mesh-%s-%d.mesh-%s\n".formatted(address(name, number), name, number, name),
-        StandardOpenOption.APPEND);
-  }
-
-  private static String address(String name, int number) {
-    return name.equals("system") ? "127.0.0.5" + number : "127.0.0.6" + number;
   }
 }
