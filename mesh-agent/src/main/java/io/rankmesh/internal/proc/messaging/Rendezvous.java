@@ -10,6 +10,7 @@ import io.rankmesh.protocol.proc.ProcMessage.FindMember;
 import io.rankmesh.protocol.proc.ProcMessage.MemberState;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -83,7 +84,7 @@ public final class Rendezvous {
 
   void end() {
     hasEnded = true;
-    for (Runnable action : atEnd) {
+    for (Runnable action : List.copyOf(atEnd)) {
       if (atEnd.remove(action)) {
         action.run();
       }
