@@ -69,6 +69,7 @@ class ProcMessagesTest {
     return List.of(
         new ProcMessage.Snapshot(anyone()),
         new ProcMessage.JoinAgain(TestProc.EPOCH),
+        new ProcMessage.FindMember("trainer", Optional.empty(), "job", 0, anyone()),
         new IntrospectMessage.Query(TestProc.ID, anyone()),
         new IntrospectMessage.Links(anyone()),
         new IntrospectMessage.Stacks(RankSet.range(0, 1), anyone()),
