@@ -23,6 +23,11 @@ final class ProbeTimer {
     due = now + pause;
   }
 
+  /** Returns the earliest time of the next probe. */
+  long next(long now) {
+    return now - due < 0 ? due : now;
+  }
+
   /** Returns true if a probe is due, and starts a longer pause. */
   boolean isDue(long now) {
     if (now - due < 0) {

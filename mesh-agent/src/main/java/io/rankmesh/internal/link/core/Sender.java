@@ -93,7 +93,7 @@ public final class Sender {
   public void post(Outgoing message, long now) {
     outcomes.posted++;
     if (!message.target().isForReplies()) {
-      probedUntil = now + (down instanceof ProcLost ? limits.lease() : PROBED_FOR);
+      probedUntil = down instanceof ProcLost ? probes.next(now) + limits.lease() : now + PROBED_FOR;
       if (down != null) {
         outcomes.returnToSender(message, down);
         return;

@@ -194,6 +194,22 @@ class SenderEndsTest {
   }
 
   @Test
+  @DisplayName(
+      "RT-5: a message during the exit of a proc leads to a probe, however short the lease")
+  void probesForAMessageDuringAnExit() {
+    link.box(1);
+    link.post(1, 1);
+    link.exchange();
+    link.receiver.exit(KILLED, link.now);
+    link.exchange();
+
+    link.post(2, 1);
+    link.pass(2500);
+
+    assertThat(link.frames()).anyMatch(Frame::ackRequested);
+  }
+
+  @Test
   @DisplayName("RT-5: the loss of another process at the address does not affect an open link")
   void aLateLossChangesNothing() {
     fill();
