@@ -47,7 +47,7 @@ public final class World extends WorldSlice {
    * @return the report, once the world has stopped; it is empty if the world has already terminated
    */
   public CompletableFuture<ShutdownReport> stop() {
-    return client().controlPlaneClient().stop(client().ref());
+    return client().stop();
   }
 
   @Override

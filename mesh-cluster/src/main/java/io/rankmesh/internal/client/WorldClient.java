@@ -6,6 +6,7 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
@@ -14,6 +15,7 @@ import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.link.NodeLost;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.messaging.Router;
+import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
@@ -154,6 +156,22 @@ public final class WorldClient {
         .copy()
         .completeOnTimeout(
             Done.getInstance(), settings().retryInterval().toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /**
+   * Stops the world. The watch learns of that on another path, so this waits briefly for it: later
+   * messages are then returned with the stop as their cause.
+   */
+  public CompletableFuture<ShutdownReport> stop() {
+    return controlPlane.stop(ref).thenCompose(report -> watchEnded().thenApply(ended -> report));
+  }
+
+  private CompletableFuture<?> watchEnded() {
+    WorldWatch.Handle started = watch;
+    return started == null
+        ? CompletableFuture.completedFuture(Done.getInstance())
+        : CompletableFuture.anyOf(
+            started.termination(), AwakeClock.after(settings().lateReportTimeout()));
   }
 
   /**

@@ -243,9 +243,8 @@ public final class WorldWatch {
     if (termination.isEmpty()) {
       return Behaviors.same();
     }
-    Behavior<Command> stopped = terminate(termination.get());
     nodes.onTerminated(termination.get());
-    return stopped;
+    return terminate(termination.get());
   }
 
   /** Keeps the links open: if only this client is cut off, it can look the world up again. */
