@@ -13,6 +13,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.testing.Waiting;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +80,7 @@ class EmbeddedMeshTest {
                 .containsExactly(Nodes.address(spare)));
   }
 
-  /** Starts a node, and waits until all nodes see it up. */
+  /** Starts a node, and waits until all nodes see it up and it counts for a takeover. */
   private ActorSystem<Void> node(String... roles) {
     Config config =
         ConfigFactory.parseMap(Map.of("akka.cluster.roles", List.of(roles))).withFallback(SETTINGS);
@@ -94,6 +95,7 @@ class EmbeddedMeshTest {
                   .filteredOn(member -> member.status() == MemberStatus.up())
                   .hasSameSizeAs(nodes));
     }
+    Waiting.until("the state on " + node.address(), () -> !MeshNode.get(node).isCatchingUp());
     return node;
   }
 }
