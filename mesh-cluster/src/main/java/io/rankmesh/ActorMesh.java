@@ -130,7 +130,7 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
    *     form a slice
    */
   public ActorMesh<M> sliceByLabel(String key, String value) {
-    return new ActorMesh<>(world, shared, world.placement().withLabel(slice, key, value));
+    return new ActorMesh<>(world, shared, world.locations().withLabel(slice, key, value));
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.rankmesh;
 
 import akka.Done;
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -10,7 +9,6 @@ import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.client.Attachment;
 import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.CodeUpload;
@@ -19,6 +17,7 @@ import io.rankmesh.internal.client.EventStream;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldCreator;
 import io.rankmesh.internal.client.WorldLookup;
+import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.launch.ProcHost;
@@ -247,8 +246,8 @@ public final class Mesh implements Extension, AutoCloseable {
     return new WorldLookup(client).live(world).thenApply(this::world);
   }
 
-  private World world(WorldSnapshot snapshot) {
-    return new World(new WorldClient(client, snapshot));
+  private World world(WorldWatch watch) {
+    return new World(new WorldClient(watch));
   }
 
   /** Returns the current state of the matching worlds, as known to the control plane. */
@@ -292,11 +291,10 @@ public final class Mesh implements Extension, AutoCloseable {
                   ? failure
                   : new MeshException("system: the mesh or this client has stopped"));
         });
-    ActorRef<EventStream.Command> stream =
-        client.events(
-            filter, consumer.andThen(event -> established.complete(Done.getInstance())), end);
+    Consumer<WorldEvent> establishing =
+        consumer.andThen(event -> established.complete(Done.getInstance()));
     return EventSubscription.whenEstablished(
-        established, end, () -> stream.tell(new EventStream.Close()));
+        established, end, new EventStream(filter, establishing, end).start(client));
   }
 
   /**

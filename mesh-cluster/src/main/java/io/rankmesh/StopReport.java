@@ -1,7 +1,7 @@
 package io.rankmesh;
 
 import io.rankmesh.actor.FailureCause;
-import io.rankmesh.internal.client.TerminationCause;
+import io.rankmesh.internal.error.ErrorText;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ValueMesh;
 import io.rankmesh.topology.ValueMesh.Run;
@@ -101,7 +101,7 @@ public record StopReport(ValueMesh<Outcome> ranks, List<String> causes) {
   @Override
   public String toString() {
     return ranks
-        + TerminationCause.lines(causes.subList(0, Math.min(MAX_CAUSES, causes.size())))
+        + ErrorText.indented(causes.subList(0, Math.min(MAX_CAUSES, causes.size())))
         + (causes.size() <= MAX_CAUSES ? "" : "\n  and " + (causes.size() - MAX_CAUSES) + " more");
   }
 }

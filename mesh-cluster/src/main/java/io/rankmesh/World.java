@@ -20,14 +20,11 @@ public final class World extends WorldSlice {
   }
 
   /**
-   * Returns the procs of this world; rank i is at index i.
-   *
-   * <p>The list starts with the procs that the world had when this object was created. Replacements
-   * of lost procs are included as soon as this node is notified, which requires that an actor mesh
-   * has been created on this world.
+   * Returns the procs of this world as this node knows them now; rank i is at index i. A lost proc
+   * stays in the list until its replacement has joined.
    */
   public List<ProcInfo> procs() {
-    return client().placement().procs();
+    return client().locations().procs();
   }
 
   /**

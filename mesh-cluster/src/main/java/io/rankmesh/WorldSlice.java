@@ -67,7 +67,7 @@ public sealed class WorldSlice permits World {
    * WorldSpec#withRestartAll}.
    */
   public boolean restartsLostRanks() {
-    return client.restartsLostRanks();
+    return client.watch().state().summary().restartsLostRanks();
   }
 
   /** Returns the {@linkplain Ownership#lease lease} that actors get here, unless they set one. */
@@ -77,7 +77,7 @@ public sealed class WorldSlice permits World {
 
   /** Returns the SHA-256 digests of the {@linkplain WorldSpec#withFile shipped files}, by name. */
   public Map<String, String> files() {
-    return client.files();
+    return client.watch().state().summary().files();
   }
 
   /** Returns the selected ranks, as a slice of the shape of the whole world. */
@@ -116,7 +116,7 @@ public sealed class WorldSlice permits World {
    *     a slice, that is, a product of selected indices of each dimension
    */
   public WorldSlice sliceByLabel(String key, String value) {
-    return new WorldSlice(client, client.placement().withLabel(slice, key, value));
+    return new WorldSlice(client, client.locations().withLabel(slice, key, value));
   }
 
   /**
@@ -217,7 +217,9 @@ public sealed class WorldSlice permits World {
 
   private CompletableFuture<List<ProcInfo>> restart(BiFunction<WorldRef, RankSet, Change> change) {
     Ranks ranks = new Ranks(slice.baseRanks().boxed().toList());
-    return new Rollouts(client.controlPlaneClient()).restart(ref(), ranks, change);
+    return new Rollouts(client.controlPlaneClient())
+        .restart(ref(), ranks, change)
+        .thenCompose(procs -> client.watch().sync().handle((state, silence) -> procs));
   }
 
   /**
@@ -232,7 +234,6 @@ public sealed class WorldSlice permits World {
   }
 
   private ActorMesh.Shared shared(String name, Optional<SupervisorHandle> supervisor) {
-    client.watch(); // keeps the placement current
     return new ActorMesh.Shared(name, Links.get(system()).undelivered()::add, supervisor);
   }
 

@@ -113,7 +113,8 @@ class ControlMessagesTest {
       Queue<Object> events = new ConcurrentLinkedQueue<>();
       ActorRef<Object> subscriber =
           client.systemActorOf(recorder(events), "subscriber", Props.empty());
-      var subscribe = new SystemMessage.Subscribe(SnapshotFilter.all(), false, subscriber.narrow());
+      var subscribe =
+          new SystemMessage.Subscribe(SnapshotFilter.all(), false, 0, subscriber.narrow());
       controlPlane.tell(subscribe);
       controlPlane.tell(new SystemMessage.Snapshot(SnapshotFilter.all(), subscriber.narrow()));
       Waiting.until("the subscription", () -> events.contains(new ReplyInTransit()));

@@ -6,13 +6,13 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.WorldUpdate;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
@@ -51,7 +51,7 @@ class HostsOnDemandTest {
       return;
     }
     if (message instanceof SystemMessage.Subscribe subscribe) {
-      subscribe.subscriber().tell(new WorldEvent.Current(STATE));
+      subscribe.subscriber().tell(new WorldUpdate.State(new WorldUpdate.Version(1, 0), STATE));
     } else if (message instanceof SystemMessage.Snapshot snapshot) {
       snapshot.replyTo().tell(STATE);
     }

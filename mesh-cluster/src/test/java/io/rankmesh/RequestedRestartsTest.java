@@ -18,7 +18,8 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.client.RankLocations;
+import io.rankmesh.internal.client.WorldScript;
 import io.rankmesh.internal.messaging.Cast;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
@@ -274,15 +275,14 @@ class RequestedRestartsTest {
     get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1)));
     WorldSnapshot all =
         get(local.mesh().snapshot(SnapshotFilter.world(world.id()))).worlds().get(0);
-    WorldClient view =
-        new WorldClient(
-            world.client().controlPlaneClient(),
-            all.with(all.hosts(), all.procs().subList(0, 1), List.of()));
+    RankLocations view =
+        new RankLocations(
+            new WorldScript(all.with(all.hosts(), all.procs().subList(0, 1), List.of())).state());
     Queue<Undeliverable> returned = new ConcurrentLinkedQueue<>();
 
     var sent =
         Cast.ofAll(
-                view.router(), view.placement().group("echo", world.slice()), new Echo.Remember(""))
+                world.client().router(), view.group("echo", world.slice()), new Echo.Remember(""))
             .deliver(returned::add);
 
     assertThatThrownBy(() -> get(sent)).hasMessageContaining("partial[1]");

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.StopReport.Outcome;
 import io.rankmesh.actor.FailureCause;
-import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ValueMesh;
@@ -21,7 +20,7 @@ class StopReportTest {
   @DisplayName(
       "AM-6: a stop report contains the outcome of each rank, with reasons for unexpected ones")
   void containsTheOutcomeOfEachRank() {
-    String loss = TerminationCause.ofProc(rank(3), KILLED, actor(3));
+    String loss = "proc %s %s\n  so %s cannot reply".formatted(rank(3), KILLED, actor(3));
     StopReport report =
         StopReport.of(
             mesh(

@@ -271,7 +271,6 @@ class WorldTest {
     World world = create("over", "slot=2");
     ActorMesh<Command> mesh = spawn(world);
     get(world.stop());
-    get(world.client().watch().termination());
     assertThat(recall(mesh).failures())
         .containsExactly(
             "over[0].echo[0]: the world was stopped", "over[1].echo[0]: the world was stopped");

@@ -93,6 +93,7 @@ class ArchitectureTest {
                     "org.jspecify.annotations",
                     "io.rankmesh.protocol..",
                     "io.rankmesh.internal.protocol",
+                    "io.rankmesh.internal.error",
                     "io.rankmesh.internal.settings",
                     "io.rankmesh.internal.time",
                     "io.rankmesh.topology..",

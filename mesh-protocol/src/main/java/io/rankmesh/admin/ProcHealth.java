@@ -15,6 +15,11 @@ public sealed interface ProcHealth {
     return this instanceof Restarting;
   }
 
+  /** Returns whether the proc will not reply again. An unreachable proc still may. */
+  default boolean hasEnded() {
+    return !(this instanceof Alive || this instanceof Unreachable);
+  }
+
   /** Returns the node of the proc's host if that is unreachable, was removed, or has shut down. */
   default Optional<String> lostHost() {
     if (this instanceof Exited exited
@@ -98,15 +103,19 @@ public sealed interface ProcHealth {
     }
   }
 
-  /** The proc is not responding, for the given reason. */
-  record ConnectionFailure(String why) implements ProcHealth {
-    /**
-     * The proc was not reported as lost before its next incarnation joined, such as when all ranks
-     * restart because of another one.
-     */
-    public static final ConnectionFailure SUPERSEDED =
-        new ConnectionFailure("it was replaced by a newer incarnation");
+  /**
+   * The proc has ended without a known cause of its own: all ranks restart because of another one,
+   * or its loss was missed while the control plane was out of reach.
+   */
+  record Superseded() implements ProcHealth {
+    @Override
+    public String toString() {
+      return "has ended, and a newer incarnation replaces it";
+    }
+  }
 
+  /** The control plane has given up waiting for the proc, for the given reason. */
+  record ConnectionFailure(String why) implements ProcHealth {
     @Override
     public String toString() {
       return "is unreachable: " + why;

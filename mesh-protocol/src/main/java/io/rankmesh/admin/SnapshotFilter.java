@@ -42,6 +42,17 @@ public record SnapshotFilter(
         List.of(world.name()), Optional.of(world.uid()), Labels.none(), Labels.none());
   }
 
+  /** Returns a filter that selects the same worlds with all their procs. */
+  public SnapshotFilter withAllProcs() {
+    return new SnapshotFilter(worlds, uid, worldLabels, Labels.none());
+  }
+
+  /** Returns a world with only the matching procs. */
+  public WorldSnapshot selectProcs(WorldSnapshot world) {
+    var procs = world.procs().stream().filter(proc -> matchesProc(proc.labels())).toList();
+    return world.with(world.hosts(), procs, world.pending()).with(world.problems());
+  }
+
   public boolean matches(WorldSnapshot world) {
     return matchesWorld(world.world(), world.uid(), world.labels());
   }

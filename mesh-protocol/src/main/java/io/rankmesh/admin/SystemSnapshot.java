@@ -11,12 +11,12 @@ import java.util.Optional;
  * @param idleHosts nodes of hosts that no world uses, in order. Only included when the filter
  *     selects all worlds.
  * @param drainingHosts nodes of hosts that are being drained, in order. Only included when the
- *     filter selects all worlds. Empty in a state that was computed from events.
+ *     filter selects all worlds.
  * @param executionId the unique id of the mesh. It lasts as long as the store of the control plane.
  * @param epoch the term of the control plane that replied; increases each time the control plane
  *     starts or fails over
  * @param nodes addresses of the control plane nodes and the hosts, in order. Only included when the
- *     filter selects all worlds. Empty in a state that was computed from events.
+ *     filter selects all worlds.
  * @param ended the matching worlds that this control plane has removed last, oldest first. Only
  *     included in the state of a subscription, and when the filter has a uid.
  */

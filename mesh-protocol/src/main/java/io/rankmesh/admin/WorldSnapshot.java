@@ -22,17 +22,15 @@ import java.util.TreeMap;
 /**
  * The state of one world at the time of the query.
  *
- * @param uid {@link WorldUid#NONE} until the world is created, and in a state that was derived from
- *     events
+ * @param uid {@link WorldUid#NONE} until the world is created
  * @param hosts the hosts of the world, in order
  * @param procs the procs that have joined, in rank order
  * @param pending the ranks that have not joined, in rank order
  * @param problems the failures since the world was last LIVE, with the probable cause first
  * @param restartsLostRanks whether the world was created with {@code respawn} or {@code
- *     withRestartAll}; false in a state that was derived from events
- * @param gracePeriod how long each rank may take to stop; 0 in a state that was derived from events
- * @param files the SHA-256 digests of the files that were shipped to its procs, by name; empty in a
- *     state that was derived from events
+ *     withRestartAll}
+ * @param gracePeriod how long each rank may take to stop
+ * @param files the SHA-256 digests of the files that were shipped to its procs, by name
  */
 public record WorldSnapshot(
     WorldId world,
@@ -167,6 +165,7 @@ public record WorldSnapshot(
    *     latest failure; long causes are truncated
    * @param lostStart the newest start number of the rank that was lost, not stopped as planned; 0
    *     if there is none
+   * @param host the node of its host, if the proc has a node of its own and the host is known
    */
   public record ProcInfo(
       ProcId proc,
@@ -178,7 +177,8 @@ public record WorldSnapshot(
       ProcHealth health,
       Optional<String> failure,
       List<FailedActor> failedActors,
-      long lostStart) {
+      long lostStart,
+      Optional<String> host) {
     /** Limits the size of snapshots of large worlds. */
     public static final int MAX_FAILED = 20;
 
@@ -207,14 +207,24 @@ public record WorldSnapshot(
           health,
           failure,
           failedActors,
-          incarnation.start() - 1);
+          incarnation.start() - 1,
+          Optional.empty());
     }
 
-    /**
-     * Returns whether an earlier start, and each one between it and this one, stopped as planned.
-     */
-    public boolean isPlannedSuccessorOf(long earlierStart) {
-      return lostStart < earlierStart && earlierStart < incarnation.start();
+    /** Returns the same proc with another health. */
+    public ProcInfo with(ProcHealth other) {
+      return new ProcInfo(
+          proc,
+          incarnation,
+          node,
+          pid,
+          address,
+          labels,
+          other,
+          failure,
+          failedActors,
+          lostStart,
+          host);
     }
   }
 
@@ -228,18 +238,30 @@ public record WorldSnapshot(
    * @param end how the ranks have ended, if they have: before they joined, or before they joined
    *     the control plane that has taken over
    * @param lostStart number of their newest start that was lost, or 0
+   * @param endedStart number of their newest start if it has ended, as planned or not; otherwise 0
    */
   public record PendingRanks(
-      ProcId first, int count, String activity, Optional<ProcHealth> end, long lostStart) {
+      ProcId first,
+      int count,
+      String activity,
+      Optional<ProcHealth> end,
+      long lostStart,
+      long endedStart) {
     /** Creates ranks that have not ended, and were never lost. */
     public PendingRanks(ProcId first, int count, String activity) {
-      this(first, count, activity, Optional.empty(), 0);
+      this(first, count, activity, Optional.empty(), 0, 0);
     }
 
     public PendingRanks {
       if (count < 1) {
         throw new IllegalArgumentException("count at " + first + " must be >= 1, was " + count);
       }
+    }
+
+    /** Returns other ranks of the same world in this state. */
+    public PendingRanks at(int firstRank, int otherCount) {
+      return new PendingRanks(
+          first.world().proc(firstRank), otherCount, activity, end, lostStart, endedStart);
     }
 
     /** Returns the highest rank. */

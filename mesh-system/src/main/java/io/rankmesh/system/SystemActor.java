@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.ReceiveBuilder;
 import akka.actor.typed.javadsl.StashBuffer;
+import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.internal.controlplane.Command;
 import io.rankmesh.internal.controlplane.Command.CreatorProbed;
 import io.rankmesh.internal.controlplane.Command.DeadlineExpired;
@@ -201,6 +202,7 @@ public final class SystemActor {
     context.getLog().info("system: the control plane has started, epoch {}", previous.epoch());
     timers.cancel(new WriteOverdue());
     worlds.restore(previous.worlds(), setup.now());
+    effects.onRestored(worlds.snapshot(SnapshotFilter.all()));
     timers.startSingleTimer(new RestoreTimeout(), setup.settings().restoreTime());
     setup
         .membership()

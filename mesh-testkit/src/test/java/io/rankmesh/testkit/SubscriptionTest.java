@@ -14,6 +14,7 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.controlplane.Membership.Presence;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.WorldUpdate;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.Labels;
@@ -34,11 +35,13 @@ class SubscriptionTest {
 
   private TestPlane plane;
   private TestProbe<WorldEvent> subscriber;
+  private ActorRef<WorldUpdate> ref;
 
   @BeforeEach
   void startOne() {
     plane = new TestPlane(KIT);
     subscriber = KIT.createTestProbe(WorldEvent.class);
+    ref = TestPlane.subscriber(KIT, subscriber);
   }
 
   @AfterAll
@@ -123,10 +126,8 @@ class SubscriptionTest {
   @Test
   @DisplayName("SA-20: a subscription by a terminated actor has no effect")
   void anEndedSubscriberHasNoEffect() {
-    ActorRef<WorldEvent> gone = subscriber.ref();
-    subscriber.stop();
-    KIT.createTestProbe().expectTerminated(gone);
-    plane.system.tell(new SystemMessage.Subscribe(SnapshotFilter.all(), false, gone));
+    KIT.stop(ref);
+    plane.system.tell(new SystemMessage.Subscribe(SnapshotFilter.all(), false, 0, ref));
 
     plane.create(TRAIN, 1);
     assertThat(plane.snapshot().worlds()).hasSize(1);
@@ -136,15 +137,14 @@ class SubscriptionTest {
   @DisplayName("SA-3, SA-19: a world runs while its owner renews its subscription, then stops")
   void aWorldEndsWithTheSubscriptionOfItsOwner() {
     subscribe(SnapshotFilter.world(TRAIN));
-    plane.create(TRAIN, subscriber.ref());
+    plane.create(TRAIN, ref);
     plane.timePasses(LEASE.minusMillis(1));
     assertThat(plane.snapshot().worlds()).hasSize(1);
 
     TestPlane next = new TestPlane(KIT, plane);
     next.present();
     next.timePasses(LEASE.minusMillis(1));
-    next.system.tell(
-        new SystemMessage.Subscribe(SnapshotFilter.world(TRAIN), false, subscriber.ref()));
+    next.system.tell(new SystemMessage.Subscribe(SnapshotFilter.world(TRAIN), false, 0, ref));
     assertThat(next.snapshot().worlds()).hasSize(1);
     next.timePasses(LEASE.minusMillis(1));
     assertThat(next.snapshot().worlds()).hasSize(1);
@@ -198,10 +198,26 @@ class SubscriptionTest {
     assertThat(state.worlds()).isEmpty();
   }
 
+  @Test
+  @DisplayName("SA-18: each renewal gets a bookmark, after the changes that preceded it")
+  void aRenewalGetsABookmark() {
+    TestProbe<WorldUpdate> updates = KIT.createTestProbe();
+    plane.system.tell(new SystemMessage.Subscribe(SnapshotFilter.all(), false, 1, updates.ref()));
+    WorldUpdate.Version first = updates.expectMessageClass(WorldUpdate.State.class).version();
+    updates.expectMessage(new WorldUpdate.Bookmark(first, 1));
+
+    plane.create(TRAIN, 1);
+    plane.system.tell(new SystemMessage.Subscribe(SnapshotFilter.all(), false, 2, updates.ref()));
+
+    WorldUpdate.Next created = updates.expectMessageClass(WorldUpdate.Next.class);
+    assertThat(created.previous()).isEqualTo(first);
+    updates.expectMessage(new WorldUpdate.Bookmark(created.version(), 2));
+  }
+
   private void createWithSilentCreator() {
     subscribe(SnapshotFilter.world(TRAIN));
     current();
-    plane.create(TRAIN, subscriber.ref());
+    plane.create(TRAIN, ref);
     subscriber.expectMessageClass(WorldEvent.Created.class);
     plane.membership.creatorsAre(Presence.SILENT);
   }
@@ -212,14 +228,14 @@ class SubscriptionTest {
     subscribe(SnapshotFilter.all());
     current();
 
-    plane.system.tell(new SystemMessage.Unsubscribe(subscriber.ref()));
+    plane.system.tell(new SystemMessage.Unsubscribe(ref));
     plane.create(TRAIN, 1);
 
     plane.expectNoMessage(subscriber);
   }
 
   private void subscribe(SnapshotFilter filter) {
-    plane.system.tell(new SystemMessage.Subscribe(filter, false, subscriber.ref()));
+    plane.system.tell(new SystemMessage.Subscribe(filter, false, 0, ref));
   }
 
   private WorldEvent.Current current() {

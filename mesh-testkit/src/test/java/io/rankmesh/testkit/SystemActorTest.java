@@ -88,7 +88,8 @@ class SystemActorTest {
                 new ProcHealth.Alive(),
                 Optional.empty(),
                 List.of(),
-                0));
+                0,
+                Optional.of("h")));
   }
 
   @Test
@@ -267,7 +268,9 @@ class SystemActorTest {
     HostMessage.SpawnProc spawn = host.expectMessageClass(HostMessage.SpawnProc.class);
     Refusal why = new Refusal("host on h", "it is stopping", "use another");
     TestProbe<WorldEvent> subscriber = KIT.createTestProbe(WorldEvent.class);
-    plane.system.tell(new SystemMessage.Subscribe(SnapshotFilter.all(), false, subscriber.ref()));
+    plane.system.tell(
+        new SystemMessage.Subscribe(
+            SnapshotFilter.all(), false, 0, TestPlane.subscriber(KIT, subscriber)));
     subscriber.expectMessageClass(WorldEvent.Current.class);
     spawn.replyTo().tell(new SpawnProcReply.Refused(TRAIN, why));
 

@@ -62,7 +62,7 @@ class SystemMessageCoverageTest {
             new StopScope.Worlds(List.of(train)), Optional.of(Duration.ZERO), true, anyone()),
         new SystemMessage.ApplyChange("id", new Change.Restart(train, RankSet.none()), anyone()),
         new SystemMessage.GetProgress(new Generation(TRAIN, 1), anyone()),
-        new SystemMessage.Subscribe(SnapshotFilter.all(), false, anyone()),
+        new SystemMessage.Subscribe(SnapshotFilter.all(), false, 0, anyone()),
         new SystemMessage.Unsubscribe(anyone()),
         new SystemMessage.MarkFailed("id", new WorldCause.JobFailed("why")),
         new SystemMessage.ReportResult(train, WorldProblems.none()),

@@ -11,7 +11,6 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
@@ -24,6 +23,7 @@ import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage.StopReply;
 import io.rankmesh.protocol.system.SystemMessage.StopScope;
+import io.rankmesh.protocol.system.WorldUpdate;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.ProcId;
@@ -189,8 +189,9 @@ class SystemStopTest {
   void ignoresResultsDuringTheStop() {
     TestProbe<Object> recorder = KIT.createTestProbe();
     plane.system.tell(
-        new SystemMessage.Subscribe(SnapshotFilter.all(), true, recorder.ref().narrow()));
-    recorder.expectMessageClass(WorldEvent.Current.class);
+        new SystemMessage.Subscribe(SnapshotFilter.all(), true, 0, recorder.ref().narrow()));
+    recorder.expectMessageClass(WorldUpdate.State.class);
+    recorder.expectMessageClass(WorldUpdate.Bookmark.class);
     SystemMessage result =
         new SystemMessage.ReportResult(
             plane.ref(TRAIN), WorldProblems.of(new WorldCause.JobFailed("interrupted")));

@@ -7,11 +7,15 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.testkit.CallingThreadDispatcher;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch;
@@ -27,6 +31,7 @@ import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
 import io.rankmesh.protocol.system.WorldRequest.Recovery;
+import io.rankmesh.protocol.system.WorldUpdate;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
@@ -199,7 +204,7 @@ final class TestPlane {
   }
 
   /** Creates a world that ends with the subscription of its owner. */
-  UpsertWorldReply create(WorldId world, ActorRef<WorldEvent> owner) {
+  UpsertWorldReply create(WorldId world, ActorRef<?> owner) {
     return create(world, new Recovery.Evict(), Optional.of(addressOf(owner)));
   }
 
@@ -312,5 +317,26 @@ final class TestPlane {
     system.tell(join(proc, node, lifecycle, agent.ref(), caller.ref()));
     assertThat(caller.receiveMessage()).isInstanceOf(JoinReply.Joined.class);
     return agent;
+  }
+
+  /** Returns a subscriber that passes the events of its updates to a probe. */
+  static ActorRef<WorldUpdate> subscriber(ActorTestKit kit, TestProbe<WorldEvent> events) {
+    WorldCache cache = new WorldCache();
+    return kit.spawn(
+        Behaviors.receive(Object.class)
+            .onMessage(
+                WorldUpdate.class,
+                update -> {
+                  WorldCache.Applied applied = cache.apply(update).orElseThrow();
+                  List<? extends WorldEvent> news =
+                      update instanceof WorldUpdate.State state
+                          ? List.of(new WorldEvent.Current(state.snapshot()))
+                          : applied.changes();
+                  news.forEach(events.ref()::tell);
+                  return Behaviors.same();
+                })
+            .build()
+            .narrow(),
+        Props.empty().withDispatcherFromConfig(CallingThreadDispatcher.Id()));
   }
 }

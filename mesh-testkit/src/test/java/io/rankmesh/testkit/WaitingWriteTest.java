@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.Membership.Presence;
 import io.rankmesh.internal.controlplane.MembershipEvent;
@@ -18,6 +17,7 @@ import io.rankmesh.protocol.system.SystemMessage.StopReply;
 import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
 import io.rankmesh.protocol.system.SystemMessage.WorldSupervisionReply;
 import io.rankmesh.protocol.system.WorldRequest.Recovery;
+import io.rankmesh.protocol.system.WorldUpdate;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.Labels;
@@ -88,15 +88,15 @@ class WaitingWriteTest {
     plane.store.hold();
     requestEval();
     plane.timePasses(OVERDUE);
-    TestProbe<WorldEvent> subscriber = KIT.createTestProbe();
+    TestProbe<WorldUpdate> subscriber = KIT.createTestProbe();
     TestProbe<ProcMessage> asker = KIT.createTestProbe();
 
     plane.system.tell(
-        new SystemMessage.Subscribe(SnapshotFilter.world(TRAIN), false, subscriber.ref()));
+        new SystemMessage.Subscribe(SnapshotFilter.world(TRAIN), false, 0, subscriber.ref()));
     plane.system.tell(
         new SystemMessage.Resolve(new ProcStart(EVAL.proc(0), 1), TRAIN.proc(0), asker.ref()));
 
-    subscriber.expectMessageClass(WorldEvent.Current.class);
+    subscriber.expectMessageClass(WorldUpdate.State.class);
     asker.expectMessageClass(MailboxAdminMessage.UpdateAddress.class);
   }
 
@@ -104,13 +104,13 @@ class WaitingWriteTest {
   @DisplayName("SA-3, SA-19: an owner keeps its world while its new subscription waits for a write")
   void anOwnerKeepsItsWorld() {
     plane.membership.creatorsAre(Presence.RESPONSIVE);
-    TestProbe<WorldEvent> owner = KIT.createTestProbe();
+    TestProbe<WorldUpdate> owner = KIT.createTestProbe();
     plane.create(TRAIN, owner.ref());
     CompletableFuture<Void> saved = plane.store.hold();
     requestEval();
 
     for (int i = 0; i < 50; i++) {
-      plane.system.tell(new SystemMessage.Subscribe(SnapshotFilter.all(), false, owner.ref()));
+      plane.system.tell(new SystemMessage.Subscribe(SnapshotFilter.all(), false, 0, owner.ref()));
       plane.timePasses(TestPlane.LEASE.dividedBy(2));
     }
     saved.complete(null);

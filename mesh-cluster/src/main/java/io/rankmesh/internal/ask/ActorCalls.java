@@ -9,9 +9,9 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.Status;
 import io.rankmesh.actor.StatusMesh;
 import io.rankmesh.internal.client.ClientSettings;
-import io.rankmesh.internal.client.Placement;
-import io.rankmesh.internal.client.TerminationCause;
+import io.rankmesh.internal.client.RankLocations;
 import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.error.ErrorText;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
@@ -50,11 +50,11 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
 
   /** Returns the agents of these ranks, in rank order. */
   public static Recipients agents(WorldClient world, IntStream ranks) {
-    return agents(world.placement(), ranks);
+    return agents(world.locations(), ranks);
   }
 
   /** Returns the agents of these ranks at the given placement, in rank order. */
-  public static Recipients agents(Placement there, IntStream ranks) {
+  public static Recipients agents(RankLocations there, IntStream ranks) {
     int[] chosen = ranks.toArray();
     return Recipients.of(
         there.group(ActorLedger.AGENT, IntStream.of(chosen)), IntStream.of(chosen));
@@ -261,7 +261,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
       return CompletableFuture.completedFuture(started);
     }
     String text =
-        "world %s: cannot spawn %s:%s".formatted(world.id(), name, TerminationCause.lines(errors));
+        "world %s: cannot spawn %s:%s".formatted(world.id(), name, ErrorText.indented(errors));
     MeshException failure =
         results.replies().values().stream().anyMatch(ActorCalls::isProcStopping)
             ? new MeshException(text, new ProcStoppingException())

@@ -6,9 +6,7 @@ import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.Status;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.protocol.proc.ResourceMessage.ResourceState;
 import io.rankmesh.topology.ActorId;
@@ -43,21 +41,20 @@ record FailureDiagnosis(WorldClient world, Recipients recipients) {
 
   private CompletionStage<Map<ProcId, ProcHealth>> deadProcs() {
     return world
-        .controlPlaneClient()
-        .snapshot(SnapshotFilter.world(world.ref()))
+        .watch()
+        .sync()
         .thenApply(FailureDiagnosis::dead)
         .exceptionally(unknown -> Map.of())
-        .toCompletableFuture()
         .completeOnTimeout(
             Map.of(), world.settings().inspectTimeout().toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private static Map<ProcId, ProcHealth> dead(SystemSnapshot snapshot) {
+  private static Map<ProcId, ProcHealth> dead(CachedWorld world) {
     Map<ProcId, ProcHealth> dead = new HashMap<>();
-    snapshot.worlds().stream()
-        .flatMap(world -> world.procs().stream())
-        .filter(proc -> !(proc.health() instanceof ProcHealth.Alive))
-        .forEach((ProcInfo proc) -> dead.put(proc.proc(), proc.health()));
+    world
+        .notAlive()
+        .filter(rank -> rank.pending().isEmpty())
+        .forEach(rank -> dead.put(rank.id(), rank.proc().orElseThrow().health()));
     return dead;
   }
 

@@ -7,8 +7,9 @@ import akka.actor.typed.ActorSystem;
 import io.rankmesh.Reply;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent.ProcLost;
-import io.rankmesh.internal.client.Losses;
-import io.rankmesh.internal.client.TerminationCause;
+import io.rankmesh.internal.cache.CachedWorld;
+import io.rankmesh.internal.cache.TerminationCause;
+import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.error.Throwables;
@@ -46,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * small request does. Events are handled one at a time and in order, from a queue: on the default
  * dispatcher, or on {@code mesh.serialization-dispatcher} if they contain large replies.
  */
-public final class Gather<R> implements Losses.Listener {
+public final class Gather<R> implements WorldWatch.Listener {
   /** Size from which deserializing and combining replies would delay other actors. */
   private static final int LARGE_BYTES = 256 * 1024;
 
@@ -126,12 +127,20 @@ public final class Gather<R> implements Losses.Listener {
    * Sends the request on the calling thread, so that it keeps its order relative to that thread's
    * casts. The timeouts start when it has been serialized.
    */
-  void start(Request<R, ?> request, WorldWatch.Handle world) {
+  void start(Request<R, ?> request, WorldWatch world) {
     try {
-      if (world.termination().isDone()) {
-        enqueue(() -> state.failOutstanding(world.termination().join()));
+      CachedWorld known = world.add(this);
+      settled.whenComplete((failures, error) -> world.remove(this));
+      if (known.end().isPresent()) {
+        enqueue(() -> state.failOutstanding(known.end().get()));
       } else {
-        send(request, world.losses());
+        onLost(
+            known
+                .notAlive()
+                .filter(rank -> rank.loss().isPresent())
+                .map(rank -> new ProcLost(rank.id(), rank.loss().get()))
+                .toList());
+        send(request);
       }
       if (unhandled.decrementAndGet() > 0) {
         handleLater(false);
@@ -141,7 +150,7 @@ public final class Gather<R> implements Losses.Listener {
     }
   }
 
-  private void send(Request<R, ?> request, Losses losses) {
+  private void send(Request<R, ?> request) {
     ReplyRefs refs = ReplyRefs.get(system);
     String id = refs.newName();
     if (!state.hasAllProcs() || state.isComplete()) {
@@ -149,11 +158,9 @@ public final class Gather<R> implements Losses.Listener {
     }
     Consumer<Object> handler = this::onMessage;
     refs.open(id, handler);
-    losses.add(this);
     settled.whenComplete(
         (failures, error) -> {
           refs.close(id, handler);
-          losses.remove(this);
           timers.forEach(Cancellable::cancel);
         });
     Router router = Router.get(system);
@@ -202,7 +209,7 @@ public final class Gather<R> implements Losses.Listener {
     deadlines().onReply(timing.clock().getAsLong());
     if (state.hasHeldBack() && !isAwaitingCauses) {
       isAwaitingCauses = true;
-      // The watch itself waits one timeout for a lost proc's exit report, so allow for two.
+      // The exit is reported to the control plane, and from there to the watch.
       schedule(timing.lateReports().multipliedBy(2), () -> enqueue(this::onCausesOverdue));
     }
   }
@@ -213,17 +220,26 @@ public final class Gather<R> implements Losses.Listener {
   }
 
   @Override
-  public void onLost(List<ProcLost> procs) {
-    enqueue(() -> procs.forEach(this::onLost));
+  public void onChange(WorldDiff change) {
+    onLost(change.ends());
+    change.after().end().ifPresent(this::onTerminated);
+  }
+
+  private void onLost(List<ProcLost> procs) {
+    if (!procs.isEmpty()) {
+      enqueue(() -> procs.forEach(this::onLost));
+    }
   }
 
   /**
-   * After a planned stop, the replies of members may still be in transit, and requests that they
-   * have not begun come back as not delivered. Both say more than the loss, which therefore waits.
+   * Fails the member on a lost proc. If the proc was asked to stop, that is delayed: its reply may
+   * still be in transit, or the request may come back, which proves that it was not handled.
    */
   private void onLost(ProcLost lost) {
     Runnable fail = () -> state.onLost(lost.proc(), lost.health());
-    if (!(lost.health() instanceof ProcHealth.Restarting) || recipients.areAgents()) {
+    boolean wasStopped =
+        lost.health().isStoppedOnRequest() || lost.health() instanceof ProcHealth.Superseded;
+    if (!wasStopped || recipients.areAgents()) {
       fail.run();
     } else if (state.awaits(lost.proc())) {
       schedule(timing.lateReports(), () -> enqueue(fail));
@@ -233,8 +249,7 @@ public final class Gather<R> implements Losses.Listener {
   /**
    * Replies from a terminated world may still be in transit, because they come from other nodes.
    */
-  @Override
-  public void onTerminated(TerminationCause cause) {
+  private void onTerminated(TerminationCause cause) {
     enqueue(() -> state.onWorldTerminated(cause));
     schedule(timing.lateReports(), () -> enqueue(() -> state.failOutstanding(cause)));
   }

@@ -3,11 +3,12 @@ package io.rankmesh.internal.ask;
 import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.internal.client.TerminationCause;
+import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.routing.AskFailure;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -89,10 +90,16 @@ final class GatherState<R> {
   void onLost(ProcId proc, ProcHealth health) {
     int position = recipients.positions().applyAsInt(proc.rank().value());
     if (isNew(position)) {
-      String message = TerminationCause.ofProc(proc, health, recipients.member(position));
+      String message = describeLoss(proc, health, recipients.member(position));
       settle(
           position, new Reply.Failure<>(recipients.ranks()[position], health.loss(proc), message));
     }
+  }
+
+  /** Returns why a proc, or an actor on it, no longer replies. */
+  static String describeLoss(ProcId proc, ProcHealth health, MeshName member) {
+    String cause = "proc " + proc + " " + health;
+    return member.equals(proc) ? cause : cause + "\n  so " + member + " cannot reply";
   }
 
   /** Records the termination of the world, which is the cause that failed agents wait for. */
@@ -175,7 +182,7 @@ final class GatherState<R> {
     return new Reply.Failure<>(
         recipients.ranks()[position],
         new FailureCause.WorldTerminated(cause.how()),
-        cause.of(recipients.member(position)));
+        recipients.member(position) + ": the world " + cause.how());
   }
 
   private boolean isNew(int position) {

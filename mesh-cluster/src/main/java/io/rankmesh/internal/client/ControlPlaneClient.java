@@ -16,10 +16,10 @@ import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.client.RetriedRequest.Request;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.internal.wire.PayloadCodec;
@@ -48,6 +48,7 @@ import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -55,7 +56,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Sends requests of the public API to the control plane. Thread-safe. */
@@ -76,6 +76,7 @@ public final class ControlPlaneClient {
   private final Outage outage;
   private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
   private final RequestedStops stops = new RequestedStops();
+  private final Map<WorldRef, WorldWatch> watches = new ConcurrentHashMap<>();
   private final Set<WorldRef> owned = ConcurrentHashMap.newKeySet();
   private volatile boolean isTerminated;
 
@@ -200,16 +201,7 @@ public final class ControlPlaneClient {
 
   /** Returns the state of the world that has this name now; empty if there is none. */
   CompletableFuture<Optional<WorldSnapshot>> snapshot(WorldId name) {
-    return first(SnapshotFilter.world(name));
-  }
-
-  /** Returns the state of a world; empty if it has terminated. */
-  CompletableFuture<Optional<WorldSnapshot>> snapshot(WorldRef world) {
-    return first(SnapshotFilter.world(world));
-  }
-
-  private CompletableFuture<Optional<WorldSnapshot>> first(SnapshotFilter filter) {
-    return snapshot(filter).thenApply(all -> all.worlds().stream().findFirst());
+    return snapshot(SnapshotFilter.world(name)).thenApply(all -> all.worlds().stream().findFirst());
   }
 
   private static Request<SystemSnapshot> snapshotRequest(SnapshotFilter filter, Duration timeout) {
@@ -233,19 +225,19 @@ public final class ControlPlaneClient {
     return request(snapshotRequest(NOTHING, timeout), timeout.dividedBy(10));
   }
 
-  /**
-   * Passes the events of the matching worlds to the consumer.
-   *
-   * @param terminated completes or fails when the stream terminates
-   */
-  public ActorRef<EventStream.Command> events(
-      SnapshotFilter filter, Consumer<WorldEvent> consumer, CompletableFuture<Done> terminated) {
-    ActorRef<EventStream.Command> stream =
-        start(EventStream.create(this, filter, consumer, terminated), "events");
-    if (stream.equals(system.deadLetters())) {
-      terminated.complete(Done.getInstance());
+  /** Returns this client's copy of a world. The first call for the world subscribes to it. */
+  WorldWatch watch(WorldRef world) {
+    WorldWatch watch = new WorldWatch(this, world);
+    WorldWatch existing = watches.putIfAbsent(world, watch);
+    if (existing != null) {
+      return existing;
     }
-    return stream;
+    watch.start();
+    return watch;
+  }
+
+  void forget(WorldWatch watch) {
+    watches.remove(watch.ref(), watch);
   }
 
   /**
@@ -254,7 +246,7 @@ public final class ControlPlaneClient {
    * @param owner subscriber whose subscription keeps the world running
    */
   public CompletableFuture<UpsertWorldReply> upsert(
-      WorldSpec spec, WorldUid uid, Optional<ActorRef<WorldEvent>> owner) {
+      WorldSpec spec, WorldUid uid, Optional<ActorRef<?>> owner) {
     WorldRequest world = worldRequest(spec, uid, owner);
     if (world.oversize().isPresent()) {
       return CompletableFuture.completedFuture(
@@ -284,7 +276,7 @@ public final class ControlPlaneClient {
 
   /** Compares a specification with the existing world of its name. */
   CompletableFuture<WorldComparison> compare(WorldSpec spec) {
-    Optional<ActorRef<WorldEvent>> anyOwner =
+    Optional<ActorRef<?>> anyOwner =
         spec.stopsOnCreatorExit() ? Optional.of(system.ignoreRef()) : Optional.empty();
     WorldRequest world = worldRequest(spec, WorldUid.random(), anyOwner);
     if (world.oversize().isPresent()) {
@@ -298,7 +290,7 @@ public final class ControlPlaneClient {
             replyTo -> new SystemMessage.CompareWorld(world, replyTo)));
   }
 
-  WorldRequest worldRequest(WorldSpec spec, WorldUid uid, Optional<ActorRef<WorldEvent>> owner) {
+  WorldRequest worldRequest(WorldSpec spec, WorldUid uid, Optional<ActorRef<?>> owner) {
     return new WorldRequest(
         uid,
         spec.id(),
@@ -441,17 +433,14 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * Returns why a world is missing from the reply to a query for it. After a failover, the control
-   * plane may not know, but this client knows its own stops.
+   * Returns why a world has terminated of which the control plane knows nothing, as after a
+   * failover. This client knows its own stops.
    */
-  TerminationCause whyMissing(WorldRef world, SystemSnapshot state) {
-    return state.ended().stream()
-        .findFirst()
-        .flatMap(ended -> TerminationCause.accordingTo(ended.event()))
-        .orElseGet(() -> stops.include(world) ? TerminationCause.STOPPED : TerminationCause.GONE);
+  TerminationCause whyMissing(WorldRef world) {
+    return stops.include(world) ? TerminationCause.STOPPED : new TerminationCause.Forgotten();
   }
 
-  /** Returns the worlds that have a {@link WorldOwner} in this client. */
+  /** Returns the worlds that stop with this client. */
   Set<WorldRef> owned() {
     return owned;
   }

@@ -1,128 +1,73 @@
 package io.rankmesh.internal.client;
 
 import akka.Done;
-import akka.actor.DeadLetterSuppression;
-import akka.actor.typed.Behavior;
-import akka.actor.typed.PostStop;
-import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.ActorRef;
+import io.rankmesh.MeshException;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.internal.client.WorldSubscription.Update;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.error.Throwables;
-import io.rankmesh.internal.time.Timers;
-import io.rankmesh.internal.time.WallClock;
-import java.time.Duration;
-import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Passes the state of worlds to a consumer, then their events, each at most once. Stops when it is
- * closed, when the first state does not arrive, or when its {@link WorldSubscription} has ended.
+ * Passes the state of worlds to a consumer, then their events, each at most once.
+ *
+ * @param terminated completes or fails when the stream ends: when it is closed, when the first
+ *     state does not arrive, when the consumer throws, or when the control plane is gone
  */
-public final class EventStream {
-  private final Timers<Command> timers;
-  private final WorldSubscription<Command> subscription;
-  private final Duration stateTimeout;
-  private final Consumer<WorldEvent> consumer;
-  private final CompletableFuture<Done> terminated;
-  private boolean hasState;
+public record EventStream(
+    SnapshotFilter filter, Consumer<WorldEvent> consumer, CompletableFuture<Done> terminated)
+    implements WorldSubscription.Listener {
 
-  public sealed interface Command extends DeadLetterSuppression {}
-
-  /** Cancels the subscription. */
-  public record Close() implements Command {}
-
-  private record Received(WorldSubscription.Message message) implements Command {}
-
-  private record Ended(Throwable failure) implements Command {}
-
-  private record TimedOut(Instant since) implements Command {}
-
-  private EventStream(
-      Timers<Command> timers,
-      WorldSubscription<Command> subscription,
-      Duration stateTimeout,
-      Consumer<WorldEvent> consumer,
-      CompletableFuture<Done> terminated) {
-    this.timers = timers;
-    this.subscription = subscription;
-    this.stateTimeout = stateTimeout;
-    this.consumer = consumer;
-    this.terminated = terminated;
-  }
-
-  /** Creates the behavior. Completes or fails {@code terminated} when the stream terminates. */
-  static Behavior<Command> create(
-      ControlPlaneClient client,
-      SnapshotFilter filter,
-      Consumer<WorldEvent> consumer,
-      CompletableFuture<Done> terminated) {
-    Duration stateTimeout = client.settings().controlPlaneTimeout();
-    return Behaviors.setup(
-        context ->
-            Timers.withTimers(
-                timers -> {
-                  WorldSubscription<Command> subscription =
-                      new WorldSubscription<>(context, timers, client, filter, Received::new);
-                  subscription
-                      .whenEnded()
-                      .whenComplete((done, failure) -> context.getSelf().tell(new Ended(failure)));
-                  return new EventStream(timers, subscription, stateTimeout, consumer, terminated)
-                      .start();
-                }));
-  }
-
-  private Behavior<Command> start() {
-    startTimeout();
-    return Behaviors.receive(Command.class)
-        .onMessage(Received.class, received -> onMessage(received.message()))
-        .onMessage(TimedOut.class, this::onTimedOut)
-        .onMessage(
-            Ended.class,
-            ended -> ended.failure() == null ? Behaviors.stopped() : fail(ended.failure()))
-        .onMessage(Close.class, close -> Behaviors.stopped())
-        .onSignal(PostStop.class, stopped -> onStopped())
-        .build();
-  }
-
-  private void startTimeout() {
-    timers.startSingleTimer(TimedOut.class, new TimedOut(WallClock.now()), stateTimeout);
-  }
-
-  /** Changes that precede the first state are skipped, because that state includes them. */
-  private Behavior<Command> onMessage(WorldSubscription.Message message) {
-    Optional<Update> update = subscription.on(message);
-    hasState |= update.flatMap(Update::state).isPresent();
-    if (hasState) {
-      timers.cancel(TimedOut.class);
-    } else if (message instanceof WorldSubscription.Progressed) {
-      startTimeout();
+  /** Subscribes. Returns the action that closes the stream. */
+  public Runnable start(ControlPlaneClient client) {
+    ActorRef<Object> actor = client.start(WorldSubscription.create(client, filter, this), "events");
+    if (actor.equals(client.system().deadLetters())) {
+      onClosed();
     }
-    return update.filter(any -> hasState).map(this::onUpdate).orElse(Behaviors.same());
+    Runnable close = () -> actor.tell(new WorldSubscription.Close());
+    terminated.whenComplete((done, failure) -> close.run());
+    return close;
   }
 
-  private Behavior<Command> onTimedOut(TimedOut over) {
-    return fail(ControlPlaneClient.silent("a subscription to events", over.since(), stateTimeout));
-  }
-
-  private Behavior<Command> onUpdate(Update update) {
-    try {
-      update.events().forEach(consumer);
-      return Behaviors.same();
-    } catch (Throwable e) {
-      return fail(Throwables.readable(e));
+  @Override
+  public void onUpdate(WorldCache.Applied update) {
+    if (!terminated.isDone()) {
+      try {
+        update.events().forEach(event -> consumer.accept(withMatchingProcs(event)));
+      } catch (Throwable e) {
+        terminated.completeExceptionally(Throwables.readable(e));
+      }
     }
   }
 
-  private Behavior<Command> fail(Throwable why) {
-    terminated.completeExceptionally(why);
-    return Behaviors.stopped();
+  private WorldEvent withMatchingProcs(WorldEvent event) {
+    if (!(event instanceof WorldEvent.Current current) || filter.procLabels().isEmpty()) {
+      return event;
+    }
+    SystemSnapshot all = current.snapshot();
+    List<WorldSnapshot> worlds = all.worlds().stream().map(filter::selectProcs).toList();
+    return new WorldEvent.Current(
+        new SystemSnapshot(worlds, List.of(), all.executionId(), all.epoch()));
   }
 
-  private Behavior<Command> onStopped() {
+  @Override
+  public void onEnded(Optional<MeshException> outage) {
+    outage.ifPresentOrElse(terminated::completeExceptionally, this::onClosed);
+  }
+
+  @Override
+  public void onStateOverdue(MeshException error) {
+    terminated.completeExceptionally(error);
+  }
+
+  @Override
+  public void onClosed() {
     terminated.complete(Done.getInstance());
-    return Behaviors.same();
   }
 }

@@ -104,10 +104,7 @@ public record Ranks(List<Integer> chosen) {
     int first = run.first().rank().value();
     return chosen.stream()
         .filter(rank -> rank >= first && rank - first < run.count())
-        .map(
-            rank ->
-                new PendingRanks(
-                    run.first().world().proc(rank), 1, run.activity(), run.end(), run.lostStart()));
+        .map(rank -> run.at(rank, 1));
   }
 
   /**

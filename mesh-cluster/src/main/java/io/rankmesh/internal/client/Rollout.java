@@ -4,6 +4,7 @@ import io.rankmesh.internal.client.Verdict.Failed;
 import io.rankmesh.internal.client.Verdict.Pending;
 import io.rankmesh.internal.client.Verdict.Reached;
 import io.rankmesh.internal.client.WaitLimits.Timeout;
+import io.rankmesh.internal.error.ErrorText;
 import io.rankmesh.protocol.system.Change.Progress;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
@@ -27,7 +28,7 @@ record Rollout(String subject, String noun, String watchCommand, Duration idleTi
   }
 
   @Override
-  public Verdict<RankSet> onState(Progress progress, Instant now) {
+  public Verdict<RankSet> judge(Progress progress, Instant now) {
     if (progress instanceof Progress.Pending pending) {
       return new Pending<>(pending.remaining());
     }
@@ -37,8 +38,8 @@ record Rollout(String subject, String noun, String watchCommand, Duration idleTi
   }
 
   @Override
-  public Verdict<RankSet> onReadFailure(String cause, Optional<Timeout> expired, Instant now) {
-    return new Failed<>(continues("its progress is unknown", List.of(cause)));
+  public Optional<String> onReadFailure(String cause, Optional<Timeout> expired) {
+    return Optional.of(continues("its progress is unknown", List.of(cause)));
   }
 
   @Override
@@ -51,12 +52,12 @@ record Rollout(String subject, String noun, String watchCommand, Duration idleTi
   String unanswered(String cause) {
     return "%s: it is unknown whether the %s was accepted; check `%s` before you try again"
             .formatted(subject, noun, watchCommand)
-        + TerminationCause.lines(List.of(cause));
+        + ErrorText.indented(List.of(cause));
   }
 
   private String continues(String why, List<String> details) {
     return "%s: the %s continues, but %s; watch it with `%s`"
             .formatted(subject, noun, why, watchCommand)
-        + TerminationCause.lines(details);
+        + ErrorText.indented(details);
   }
 }

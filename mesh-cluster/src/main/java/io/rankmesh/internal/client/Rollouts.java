@@ -92,7 +92,6 @@ public record Rollouts(ControlPlaneClient client) {
       throw new MeshException(refused.refusal().toString());
     }
     Generation generation = ((ChangeReply.Accepted) reply).generation();
-    return WorldWaiter.poll(
-        new WorldWaiter.Wait<>(client, goal, () -> client.progress(generation)));
+    return WorldWaiter.poll(client, goal, () -> client.progress(generation));
   }
 }

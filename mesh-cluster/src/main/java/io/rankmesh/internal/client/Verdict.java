@@ -1,9 +1,7 @@
 package io.rankmesh.internal.client;
 
-import java.util.List;
-
 /**
- * What a {@link Goal} concludes from a state or a change.
+ * What a {@link Goal} concludes from a state.
  *
  * @param <T> the result of the wait
  */
@@ -23,13 +21,7 @@ sealed interface Verdict<T> {
   /**
    * The wait continues.
    *
-   * @param remaining what it waits for. A list that differs from the previous one is progress.
+   * @param progress any value that changes when there is progress, which restarts the idle deadline
    */
-  record Pending<T>(List<String> remaining) implements Verdict<T> {}
-
-  /** The change may have reached the goal, so the waiter reads the state again. */
-  record Outdated<T>() implements Verdict<T> {}
-
-  /** The input says nothing about the goal. */
-  record Ignored<T>() implements Verdict<T> {}
+  record Pending<T>(Object progress) implements Verdict<T> {}
 }

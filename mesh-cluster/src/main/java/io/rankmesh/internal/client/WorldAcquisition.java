@@ -6,6 +6,7 @@ import io.rankmesh.internal.client.Verdict.Failed;
 import io.rankmesh.internal.client.Verdict.Pending;
 import io.rankmesh.internal.client.Verdict.Reached;
 import io.rankmesh.internal.client.WaitLimits.Timeout;
+import io.rankmesh.internal.error.ErrorText;
 import io.rankmesh.protocol.system.SystemMessage.WorldComparison;
 import java.time.Instant;
 import java.util.List;
@@ -38,7 +39,7 @@ final class WorldAcquisition implements Goal<WorldAcquisition.State, Optional<Wo
   }
 
   @Override
-  public Verdict<Optional<WorldSnapshot>> onState(State state, Instant now) {
+  public Verdict<Optional<WorldSnapshot>> judge(State state, Instant now) {
     if (state.comparison() instanceof WorldComparison.Absent) {
       return new Reached<>(Optional.empty());
     }
@@ -59,15 +60,14 @@ final class WorldAcquisition implements Goal<WorldAcquisition.State, Optional<Wo
     if (missing.isEmpty()) {
       return new Reached<>(Optional.of(world));
     }
-    Optional<String> obstacle = RunningRanks.obstacle(world, Ranks.ALL);
+    Optional<String> obstacle =
+        RunningRanks.obstacle(
+            world, Ranks.ALL, world.procs().stream().map(WorldSnapshot.ProcInfo::health));
     return obstacle.isPresent() ? new Failed<>(error(obstacle.get(), missing)) : await(missing);
   }
 
   private Verdict<Optional<WorldSnapshot>> await(List<String> what) {
-    if (!what.equals(awaited)) {
-      awaited = what;
-      WorldCreation.logProgress(spec.id(), what);
-    }
+    awaited = WorldCreation.logProgress(spec.id(), awaited, what);
     return new Pending<>(what);
   }
 
@@ -78,6 +78,6 @@ final class WorldAcquisition implements Goal<WorldAcquisition.State, Optional<Wo
   }
 
   private String error(String why, List<String> details) {
-    return "world " + spec.id() + ": " + why + TerminationCause.lines(details);
+    return "world " + spec.id() + ": " + why + ErrorText.indented(details);
   }
 }

@@ -1,40 +1,27 @@
 package io.rankmesh.internal.client;
 
+import akka.Done;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Environment.Ready;
 import io.rankmesh.admin.RankFailure;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
-import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.internal.client.Verdict.Failed;
-import io.rankmesh.internal.client.Verdict.Failing;
-import io.rankmesh.internal.client.Verdict.Ignored;
-import io.rankmesh.internal.client.Verdict.Outdated;
-import io.rankmesh.internal.client.Verdict.Pending;
-import io.rankmesh.internal.client.Verdict.Reached;
+import io.rankmesh.internal.cache.CachedWorld;
+import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.client.WaitLimits.Timeout;
-import io.rankmesh.topology.ProcId;
+import io.rankmesh.internal.error.ErrorText;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
-/**
- * The goal of a world's creator: the world is LIVE, or all its programs have started. The state
- * decides that. Events supply the causes of a failure, because an evicted world has no state.
- */
-final class WorldCreation implements Goal<Optional<WorldSnapshot>, WorldSnapshot> {
+/** The goal of a world's creator: the world is LIVE, or all its programs have started. */
+final class WorldCreation implements Goal<CachedWorld, Done> {
   private final WorldSpec spec;
   private final ClientSettings settings;
-
-  private final Set<ProcId> started = new HashSet<>();
-  private List<String> missing = List.of();
-  private boolean wasLive;
-  private boolean hasLostRank;
+  private List<String> logged = List.of();
+  private Instant nextLog = Instant.MIN;
   private boolean hasTimedOutInSilence;
 
   WorldCreation(WorldSpec spec, ClientSettings settings) {
@@ -48,94 +35,72 @@ final class WorldCreation implements Goal<Optional<WorldSnapshot>, WorldSnapshot
   }
 
   @Override
-  public Verdict<WorldSnapshot> onState(Optional<WorldSnapshot> state, Instant now) {
-    if (state.isEmpty()) {
-      String why = wasLive ? "it was stopped as soon as it was live" : "it no longer exists";
-      return new Failing<>(error(why));
+  public Verdict<Done> judge(CachedWorld world, Instant now) {
+    WorldStatus status = world.summary().status();
+    WorldProblems causes = world.summary().causes();
+    boolean isReady =
+        status instanceof WorldStatus.Live
+            || status instanceof WorldStatus.Completed
+            || (isReadyOnceStarted() && world.haveAllJoined());
+    if (world.end().isPresent()) {
+      return new Verdict.Failed<>(error(describe(world.end().get(), isReady)));
+    } else if (isReady) {
+      return new Verdict.Reached<>(Done.getInstance());
+    } else if (!causes.isEmpty() && hasLostRank(world)) {
+      // If the error of a rank refers to a peer, that peer may have failed first.
+      return causes.first().filter(RankFailure::isAboutPeer).isPresent() && !status.isOver()
+          ? new Verdict.Failing<>(error(causes.toString()))
+          : new Verdict.Failed<>(error(causes.toString()));
+    } else if (status instanceof WorldStatus.Failed) {
+      return new Verdict.Failed<>(
+          error("its programs failed before it was live:" + ErrorText.indented(causes.lines())));
     }
-    WorldStatus status = state.get().status();
-    if (haveProgramsStarted()
-        || status instanceof WorldStatus.Live
-        || status instanceof WorldStatus.Completed) {
-      return new Reached<>(state.get());
+    if (!spec.environment().code().isEmpty() && !now.isBefore(nextLog)) {
+      nextLog = now.plus(settings.retryInterval());
+      logged = logProgress(spec.id(), logged, Ranks.ALL.missing(world.toSnapshot()));
     }
-    List<String> before = missing;
-    missing = Ranks.ALL.missing(state.get());
-    if (!spec.environment().code().isEmpty() && !missing.isEmpty() && !missing.equals(before)) {
-      logProgress(spec.id(), missing);
-    }
-    return new Pending<>(missing);
-  }
-
-  static void logProgress(WorldId world, List<String> missing) {
-    CodeUpload.PROGRESS.info("world {} is not live yet:{}", world, TerminationCause.lines(missing));
-  }
-
-  @Override
-  public Verdict<WorldSnapshot> onChange(WorldEvent.Change change, Instant now) {
-    if (isStartOfLastProgram(change)
-        || change instanceof WorldEvent.Live
-        || change instanceof WorldEvent.Completed) {
-      wasLive = true;
-      return new Outdated<>();
-    } else if (change instanceof WorldEvent.ProcLost lost && endsCreation(lost)) {
-      hasLostRank = true;
-    } else if (change instanceof WorldEvent.WithCauses verdict
-        && hasLostRank
-        && !verdict.causes().isEmpty()) {
-      return onLoss(verdict.causes());
-    } else if (change instanceof WorldEvent.Failed failed && !haveProgramsStarted()) {
-      String causes = TerminationCause.lines(failed.causes().lines());
-      return new Failed<>(error("its programs failed before it was live:" + causes));
-    } else if (change instanceof WorldEvent.Stopped) {
-      return new Failed<>(error("it was stopped before it was live"));
-    } else if (change instanceof WorldEvent.Evicted evicted) {
-      String causes = TerminationCause.lines(evicted.causes().lines());
-      return new Failed<>(error("it was evicted before it was live" + causes));
-    }
-    return new Ignored<>();
+    return new Verdict.Pending<>(world);
   }
 
   /**
-   * Counts the programs that are ready once started. Their exit does not fail the creation, however
-   * early it happens: some may exit before others start, so that the world is never LIVE.
+   * The exit of such a program does not fail the creation, however early it happens: some may exit
+   * before others start, so that the world is never LIVE.
    */
-  private boolean isStartOfLastProgram(WorldEvent.Change change) {
-    return change instanceof WorldEvent.ProcJoined joined
-        && spec.environment() instanceof Exec program
-        && program.ready() instanceof Ready.Started
-        && started.add(joined.proc())
-        && haveProgramsStarted();
-  }
-
-  private boolean haveProgramsStarted() {
-    return started.size() == spec.shape().size();
+  private boolean isReadyOnceStarted() {
+    return spec.environment() instanceof Exec program && program.ready() instanceof Ready.Started;
   }
 
   /** Without recovery, a world that has lost a rank can't become LIVE. */
-  private boolean endsCreation(WorldEvent.ProcLost lost) {
-    return TerminationCause.isFailure(lost.health())
-        && spec.restarts(settings.restarts()).isEmpty()
-        && !started.contains(lost.proc());
+  private boolean hasLostRank(CachedWorld world) {
+    return !world.summary().restartsLostRanks()
+        && world
+            .notAlive()
+            .filter(rank -> !isReadyOnceStarted() || rank.proc().isEmpty())
+            .anyMatch(rank -> rank.loss().filter(RunningRanks::isFailure).isPresent());
   }
 
-  /** If the error of a rank refers to a peer, that peer may have failed first. */
-  private Verdict<WorldSnapshot> onLoss(WorldProblems causes) {
-    String error = error(causes.toString());
-    return causes.first().filter(RankFailure::isAboutPeer).isPresent()
-        ? new Failing<>(error)
-        : new Failed<>(error);
+  private static String describe(TerminationCause end, boolean wasLive) {
+    if (end instanceof TerminationCause.Evicted evicted) {
+      return "it was evicted before it was live" + ErrorText.indented(evicted.causes().lines());
+    }
+    return end instanceof TerminationCause.Stopped
+        ? "it was stopped " + (wasLive ? "as soon as" : "before") + " it was live"
+        : "it " + end.how();
+  }
+
+  /** Logs what a world waits for, unless that has been logged. Returns {@code missing}. */
+  static List<String> logProgress(WorldId world, List<String> logged, List<String> missing) {
+    if (!missing.isEmpty() && !missing.equals(logged)) {
+      CodeUpload.PROGRESS.info("world {} is not live yet:{}", world, ErrorText.indented(missing));
+    }
+    return missing;
   }
 
   /** The ranks may start during an outage of the control plane, so the wait outlasts it. */
   @Override
-  public Verdict<WorldSnapshot> onReadFailure(
-      String cause, Optional<Timeout> expired, Instant now) {
-    if (expired.isPresent()) {
-      hasTimedOutInSilence = true;
-      return new Failed<>(error(notLive(expired.get()) + ", and " + cause));
-    }
-    return wasLive ? new Failed<>(error(cause)) : new Ignored<>();
+  public Optional<String> onReadFailure(String cause, Optional<Timeout> expired) {
+    hasTimedOutInSilence = expired.isPresent();
+    return expired.map(timeout -> error(notLive(timeout) + ", and " + cause));
   }
 
   /** Returns whether the control plane did not reply when the deadline had expired. */
@@ -144,13 +109,11 @@ final class WorldCreation implements Goal<Optional<WorldSnapshot>, WorldSnapshot
   }
 
   @Override
-  public String timedOut(Timeout expired, Optional<WorldSnapshot> state) {
-    String details =
-        state
-            .map(world -> TerminationCause.lines(world.problems().lines()))
-            .map(problems -> problems + TerminationCause.lines(missing))
-            .orElse(": it no longer exists");
-    return error(notLive(expired) + details);
+  public String timedOut(Timeout expired, CachedWorld world) {
+    return error(
+        notLive(expired)
+            + ErrorText.indented(world.summary().problems().lines())
+            + ErrorText.indented(Ranks.ALL.missing(world.toSnapshot())));
   }
 
   private static String notLive(Timeout expired) {

@@ -1,13 +1,16 @@
 package io.rankmesh.internal.client;
 
+import akka.Done;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.internal.client.Verdict.Pending;
-import io.rankmesh.internal.client.Verdict.Reached;
+import io.rankmesh.internal.cache.CachedRank;
+import io.rankmesh.internal.cache.CachedWorld;
+import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.client.WaitLimits.Timeout;
+import io.rankmesh.internal.error.ErrorText;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldRef;
 import java.time.Instant;
@@ -18,47 +21,41 @@ import java.util.stream.Collectors;
 
 /** Finds an existing world. */
 public record WorldLookup(ControlPlaneClient client) {
-  /** The goal that no planned change is restarting ranks of a world. */
-  private record Settled(WaitLimits limits) implements Goal<WorldSnapshot, WorldSnapshot> {
+  /** The goal that all ranks run. It waits only for those that a planned change is restarting. */
+  private record Settled(WaitLimits limits) implements Goal<CachedWorld, Done> {
     @Override
-    public Verdict<WorldSnapshot> onState(WorldSnapshot world, Instant now) {
-      return isRestartingAsPlanned(world)
-          ? new Pending<>(Ranks.ALL.missing(world))
-          : new Reached<>(world);
+    public Verdict<Done> judge(CachedWorld world, Instant now) {
+      if (world.end().isPresent()) {
+        return new Verdict.Failed<>("world " + world.id() + ": it " + world.end().get().how());
+      } else if (world.notAlive().allMatch(CachedRank::isHealthy)) {
+        return new Verdict.Reached<>(Done.getInstance());
+      }
+      return world.summary().status() instanceof WorldStatus.Updating
+          ? new Verdict.Pending<>(world)
+          : new Verdict.Failed<>(notLive(world.toSnapshot()));
     }
 
     @Override
-    public String timedOut(Timeout expired, WorldSnapshot world) {
-      return notLive(world, Ranks.ALL.missing(world));
+    public String timedOut(Timeout expired, CachedWorld world) {
+      return notLive(world.toSnapshot());
     }
   }
 
   /**
-   * Returns the world, after waiting for ranks that a planned change is restarting. Fails with
-   * {@link MeshException} if it does not exist or a proc is not running.
+   * Returns the watch of the world, after waiting for ranks that a planned change is restarting.
+   * Fails with {@link MeshException} if it does not exist or a proc is not running.
    */
-  public CompletableFuture<WorldSnapshot> live(WorldId world) {
-    return find(world)
-        .thenCompose(this::settled)
-        .thenApply(
-            found -> {
-              requireRunning(found);
-              return found;
-            });
+  public CompletableFuture<WorldWatch> live(WorldId world) {
+    return find(world).thenCompose(this::settled);
   }
 
-  private static boolean isRestartingAsPlanned(WorldSnapshot world) {
-    return world.status() instanceof WorldStatus.Updating && !Ranks.ALL.missing(world).isEmpty();
-  }
-
-  private CompletableFuture<WorldSnapshot> settled(WorldSnapshot found) {
-    if (!isRestartingAsPlanned(found)) {
-      return CompletableFuture.completedFuture(found);
+  CompletableFuture<WorldWatch> settled(WorldSnapshot found) {
+    if (!(found.status() instanceof WorldStatus.Updating)) {
+      requireRunning(found);
     }
-    WorldRef world = found.ref();
+    WorldWatch watch = client.watch(found.ref());
     Settled goal = new Settled(WaitLimits.total(new Rollouts(client).idleTimeout(List.of(found))));
-    return WorldWaiter.follow(
-        SnapshotFilter.world(world), new WorldWaiter.Wait<>(client, goal, () -> find(world)));
+    return WorldWaiter.follow(watch, goal).thenApply(done -> watch);
   }
 
   /** Returns the world's snapshot. Fails with {@link MeshException} if the world does not exist. */
@@ -83,10 +80,13 @@ public record WorldLookup(ControlPlaneClient client) {
                     .orElseThrow(
                         () ->
                             new MeshException(
-                                "world "
-                                    + world
-                                    + ": it "
-                                    + client.whyMissing(world, state).how())));
+                                "world " + world + ": it " + whyMissing(world, state).how())));
+  }
+
+  private TerminationCause whyMissing(WorldRef world, SystemSnapshot state) {
+    return state.ended().isEmpty()
+        ? client.whyMissing(world)
+        : TerminationCause.of(state.ended().get(0).event());
   }
 
   private CompletableFuture<MeshException> missing(WorldId world) {
@@ -119,18 +119,19 @@ public record WorldLookup(ControlPlaneClient client) {
    *     was lost
    */
   static void requireRunning(WorldSnapshot world) {
-    List<String> missing = Ranks.ALL.missing(world);
-    if (world.status() instanceof WorldStatus.AwaitingCreation || !missing.isEmpty()) {
-      throw new MeshException(notLive(world, missing));
+    if (world.status() instanceof WorldStatus.AwaitingCreation
+        || !Ranks.ALL.missing(world).isEmpty()) {
+      throw new MeshException(notLive(world));
     }
   }
 
-  private static String notLive(WorldSnapshot world, List<String> missing) {
+  private static String notLive(WorldSnapshot world) {
     String remedy =
         world.status() instanceof WorldStatus.Updating
             ? "try again when its ranks have restarted"
             : "wait for it, or stop it and create it again";
     return "world %s: it is %s, not LIVE; %s%s"
-        .formatted(world.world(), world.status(), remedy, TerminationCause.lines(missing));
+        .formatted(
+            world.world(), world.status(), remedy, ErrorText.indented(Ranks.ALL.missing(world)));
   }
 }

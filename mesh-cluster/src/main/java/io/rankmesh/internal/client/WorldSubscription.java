@@ -1,234 +1,241 @@
 package io.rankmesh.internal.client;
 
 import akka.Done;
+import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
-import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.protocol.MeshShutDown;
 import io.rankmesh.internal.protocol.ReplyInTransit;
 import io.rankmesh.internal.protocol.Unavailable;
 import io.rankmesh.internal.time.Timers;
+import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.topology.WorldId;
+import io.rankmesh.protocol.system.WorldUpdate;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
- * An actor's subscription to world events. Renews its lease, turns a repeated state into the
- * changes that were missed, and unsubscribes when the actor stops.
+ * The actor that keeps a {@link WorldCache} current. It subscribes to the control plane, renews the
+ * subscription for as long as it runs, and unsubscribes when it stops.
  *
- * <p>The control plane does not reply to a renewal, so each renewal is accompanied by a request
- * that does get a reply. This detects an unresponsive control plane without death watch, which does
- * not work from outside the cluster. Until a reply arrives, both messages are retransmitted at a
- * shorter interval: the control plane may have failed over to a node that does not know the
- * subscription.
- *
- * <p>The subscription is renewed for as long as the actor runs. An actor that waits for something
- * gives up {@linkplain #whenEnded when the control plane is gone}.
- *
- * @param <C> messages of the actor, which passes each {@link Message} to {@link #on}
+ * <p>The control plane answers each renewal with a bookmark. That detects an unresponsive control
+ * plane without death watch, which does not work from outside the cluster. Until the answer
+ * arrives, the renewal is repeated at a shorter interval, because the control plane may have failed
+ * over.
  */
-public final class WorldSubscription<C> {
-  private final Timers<C> timers;
-  private final ActorRef<SystemMessage> controlPlane;
-  private final ClientSettings settings;
-  private final Outage outage;
-  private final Function<Message, C> wrap;
-  private final SystemMessage.Subscribe subscribe;
-  private final SystemMessage isAlive;
-  private final WorldView view = new WorldView();
-  private final CompletableFuture<Done> ended = new CompletableFuture<>();
-  private boolean isAwaitingReply;
+public final class WorldSubscription {
+  private final ActorRef<WorldUpdate> self;
+  private final Timers<Object> timers;
+  private final ControlPlaneClient client;
+  private final SnapshotFilter filter;
+  private final Listener listener;
+  private final WorldCache cache = new WorldCache();
+  private final NavigableMap<Long, CompletableFuture<Done>> syncs = new TreeMap<>();
+  private long requests;
 
-  /** A message for the subscription. */
-  public sealed interface Message {}
+  /** Receives what a subscription learns, on the actor's thread. Must not block. */
+  public interface Listener {
+    void onUpdate(WorldCache.Applied update);
 
-  private record Happened(WorldEvent event) implements Message {}
+    /**
+     * Called when no updates can be expected any more. The subscription goes on until it is closed.
+     *
+     * @param outage the error if the control plane has been silent for too long; empty if the mesh
+     *     was shut down
+     */
+    default void onEnded(Optional<MeshException> outage) {}
 
-  private record Replied() implements Message {}
+    /** Called if the first state has not arrived within {@code control-plane-timeout}. */
+    default void onStateOverdue(MeshException error) {}
 
-  /** The control plane can't serve requests yet, so the renewals go on. */
-  private record Deferred() implements Message {}
+    /** Called when the actor has stopped. */
+    default void onClosed() {}
 
-  private record ShutDown() implements Message {}
-
-  private record Silence(Duration length) implements Message {}
-
-  /** The control plane is still sending the state or events. */
-  record Progressed() implements Message {}
-
-  /** The next renewal is due. */
-  public record Renew() implements Message {}
+    /** Returns where the further messages for a recorder go; empty for other subscribers. */
+    default Optional<ActorRef<Object>> recorder() {
+      return Optional.empty();
+    }
+  }
 
   /**
-   * What an event has changed.
-   *
-   * @param state the whole state, if the control plane has sent it
-   * @param isNewRun whether {@code state} is the first one of this run of the system
-   * @param changes the event itself, or the changes between the known state and {@code state}
+   * Completes the future when the listener has received all changes that have happened until now.
+   * Fails it with {@link MeshException} if the control plane does not answer in time.
    */
-  public record Update(
-      Optional<SystemSnapshot> state, boolean isNewRun, List<WorldEvent.Change> changes) {
+  record Sync(CompletableFuture<Done> synced) implements DeadLetterSuppression {}
 
-    boolean endsAWorld() {
-      return state.filter(its -> !its.ended().isEmpty()).isPresent()
-          || changes.stream()
-              .anyMatch(
-                  change ->
-                      change instanceof WorldEvent.Stopped || change instanceof WorldEvent.Evicted);
-    }
+  /** Renews the subscription now. */
+  public record Renew() implements DeadLetterSuppression {}
 
-    /** Returns the first state of a run, or else the changes. */
-    public List<? extends WorldEvent> events() {
-      return isNewRun ? List.of(new WorldEvent.Current(state.orElseThrow())) : changes;
-    }
-  }
+  /** Cancels the subscription, and stops the actor. */
+  public record Close() implements DeadLetterSuppression {}
 
-  /** Subscribes. The control plane replies with its state. */
-  public WorldSubscription(
-      ActorContext<C> context,
-      Timers<C> timers,
-      ControlPlaneClient client,
-      SnapshotFilter filter,
-      Function<Message, C> wrap) {
-    this(context, timers, client, filter, false, wrap);
-  }
+  private record Silence(Instant since, Duration length) {}
 
-  /** Subscribes to all worlds as a {@linkplain SystemMessage.Subscribe#isRecorder recorder}. */
-  public static <C> WorldSubscription<C> ofRecorder(
-      ActorContext<C> context,
-      Timers<C> timers,
-      ControlPlaneClient client,
-      Function<Message, C> wrap) {
-    return new WorldSubscription<>(context, timers, client, SnapshotFilter.all(), true, wrap);
-  }
+  private record StateOverdue(Instant since) {}
 
   private WorldSubscription(
-      ActorContext<C> context,
-      Timers<C> timers,
+      ActorRef<Object> self,
+      Timers<Object> timers,
       ControlPlaneClient client,
       SnapshotFilter filter,
-      boolean isRecorder,
-      Function<Message, C> wrap) {
+      Listener listener) {
+    this.self = self.narrow();
     this.timers = timers;
-    this.controlPlane = client.controlPlane();
-    this.settings = client.settings();
-    this.outage = client.outage();
-    this.wrap = wrap;
-    this.subscribe =
-        new SystemMessage.Subscribe(
-            filter,
-            isRecorder,
-            context.messageAdapter(WorldEvent.class, event -> wrap.apply(new Happened(event))));
-    this.isAlive =
-        new SystemMessage.Snapshot(
-            SnapshotFilter.world(WorldId.SYSTEM),
-            context.messageAdapter(SystemSnapshot.class, nothing -> wrap.apply(new Replied())));
-    context.messageAdapter(ReplyInTransit.class, progress -> wrap.apply(new Progressed()));
-    context.messageAdapter(Unavailable.class, notice -> wrap.apply(new Deferred()));
-    context.messageAdapter(MeshShutDown.class, notice -> wrap.apply(new ShutDown()));
-    context.spawnAnonymous(unsubscribeOnStop(), DispatcherSelector.sameAsParent());
-    controlPlane.tell(subscribe);
-    awaitReply();
+    this.client = client;
+    this.filter = filter;
+    this.listener = listener;
   }
 
-  /** Returns the behavior of a child, which stops with the subscriber for whatever reason. */
-  private Behavior<Void> unsubscribeOnStop() {
-    return Behaviors.receive(Void.class)
-        .onSignal(
-            PostStop.class,
-            stopped -> {
-              controlPlane.tell(new SystemMessage.Unsubscribe(subscriber()));
-              return Behaviors.same();
-            })
+  /** Creates the behavior. The actor itself is the subscriber. */
+  public static Behavior<Object> create(
+      ControlPlaneClient client, SnapshotFilter filter, Listener listener) {
+    return Behaviors.setup(
+        context ->
+            Timers.withTimers(
+                timers ->
+                    new WorldSubscription(context.getSelf(), timers, client, filter, listener)
+                        .start()));
+  }
+
+  private Behavior<Object> start() {
+    awaitState();
+    renew();
+    return Behaviors.receive(Object.class)
+        .onMessage(WorldUpdate.class, this::onUpdate)
+        .onMessage(ReplyInTransit.class, progress -> onProgress())
+        .onMessage(Unavailable.class, this::onUnavailable)
+        .onMessage(MeshShutDown.class, notice -> onShutdown())
+        .onMessage(Sync.class, this::onSync)
+        .onMessage(Renew.class, due -> renew())
+        .onMessage(Silence.class, this::onSilence)
+        .onMessage(StateOverdue.class, this::onStateOverdue)
+        .onMessage(Close.class, close -> Behaviors.stopped())
+        .onAnyMessage(this::onRecord)
+        .onSignal(PostStop.class, stopped -> onStopped())
         .build();
   }
 
-  /** Handles a message. Returns an update if worlds have changed or the state has arrived. */
-  public Optional<Update> on(Message message) {
-    if (message instanceof Renew) {
-      controlPlane.tell(isAlive);
-      controlPlane.tell(subscribe);
-      awaitReply();
-    } else if (message instanceof Silence silence) {
-      outage.onSilence(silence.length()).ifPresent(ended::completeExceptionally);
-      timeSilence(silence.length());
-    } else if (message instanceof ShutDown) {
-      outage.onShutdown();
-      ended.complete(Done.getInstance());
-    } else if (!(message instanceof Deferred)) {
-      onContact();
+  private Behavior<Object> renew() {
+    boolean isRecorder = listener.recorder().isPresent();
+    client.controlPlane().tell(new SystemMessage.Subscribe(filter, isRecorder, requests, self));
+    if (!timers.isTimerActive(Silence.class)) {
+      timeSilence(new Silence(WallClock.now(), Duration.ZERO));
     }
-    return message instanceof Happened happened ? onEvent(happened.event()) : Optional.empty();
+    ClientSettings settings = client.settings();
+    Duration retry =
+        Collections.min(List.of(settings.retryInterval(), settings.subscriptionRenewal()));
+    timers.startSingleTimer(new Renew(), retry);
+    return Behaviors.same();
   }
 
-  /**
-   * Completes on the actor's thread when the mesh was shut down, after all events. Fails with
-   * {@link MeshException} when the {@link Outage} of the control plane has lasted too long.
-   */
-  public CompletionStage<Done> whenEnded() {
-    return ended;
+  private Behavior<Object> onSync(Sync sync) {
+    syncs.put(++requests, sync.synced());
+    return renew();
   }
 
-  private void onContact() {
-    if (isAwaitingReply) {
-      isAwaitingReply = false;
+  /** An ignored update is no sign of life, so the renewals go on until one brings the state. */
+  private Behavior<Object> onUpdate(WorldUpdate update) {
+    Optional<WorldCache.Applied> applied = cache.apply(update);
+    if (applied.isEmpty()) {
+      return Behaviors.same();
+    }
+    if (update instanceof WorldUpdate.Bookmark bookmark) {
+      takeSyncs(bookmark.request()).forEach(sync -> sync.complete(Done.getInstance()));
+    } else {
+      timers.cancel(StateOverdue.class);
+      listener.onUpdate(applied.get());
+    }
+    return onContact();
+  }
+
+  private List<CompletableFuture<Done>> takeSyncs(long upTo) {
+    List<CompletableFuture<Done>> taken = List.copyOf(syncs.headMap(upTo, true).values());
+    syncs.headMap(upTo, true).clear();
+    return taken;
+  }
+
+  private void failSyncs(MeshException error) {
+    takeSyncs(requests).forEach(sync -> sync.completeExceptionally(error));
+  }
+
+  private Behavior<Object> onProgress() {
+    if (timers.isTimerActive(StateOverdue.class)) {
+      awaitState();
+    }
+    return onContact();
+  }
+
+  private Behavior<Object> onUnavailable(Unavailable notice) {
+    failSyncs(
+        new MeshException(
+            "system: the control plane can't serve a subscription: " + notice.reason()));
+    return onContact();
+  }
+
+  private Behavior<Object> onContact() {
+    if (timers.isTimerActive(Silence.class)) {
       timers.cancel(Silence.class);
-      outage.onContact();
-      renewAfter(settings.subscriptionRenewal());
+      client.outage().onContact();
+      ClientSettings settings = client.settings();
+      timers.startSingleTimer(
+          new Renew(), syncs.isEmpty() ? settings.subscriptionRenewal() : settings.retryInterval());
     }
+    return Behaviors.same();
   }
 
-  private Optional<Update> onEvent(WorldEvent event) {
-    if (event instanceof WorldEvent.Current current) {
-      return onState(current.snapshot());
-    }
-    WorldEvent.Change change = (WorldEvent.Change) event;
-    List<WorldEvent.Change> changes = view.apply(change) ? List.of(change) : List.of();
-    return Optional.of(new Update(Optional.empty(), false, changes));
+  private void timeSilence(Silence soFar) {
+    Duration step = client.settings().controlPlaneTimeout();
+    timers.startSingleTimer(
+        Silence.class, new Silence(soFar.since(), soFar.length().plus(step)), step);
   }
 
-  /** Returns the reference that identifies this subscription. */
-  ActorRef<WorldEvent> subscriber() {
-    return subscribe.subscriber();
+  private Behavior<Object> onSilence(Silence silence) {
+    client
+        .outage()
+        .onSilence(silence.length())
+        .ifPresent(error -> listener.onEnded(Optional.of(error)));
+    failSyncs(ControlPlaneClient.silent("a subscription", silence.since(), silence.length()));
+    timeSilence(silence);
+    return Behaviors.same();
   }
 
-  WorldView view() {
-    return view;
+  private void awaitState() {
+    Duration timeout = client.settings().controlPlaneTimeout();
+    timers.startSingleTimer(StateOverdue.class, new StateOverdue(WallClock.now()), timeout);
   }
 
-  private Optional<Update> onState(SystemSnapshot state) {
-    boolean isNewRun = view.isNewRun(state);
-    return Optional.of(new Update(Optional.of(state), isNewRun, view.apply(state)));
+  private Behavior<Object> onStateOverdue(StateOverdue overdue) {
+    Duration timeout = client.settings().controlPlaneTimeout();
+    listener.onStateOverdue(
+        ControlPlaneClient.silent("a subscription to events", overdue.since(), timeout));
+    return Behaviors.same();
   }
 
-  private void awaitReply() {
-    if (!isAwaitingReply) {
-      isAwaitingReply = true;
-      timeSilence(Duration.ZERO);
-    }
-    Duration renewal = settings.subscriptionRenewal();
-    Duration retry = settings.retryInterval();
-    renewAfter(retry.compareTo(renewal) < 0 ? retry : renewal);
+  private Behavior<Object> onShutdown() {
+    client.outage().onShutdown();
+    listener.onEnded(Optional.empty());
+    return Behaviors.same();
   }
 
-  private void renewAfter(Duration time) {
-    timers.startSingleTimer(Renew.class, wrap.apply(new Renew()), time);
+  private Behavior<Object> onRecord(Object message) {
+    listener.recorder().ifPresent(recorder -> recorder.tell(message));
+    return Behaviors.same();
   }
 
-  private void timeSilence(Duration soFar) {
-    Duration step = settings.controlPlaneTimeout();
-    timers.startSingleTimer(Silence.class, wrap.apply(new Silence(soFar.plus(step))), step);
+  private Behavior<Object> onStopped() {
+    client.controlPlane().tell(new SystemMessage.Unsubscribe(self));
+    listener.onClosed();
+    return Behaviors.same();
   }
 }

@@ -1,10 +1,10 @@
 /**
  * The client of the control plane, on every node that uses the mesh.
  *
- * <p>{@link io.rankmesh.internal.client.ControlPlaneClient} sends requests. {@link
- * io.rankmesh.internal.client.WorldSubscription} receives events and applies them to a {@link
- * io.rankmesh.internal.client.WorldView}; it serves {@link io.rankmesh.internal.client.EventStream}
- * and the {@link io.rankmesh.internal.client.WorldWatch} of each world in use.
+ * <p>{@link io.rankmesh.internal.client.ControlPlaneClient} sends requests. A {@link
+ * io.rankmesh.internal.client.WorldSubscription} receives state. It feeds an {@link
+ * io.rankmesh.internal.client.EventStream}, or the {@link io.rankmesh.internal.client.WorldWatch}
+ * that holds this client's only copy of a world.
  *
  * <p>{@link io.rankmesh.internal.client.WorldWaiter} is the one actor that waits for a world. What
  * it waits for is a {@link io.rankmesh.internal.client.Goal}, which is plain Java.

@@ -21,7 +21,6 @@ import io.rankmesh.admin.WorldStacks.Activity;
 import io.rankmesh.admin.WorldStacks.RankActivity;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.Ranks;
-import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.internal.client.WorldLookup;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.stacks.StackAnalysis;
@@ -236,7 +235,7 @@ public final class Inspector {
   }
 
   private static Stream<ProcInfo> canReply(Stream<ProcInfo> procs) {
-    return procs.filter(proc -> !TerminationCause.isLoss(proc.health()));
+    return procs.filter(proc -> !proc.health().hasEnded());
   }
 
   private ActorRef<ProcMessage> agent(ProcInfo proc) {

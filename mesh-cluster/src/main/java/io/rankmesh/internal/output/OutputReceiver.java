@@ -15,6 +15,7 @@ import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
+import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.WorldSubscription;
 import io.rankmesh.internal.error.Throwables;
@@ -59,7 +60,6 @@ final class OutputReceiver {
   private final Map<Long, HostPoll> subscriptions = new HashMap<>();
   private final Set<String> silentHosts = new TreeSet<>();
   private final Map<ProcId, RankOutput> unreported = new TreeMap<>();
-  private Optional<WorldSubscription<Command>> events = Optional.empty();
   private Optional<MeshException> unknownWorld = Optional.empty();
   private int backlog;
   private int searches;
@@ -82,9 +82,21 @@ final class OutputReceiver {
 
   private record Found(Optional<SystemSnapshot> state) implements Command {}
 
-  private record Received(WorldSubscription.Message message) implements Command {}
+  private record Updated(WorldCache.Applied update) implements Command {}
 
-  private record EventsEnded(Throwable failure) implements Command {}
+  private record ControlPlaneLost(MeshException error) implements Command {}
+
+  private record Feed(ActorRef<Command> receiver) implements WorldSubscription.Listener {
+    @Override
+    public void onUpdate(WorldCache.Applied update) {
+      receiver.tell(new Updated(update));
+    }
+
+    @Override
+    public void onEnded(Optional<MeshException> outage) {
+      outage.ifPresent(error -> receiver.tell(new ControlPlaneLost(error)));
+    }
+  }
 
   private OutputReceiver(
       ActorContext<Command> context,
@@ -122,18 +134,19 @@ final class OutputReceiver {
                 timers -> {
                   timers.startTimerWithFixedDelay(new Retry(), client.settings().retryInterval());
                   return new OutputReceiver(context, client, scope, consumer, established, ended)
-                      .start(state, timers);
+                      .start(state);
                 }));
   }
 
-  private Behavior<Command> start(SystemSnapshot state, Timers<Command> timers) {
+  private Behavior<Command> start(SystemSnapshot state) {
     if (scope.worlds(state).isEmpty()) {
       unknownWorld = scope.world().map(world -> scope.noOutput(world, state, client.commands()));
     }
     unreported.putAll(scope.lostUnlessReported(state));
     isDraining = !scope.follows() || unknownWorld.isPresent();
     if (!isDraining) {
-      subscribe(timers);
+      context.spawnAnonymous(
+          WorldSubscription.create(client, scope.filter(), new Feed(context.getSelf())));
     }
     searches++;
     context.getSelf().tell(new Found(Optional.of(state)));
@@ -142,10 +155,8 @@ final class OutputReceiver {
         .onMessage(Consumed.class, this::onConsumed)
         .onMessage(Retry.class, retry -> onRetry())
         .onMessage(Found.class, this::onFound)
-        .onMessage(Received.class, this::onReceived)
-        .onMessage(
-            EventsEnded.class,
-            end -> end.failure() == null ? Behaviors.same() : fail(end.failure()))
+        .onMessage(Updated.class, this::onUpdated)
+        .onMessage(ControlPlaneLost.class, lost -> fail(lost.error()))
         .onMessage(Drain.class, drain -> onDrain())
         .onMessage(Close.class, close -> Behaviors.stopped())
         .onSignal(PostStop.class, stopped -> onStopped())
@@ -319,21 +330,8 @@ final class OutputReceiver {
     }
   }
 
-  private void subscribe(Timers<Command> timers) {
-    events =
-        Optional.of(
-            new WorldSubscription<>(context, timers, client, scope.filter(), Received::new));
-    events
-        .get()
-        .whenEnded()
-        .whenComplete((done, failure) -> context.getSelf().tell(new EventsEnded(failure)));
-  }
-
-  private Behavior<Command> onReceived(Received received) {
-    events
-        .orElseThrow()
-        .on(received.message())
-        .ifPresent(update -> update.events().forEach(this::onEvent));
+  private Behavior<Command> onUpdated(Updated updated) {
+    updated.update().events().forEach(this::onEvent);
     return Behaviors.same();
   }
 

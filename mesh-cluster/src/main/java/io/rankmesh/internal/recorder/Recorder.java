@@ -1,5 +1,6 @@
 package io.rankmesh.internal.recorder;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.SupervisorStrategy;
@@ -12,7 +13,9 @@ import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import io.rankmesh.MeshRoles;
+import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.WorldSubscription;
 import io.rankmesh.internal.controlplane.LargeReplies;
@@ -49,7 +52,7 @@ public final class Recorder {
   private static final Set<MemberStatus> UP = Set.of(MemberStatus.up(), MemberStatus.weaklyUp());
 
   private final ActorContext<Command> context;
-  private final WorldSubscription<Command> subscription;
+  private final ActorRef<Object> subscription;
   private final LargeReplies replies;
   private final MeshHistory history;
   private final SamplingRounds rounds;
@@ -57,7 +60,7 @@ public final class Recorder {
 
   private sealed interface Command {}
 
-  private record Received(WorldSubscription.Message message) implements Command {}
+  private record Updated(WorldCache.Applied update) implements Command {}
 
   private record MemberChanged(MemberEvent event) implements Command {}
 
@@ -74,19 +77,36 @@ public final class Recorder {
 
   private record HostReplied(String host, Optional<HostUsage> usage) implements Command {}
 
+  private record Feed(ActorRef<Object> adapter) implements WorldSubscription.Listener {
+    @Override
+    public void onUpdate(WorldCache.Applied update) {
+      adapter.tell(update);
+    }
+
+    @Override
+    public Optional<ActorRef<Object>> recorder() {
+      return Optional.of(adapter);
+    }
+  }
+
   private Recorder(
       ActorContext<Command> context,
       Timers<Command> timers,
       ControlPlaneClient client,
       HistorySettings settings) {
     context.setLoggerName(Recorder.class);
-    // All adapters of an actor share one reference, so these arrive in order with the events.
+    // All adapters of an actor share one reference and its mailbox, so these arrive in order.
+    ActorRef<Object> adapter =
+        context.messageAdapter(WorldCache.Applied.class, Updated::new).unsafeUpcast();
     context.messageAdapter(LastState.class, Ending::new);
     context.messageAdapter(ReportResult.class, Reported::new);
     context.messageAdapter(MarkFailed.class, Marked::new);
     context.messageAdapter(ReadHistory.class, Queried::new);
     this.context = context;
-    this.subscription = WorldSubscription.ofRecorder(context, timers, client, Received::new);
+    this.subscription =
+        context.spawnAnonymous(
+            WorldSubscription.create(client, SnapshotFilter.all(), new Feed(adapter)),
+            DispatcherSelector.sameAsParent());
     this.replies = new LargeReplies(LinkTransport.get(client.system()));
     this.history = new MeshHistory(settings, this::onDiscarded);
     this.rounds = new SamplingRounds(worlds -> history.sample(WallClock.now(), worlds));
@@ -122,7 +142,7 @@ public final class Recorder {
 
   private Behavior<Command> running() {
     return Behaviors.receive(Command.class)
-        .onMessage(Received.class, this::onReceived)
+        .onMessage(Updated.class, updated -> onUpdate(updated.update(), WallClock.now()))
         .onMessage(MemberChanged.class, changed -> onMember(changed.event().member()))
         .onMessage(Ending.class, this::onEnding)
         .onMessage(Reported.class, reported -> onResult(reported.result()))
@@ -133,28 +153,25 @@ public final class Recorder {
         .build();
   }
 
-  private Behavior<Command> onReceived(Received received) {
-    subscription.on(received.message()).ifPresent(update -> onUpdate(update, WallClock.now()));
-    return Behaviors.same();
-  }
-
   /** Renews at once after a possible failover, so that short jobs are not missed. */
   private Behavior<Command> onMember(Member member) {
     if (member.hasRole(MeshRoles.SYSTEM)) {
-      subscription.on(new WorldSubscription.Renew());
+      subscription.tell(new WorldSubscription.Renew());
     }
     return Behaviors.same();
   }
 
   /** After a gap, records the missed changes and then the snapshot. */
-  private void onUpdate(WorldSubscription.Update update, Instant now) {
-    if (!update.isNewRun()) {
-      update.changes().forEach(change -> history.record(now, change));
+  private Behavior<Command> onUpdate(WorldCache.Applied update, Instant now) {
+    List<WorldEvent.Change> changes = update.changes();
+    if (!update.isFirst()) {
+      changes.forEach(change -> history.record(now, change));
     }
     update.state().ifPresent(state -> history.observe(now, state.worlds()));
-    if (update.changes().stream().anyMatch(WorldEvent.ProcJoined.class::isInstance)) {
+    if (changes.stream().anyMatch(WorldEvent.ProcJoined.class::isInstance)) {
       rounds.rankJoined();
     }
+    return Behaviors.same();
   }
 
   private Behavior<Command> onEnding(Ending ending) {

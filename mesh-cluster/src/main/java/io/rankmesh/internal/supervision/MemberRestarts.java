@@ -77,6 +77,6 @@ final class MemberRestarts {
         failure instanceof MeshException ? Throwables.message(failure) : failure.toString();
     Optional<String> error =
         failure.getCause() instanceof ProcStoppingException ? Optional.empty() : Optional.of(why);
-    return mesh.update(proc, rank -> rank.restartFailed(error));
+    return mesh.restartFailed(proc, error);
   }
 }

@@ -8,7 +8,7 @@ import io.rankmesh.Ownership;
 import io.rankmesh.internal.ask.ActorCalls;
 import io.rankmesh.internal.ask.Recipients;
 import io.rankmesh.internal.client.ClientSettings;
-import io.rankmesh.internal.client.Placement;
+import io.rankmesh.internal.client.RankLocations;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.messaging.Cast;
 import io.rankmesh.internal.messaging.Receivers;
@@ -49,11 +49,7 @@ public record MemberSpawner(
 
   /** Spawns the actor on all ranks or on none, then its supervisor. */
   public CompletableFuture<SupervisorHandle> spawn() {
-    return world
-        .currentPlacement()
-        .thenCompose(known -> start(world.placement(), slice.baseRanks()))
-        .thenApply(this::supervise)
-        .toCompletableFuture();
+    return start(world.locations(), slice.baseRanks()).thenApply(this::supervise);
   }
 
   private SupervisorHandle supervise(List<MeshMember> members) {
@@ -71,9 +67,9 @@ public record MemberSpawner(
             this));
   }
 
-  private CompletableFuture<List<MeshMember>> start(Placement placement, IntStream ranks) {
+  private CompletableFuture<List<MeshMember>> start(RankLocations locations, IntStream ranks) {
     int[] chosen = ranks.toArray();
-    Recipients agents = ActorCalls.agents(placement, IntStream.of(chosen));
+    Recipients agents = ActorCalls.agents(locations, IntStream.of(chosen));
     CompletableFuture<List<GspawnResult.Success>> spawned =
         calls().spawn(agents, slice, type, params, Optional.of(firstLease()));
     renewUntil(spawned, chosen);
@@ -85,7 +81,7 @@ public record MemberSpawner(
                         new MeshMember(
                             one.actorId(),
                             one.startedAt(),
-                            incarnation(placement, one.rank().value())))
+                            incarnation(locations, one.rank().value())))
                 .toList());
   }
 
@@ -111,7 +107,7 @@ public record MemberSpawner(
   /** Renewals reach the agents in any incarnation of their procs. */
   private Consumer<Duration> renewal(int[] ranks) {
     Supplier<Receivers> agents =
-        world.group(placement -> placement.group(ActorLedger.AGENT, IntStream.of(ranks)));
+        world.group(locations -> locations.group(ActorLedger.AGENT, IntStream.of(ranks)));
     // The world watch reports failures, so neither replies nor undelivered renewals are needed.
     ActorRef<ResourceState> nobody = world.controlPlaneClient().system().ignoreRef();
     return length -> {
@@ -125,13 +121,13 @@ public record MemberSpawner(
   @Override
   public CompletableFuture<MeshMember> restart(ProcId proc, long incarnation) {
     int rank = proc.rank().value();
-    Placement placement = world.placement();
-    if (incarnation(placement, rank) != incarnation) {
+    RankLocations locations = world.locations();
+    if (incarnation(locations, rank) != incarnation) {
       return CompletableFuture.failedFuture(new MeshException("proc " + proc + " was replaced"));
     }
     return calls()
         .stop(IntStream.of(rank), world.settings().stopTimeout())
-        .thenCompose(stopped -> start(placement, IntStream.of(rank)))
+        .thenCompose(stopped -> start(locations, IntStream.of(rank)))
         .thenApply(started -> started.get(0));
   }
 
@@ -144,8 +140,8 @@ public record MemberSpawner(
     return new ActorCalls(world, name, spawnId);
   }
 
-  private static long incarnation(Placement placement, int rank) {
-    return placement.proc(rank).map(proc -> proc.incarnation().start()).orElseThrow();
+  private static long incarnation(RankLocations locations, int rank) {
+    return locations.proc(rank).map(proc -> proc.incarnation().start()).orElseThrow();
   }
 
   private Duration lease() {

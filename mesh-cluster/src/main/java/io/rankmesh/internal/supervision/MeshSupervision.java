@@ -7,8 +7,8 @@ import io.rankmesh.MemberReplacement;
 import io.rankmesh.MeshFailure;
 import io.rankmesh.Ownership.FailurePolicy;
 import io.rankmesh.Restarts;
-import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.internal.client.TerminationCause;
+import io.rankmesh.internal.cache.CachedWorld;
+import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.topology.ProcId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 /**
  * The state of an actor mesh as its owner sees it. Applies the {@link FailurePolicy} to the
@@ -38,6 +39,7 @@ final class MeshSupervision {
   private Optional<ProcId> givenUp = Optional.empty();
   private Optional<TerminationCause> unreported = Optional.empty(); // as no member was running
   private Stage stage = Stage.RUNNING;
+  private CachedWorld world;
 
   /** The next step of the supervisor. */
   enum Next {
@@ -65,11 +67,13 @@ final class MeshSupervision {
    */
   MeshSupervision(
       String mesh,
+      CachedWorld world,
       FailurePolicy policy,
       Collection<MeshMember> members,
       Restarts limit,
       LongSupplier nanoTime) {
     this.mesh = mesh;
+    this.world = world;
     this.policy = policy;
     this.limit = limit;
     this.nanoTime = nanoTime;
@@ -78,28 +82,27 @@ final class MeshSupervision {
     }
   }
 
-  /** Records changes of the world. */
-  List<MemberFailure> changed(List<WorldEvent.Change> changes) {
-    List<MemberFailure> news = new ArrayList<>();
-    for (WorldEvent.Change change : changes) {
-      if (change instanceof WorldEvent.ActorFailed actor) {
-        news.addAll(update(actor.failed().actor().owner(), rank -> rank.changed(change)));
-      } else if (change instanceof WorldEvent.ProcLost lost) {
-        news.addAll(update(lost.proc(), rank -> rank.changed(change)));
-      } else if (change instanceof WorldEvent.ProcJoined joined) {
-        news.addAll(update(joined.proc(), rank -> rank.changed(change)));
-      }
-    }
-    return news;
+  /** Compares the members on these ranks with a new state of the world. */
+  List<MemberFailure> observe(CachedWorld state, IntStream changed) {
+    world = state;
+    return changed.mapToObj(world.id()::proc).flatMap(proc -> observe(proc).stream()).toList();
   }
 
-  /** Applies an input to the rank of a proc, if it has one, and counts the failures. */
+  private List<MemberFailure> observe(ProcId proc) {
+    return update(proc, rank -> List.of());
+  }
+
+  /**
+   * Applies an input to the member of a proc, if any, then the state of its rank. Counts the
+   * failures.
+   */
   List<MemberFailure> update(ProcId proc, Function<SupervisedRank, List<MemberFailure>> input) {
     SupervisedRank rank = ranks.get(proc);
     if (rank == null) {
       return List.of();
     }
-    List<MemberFailure> news = input.apply(rank);
+    List<MemberFailure> news = new ArrayList<>(input.apply(rank));
+    news.addAll(rank.observe(world.rank(proc.rank().value())));
     down.compute(proc, (same, was) -> rank.stage() == SupervisedRank.Stage.RUNNING ? null : rank);
     failures.addAll(news);
     for (MemberFailure failure : news) {
@@ -141,7 +144,18 @@ final class MeshSupervision {
 
   List<MemberFailure> restarted(MeshMember successor) {
     forgetFailures(successor.proc());
-    return update(successor.proc(), rank -> rank.restarted(successor));
+    requireNonNull(ranks.get(successor.proc())).restarted(successor);
+    return observe(successor.proc());
+  }
+
+  /**
+   * Records that a successor did not start.
+   *
+   * @param error empty if the proc is stopping
+   */
+  List<MemberFailure> restartFailed(ProcId proc, Optional<String> error) {
+    requireNonNull(ranks.get(proc)).restartFailed(error);
+    return observe(proc);
   }
 
   /** Returns whether a member that was stopped on request is being restarted on its new proc. */
@@ -155,7 +169,7 @@ final class MeshSupervision {
   /** Unless the world was stopped on request, the remaining members have failed with it. */
   List<MemberFailure> worldTerminated(TerminationCause cause) {
     List<MemberFailure> news = new ArrayList<>();
-    if (stage == Stage.RUNNING && cause.isRequested()) {
+    if (stage == Stage.RUNNING && cause instanceof TerminationCause.Stopped) {
       stage = Stage.STOPPING_GRACEFULLY;
     } else if (stage == Stage.RUNNING) {
       ranks.values().forEach(rank -> news.addAll(rank.worldTerminated(cause.how())));

@@ -17,11 +17,13 @@ import io.rankmesh.Ownership;
 import io.rankmesh.Ownership.FailurePolicy;
 import io.rankmesh.Restarts;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,8 +47,7 @@ public final class MeshSupervisor {
   private final Timers<Command> timers;
   private final Logger log;
   private final Settings settings;
-  private final WorldWatch.Handle world;
-  private final ActorRef<WorldWatch.News> changes;
+  private final WorldWatch.Listener listener;
   private final CompletableFuture<MeshFailure> failure;
   private final CompletableFuture<Done> terminated;
   private final MeshSupervision mesh;
@@ -78,13 +79,11 @@ public final class MeshSupervisor {
 
   private record StopIsSlow(MemberFailure first) implements Command {}
 
-  private record Changed(WorldWatch.News news) implements Command {}
+  private record Changed(WorldDiff diff) implements Command {}
 
   private record Renew() implements Command {}
 
   private record Stopped(Optional<Throwable> error) implements Command {}
-
-  private record WatchTerminated() implements Command {}
 
   /**
    * The mesh that a supervisor supervises, and the settings for it.
@@ -101,7 +100,7 @@ public final class MeshSupervisor {
       Restarts restarts,
       Duration lease,
       Duration retry,
-      WorldWatch.Handle world,
+      WorldWatch world,
       MemberCalls calls) {
     /** Returns a third of the lease, so that two renewals can be lost. */
     Duration renewal() {
@@ -121,8 +120,8 @@ public final class MeshSupervisor {
     this.timers = timers;
     this.log = context.getLog();
     this.settings = settings;
-    this.world = settings.world();
-    this.changes = context.messageAdapter(WorldWatch.News.class, Changed::new);
+    ActorRef<Command> self = context.getSelf();
+    this.listener = diff -> self.tell(new Changed(diff));
     this.failure = failure;
     this.terminated = terminated;
     this.calls = settings.calls();
@@ -131,7 +130,12 @@ public final class MeshSupervisor {
     FailurePolicy policy = settings.ownership().policy();
     this.mesh =
         new MeshSupervision(
-            settings.mesh(), policy, settings.members(), settings.restarts(), System::nanoTime);
+            settings.mesh(),
+            settings.world().state(),
+            policy,
+            settings.members(),
+            settings.restarts(),
+            System::nanoTime);
     this.restarts = new MemberRestarts(context.getSelf(), timers, mesh, settings);
   }
 
@@ -159,11 +163,9 @@ public final class MeshSupervisor {
   }
 
   private Behavior<Command> start() {
-    if (world.termination().isDone()) {
-      context.getSelf().tell(new WatchTerminated());
-    }
-    context.watchWith(world.watch(), new WatchTerminated());
-    world.watch().tell(new WorldWatch.Listen(changes));
+    RankSet all =
+        RankSet.of(settings.members().stream().mapToInt(member -> member.proc().rank().value()));
+    settings.world().add(listener, all);
     settings
         .ownership()
         .owner()
@@ -171,7 +173,7 @@ public final class MeshSupervisor {
     timers.startTimerWithFixedDelay(Renew.class, new Renew(), Duration.ZERO, settings.renewal());
     return Behaviors.receive(Command.class)
         .onMessage(Renew.class, renew -> onRenew())
-        .onMessage(Changed.class, changed -> advance(mesh.changed(changed.news().changes())))
+        .onMessage(Changed.class, changed -> onChanged(changed.diff()))
         .onMessage(Restarted.class, restarted -> onRestarted(restarted.successor()))
         .onMessage(RestartFailed.class, failed -> advance(restarts.onFailed(failed)))
         .onMessage(
@@ -182,7 +184,6 @@ public final class MeshSupervisor {
         .onMessage(GetFailures.class, this::onGetFailures)
         .onMessage(Stops.class, this::onStops)
         .onMessage(Stopped.class, this::onStopped)
-        .onMessage(WatchTerminated.class, signal -> onWatchTerminated())
         .onSignal(PostStop.class, stopped -> onPostStop())
         .build();
   }
@@ -319,6 +320,7 @@ public final class MeshSupervisor {
 
   /** If the actor mesh has not stopped, the ActorSystem is terminating. */
   private Behavior<Command> onPostStop() {
+    settings.world().remove(listener);
     terminated.complete(Done.getInstance());
     if (!hasStopped) {
       failure.completeExceptionally(
@@ -327,12 +329,13 @@ public final class MeshSupervisor {
     return Behaviors.same();
   }
 
-  /** If the world has not terminated, the watch itself has failed or this node is shutting down. */
-  private Behavior<Command> onWatchTerminated() {
-    if (!world.termination().isDone()) {
-      return mesh.stopping() ? Behaviors.stopped() : Behaviors.same();
+  private Behavior<Command> onChanged(WorldDiff diff) {
+    List<MemberFailure> failures = mesh.observe(diff.after(), diff.ranks().stream());
+    if (diff.after().end().isEmpty()) {
+      return advance(failures);
     }
-    report(mesh.worldTerminated(world.termination().join()));
+    report(failures);
+    report(mesh.worldTerminated(diff.after().end().get()));
     return then(mesh.afterStop());
   }
 

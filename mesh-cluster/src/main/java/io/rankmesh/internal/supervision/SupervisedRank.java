@@ -1,14 +1,12 @@
 package io.rankmesh.internal.supervision;
 
-import static io.rankmesh.admin.ProcHealth.ConnectionFailure.SUPERSEDED;
-
 import io.rankmesh.MemberFailure;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.ActorTerminated;
 import io.rankmesh.actor.FailureCause.WorldTerminated;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot.FailedActor;
+import io.rankmesh.internal.cache.CachedRank;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,11 +25,11 @@ import java.util.function.Supplier;
 final class SupervisedRank {
   private final boolean restarts;
   private final Supplier<Instant> lastFailureAt;
-  private final List<WorldEvent.Change> deferred = new ArrayList<>(); // while it is starting
   private MeshMember latest;
   private Stage stage = Stage.RUNNING;
   private long incarnation; // newest known incarnation of the proc
   private Optional<MemberFailure> failure = Optional.empty(); // since the latest start
+  private Instant actorFailedAt = Instant.MIN; // tells its last failure from a new one
   private Optional<String> startError = Optional.empty(); // while it is backing off
 
   enum Stage {
@@ -75,26 +73,40 @@ final class SupervisedRank {
     return failure;
   }
 
-  /** Records a change of the proc, or the failure of any of its actors. */
-  List<MemberFailure> changed(WorldEvent.Change change) {
+  /**
+   * Compares the member with the state of its rank. Repeating this changes nothing. While a
+   * successor is starting it does nothing either, because the outcome of the start decides what
+   * counts.
+   */
+  List<MemberFailure> observe(CachedRank rank) {
+    List<MemberFailure> news = new ArrayList<>();
     if (stage == Stage.STARTING) {
-      deferred.add(change);
-    } else if (change instanceof WorldEvent.ActorFailed actor) {
-      return failed(actor.failed());
-    } else if (change instanceof WorldEvent.ProcLost proc) {
-      return lost(proc.health());
-    } else if (change instanceof WorldEvent.ProcJoined proc) {
-      return placed(proc.incarnation().start());
+      return news;
     }
-    return List.of();
+    if (rank.proc().filter(proc -> proc.incarnation().start() == incarnation).isPresent()) {
+      rank.failures().forEach(failed -> news.addAll(failed(failed)));
+    }
+    // After a planned stop, the next start may be lost before it has joined.
+    rank.lastEnd()
+        .filter(end -> end.start() > incarnation && !end.health().isStoppedOnRequest())
+        .map(CachedRank.End::health)
+        .or(() -> rank.endOf(incarnation))
+        .ifPresent(end -> news.addAll(lost(end)));
+    if (stage == Stage.WAITING && rank.live().isPresent()) {
+      incarnation = rank.live().get().incarnation().start();
+      stage = Stage.DUE;
+    }
+    return news;
   }
 
   private List<MemberFailure> failed(FailedActor failed) {
     if (stage != Stage.RUNNING
         || !latest.actor().equals(failed.actor())
-        || failed.at().isBefore(latest.startedAt())) {
+        || failed.at().isBefore(latest.startedAt())
+        || failed.at().equals(actorFailedAt)) {
       return List.of();
     }
+    actorFailedAt = failed.at();
     stage = Stage.DUE;
     return fail(new ActorTerminated("failed: " + failed.cause()), Optional.empty(), failed.at());
   }
@@ -110,17 +122,6 @@ final class SupervisedRank {
     return fail(health.loss(latest.proc()), Optional.of(health), at.orElseGet(lastFailureAt));
   }
 
-  /** A newer incarnation implies the loss of a running member. */
-  private List<MemberFailure> placed(long newer) {
-    if (newer <= incarnation) {
-      return List.of();
-    }
-    List<MemberFailure> news = stage == Stage.RUNNING ? lost(SUPERSEDED) : List.of();
-    incarnation = newer;
-    stage = Stage.DUE;
-    return news;
-  }
-
   /** Records the termination of the world. */
   List<MemberFailure> worldTerminated(String how) {
     return failure.isPresent()
@@ -133,12 +134,11 @@ final class SupervisedRank {
     stage = Stage.STARTING;
   }
 
-  /** Records a successor, and what has happened during its start. */
-  List<MemberFailure> restarted(MeshMember successor) {
+  /** Records a successor. */
+  void restarted(MeshMember successor) {
     latest = successor;
     failure = Optional.empty();
     stage = Stage.RUNNING;
-    return applyDeferred();
   }
 
   /**
@@ -147,10 +147,9 @@ final class SupervisedRank {
    *
    * @param error empty if the proc is stopping, so that its loss will be reported
    */
-  List<MemberFailure> restartFailed(Optional<String> error) {
+  void restartFailed(Optional<String> error) {
     startError = error;
     stage = Stage.BACKING_OFF;
-    return applyDeferred();
   }
 
   /** Counts the failed start if the proc still runs, and makes the member due for another. */
@@ -163,13 +162,6 @@ final class SupervisedRank {
         .map(why -> new ActorTerminated("could not be restarted: " + why))
         .map(cause -> fail(cause, Optional.empty(), lastFailureAt.get()))
         .orElse(List.of());
-  }
-
-  private List<MemberFailure> applyDeferred() {
-    List<MemberFailure> news = new ArrayList<>();
-    deferred.forEach(change -> news.addAll(changed(change)));
-    deferred.clear();
-    return news;
   }
 
   private boolean isPlanned(ProcHealth health) {

@@ -4,7 +4,6 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.MemberFailure;
 import io.rankmesh.MeshFailure;
-import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.supervision.MeshSupervisor.GetFailures;
 import io.rankmesh.internal.supervision.MeshSupervisor.Stops;
 import java.util.List;
@@ -30,9 +29,7 @@ public record SupervisorHandle(
    */
   public CompletableFuture<List<MemberFailure>> failures() {
     CompletableFuture<List<MemberFailure>> result = new CompletableFuture<>();
-    CompletableFuture<Done> flushed = new CompletableFuture<>();
-    flushed.thenRun(() -> ref.tell(new GetFailures(result)));
-    spawner.world().watch().watch().tell(new WorldWatch.Flush(flushed));
+    spawner.world().watch().afterListeners(() -> ref.tell(new GetFailures(result)));
     return CompletableFuture.anyOf(result, terminated).thenApply(any -> result.getNow(List.of()));
   }
 

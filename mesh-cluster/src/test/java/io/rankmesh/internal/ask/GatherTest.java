@@ -7,16 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.Gathered;
 import io.rankmesh.Reply;
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.admin.WorldEvent.ProcLost;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.Events;
-import io.rankmesh.internal.client.Losses;
-import io.rankmesh.internal.client.TerminationCause;
+import io.rankmesh.internal.client.ScriptedControlPlane;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.messaging.Receivers;
@@ -36,7 +33,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,7 +45,6 @@ class GatherTest {
   private static final ManualTime TIME = ManualTime.get(KIT.system());
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private final CompletableFuture<TerminationCause> endOfWorld = new CompletableFuture<>();
   private final CompletableFuture<SortedMap<Integer, Reply.Failure<String>>> settled =
       new CompletableFuture<>();
   private final Set<Integer> replied = ConcurrentHashMap.newKeySet();
@@ -72,19 +67,15 @@ class GatherTest {
         }
       };
   private List<ProbeProc<Ask>> members = List.of();
-  private TestProbe<WorldWatch.Command> watch;
-  private final Losses losses = new Losses();
+  private final ScriptedControlPlane controlPlane =
+      new ScriptedControlPlane(KIT, Events.world(Events.ALIVE, Events.ALIVE));
+  private final WorldWatch watch = controlPlane.world().watch();
   private final AtomicLong clock = new AtomicLong();
   private AskTimeout timeout = AskTimeout.fixed(HOUR);
   private byte[] data = new byte[0];
   private Duration lateReports = Duration.ofSeconds(1);
 
   record Ask(byte[] data, ActorRef<String> replyTo) implements MeshSerializable {}
-
-  @BeforeEach
-  void startWatch() {
-    watch = KIT.createTestProbe(WorldWatch.Command.class);
-  }
 
   @AfterEach
   void endAll() {
@@ -192,22 +183,11 @@ class GatherTest {
   @Test
   @DisplayName("SA-16: a gather in a terminated world sends no requests and fails immediately")
   void aGatherAfterTheEndFailsAtOnce() {
-    endOfWorld.complete(new TerminationCause("was stopped"));
+    stopWorld();
     start("echo", Ask.class);
 
     assertThat(failures()).hasSize(2);
     members.forEach(member -> member.probe.expectNoMessage(Duration.ZERO));
-  }
-
-  @Test
-  @DisplayName("a failed watch does not fail a gather")
-  void aFailedWatchDoesNotFailAGather() {
-    gather();
-    watch.stop();
-    answer(0);
-    answer(1);
-
-    assertThat(failures()).isEmpty();
   }
 
   @Test
@@ -340,10 +320,7 @@ class GatherTest {
             Optional.empty(),
             sink);
     Gather.Timing timing = new Gather.Timing(this::now, lateReports);
-    new Gather<>(KIT.system(), timing, request, settled)
-        .start(
-            request,
-            new WorldWatch.Handle(watch.ref(), endOfWorld, new CompletableFuture<>(), losses));
+    new Gather<>(KIT.system(), timing, request, settled).start(request, watch);
   }
 
   /** The gather reads the clock after it has passed a reply to the sink. */
@@ -369,18 +346,16 @@ class GatherTest {
   }
 
   private void lose(int rank) {
-    List<ProcLost> lost = List.of((ProcLost) Events.lost(rank, KILLED));
-    losses.update(lost, lost);
+    controlPlane.publish(Events.lost(rank, KILLED));
   }
 
   private void stopWorld() {
-    endOfWorld.complete(new TerminationCause("was stopped"));
-    losses.terminate(endOfWorld.join());
+    controlPlane.publish(Events.stopped());
   }
 
   /** Advances the clock until the gather has completed, because casts and gathers use timers. */
   private void passTimeUntilSettled() {
-    watch.awaitAssert(
+    controlPlane.requests.awaitAssert(
         Waiting.LIMIT,
         Duration.ofMillis(5),
         () -> {

@@ -8,8 +8,8 @@ import io.rankmesh.Reply;
 import io.rankmesh.StopReport;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.SynchronousKits;
-import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.Events;
+import io.rankmesh.internal.client.ScriptedControlPlane;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
@@ -43,9 +43,7 @@ class SilentAgentTest {
   private final ProbeProc<ProcMessage> agent =
       new ProbeProc<>(kit, Events.rank(0).actor(ActorLedger.AGENT, 0), ProcMessage.class);
   private final WorldClient world =
-      new WorldClient(
-          new ControlPlaneClient(kit.system(), kit.system().ignoreRef()),
-          Events.world(List.of(agent.info())));
+      new ScriptedControlPlane(kit, Events.world(List.of(agent.info()))).world();
   private final ActorCalls calls = new ActorCalls(world, "a", SPAWN);
 
   @Test
@@ -87,7 +85,7 @@ class SilentAgentTest {
   @DisplayName("the diagnosis of a failed ask waits only once for a silent agent")
   void aDiagnosisWaitsOnce() {
     Recipients members =
-        Recipients.of(world.placement().group("a", IntStream.of(0)), IntStream.of(0));
+        Recipients.of(world.locations().group("a", IntStream.of(0)), IntStream.of(0));
     Reply.Failure<String> late = new Reply.Failure<>(0, new FailureCause.NoReply("late"), "late");
 
     passTimeUntilDone(

@@ -4,14 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.Ownership;
-import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.SynchronousKits;
-import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.Events;
+import io.rankmesh.internal.client.ScriptedControlPlane;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.supervision.MemberSpawner;
@@ -20,7 +17,6 @@ import io.rankmesh.protocol.proc.MeshAgentMessage.GspawnResult;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage.KeepaliveGetState;
 import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
-import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Slice;
@@ -41,7 +37,6 @@ class SlowSpawnTest {
       SynchronousKits.create(
           "mesh.client.advanced.spawn-timeout = 1h", "mesh.host.control-plane-grace = 1d");
 
-  private final TestProbe<SystemMessage> controlPlane = kit.createTestProbe();
   private final ProbeProc<ProcMessage> fast = agent(0);
   private final ProbeProc<ProcMessage> slow = agent(1);
 
@@ -75,14 +70,8 @@ class SlowSpawnTest {
   }
 
   private MemberSpawner spawner() {
-    ControlPlaneClient client = new ControlPlaneClient(kit.system(), controlPlane.ref());
     WorldSnapshot snapshot = Events.world(List.of(fast.info(), slow.info()));
-    WorldClient world = new WorldClient(client, snapshot);
-    world.watch();
-    controlPlane
-        .expectMessageClass(SystemMessage.Subscribe.class)
-        .subscriber()
-        .tell(new WorldEvent.Current(new SystemSnapshot(List.of(snapshot), List.of(), "run", 1)));
+    WorldClient world = new ScriptedControlPlane(kit, snapshot).world();
     Slice ranks =
         Slice.all(snapshot.shape())
             .select(snapshot.shape().dimensions().get(0).name(), Selection.list(0, 1));
@@ -91,7 +80,7 @@ class SlowSpawnTest {
         ranks,
         "a",
         "type",
-        client.codec().encode("weights"),
+        world.controlPlaneClient().codec().encode("weights"),
         Ownership.stopAllOnFailure(),
         SPAWN);
   }

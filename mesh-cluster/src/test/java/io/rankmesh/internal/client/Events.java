@@ -3,7 +3,6 @@ package io.rankmesh.internal.client;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
-import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldProblems.WorldCause;
@@ -18,9 +17,9 @@ import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Sample events and snapshots of the world train. */
@@ -68,27 +67,6 @@ public final class Events {
     return new WorldEvent.ActorFailed(failed);
   }
 
-  /** A snapshot with these failed actors on rank 0. */
-  public static WorldEvent current(FailedActor... failed) {
-    WorldSnapshot train = world(List.of(proc(0, 1, ALIVE, failed)));
-    return new WorldEvent.Current(new SystemSnapshot(List.of(train), List.of(), "run", 1));
-  }
-
-  /** A snapshot with ranks from 0 on, in these states of health. */
-  public static WorldEvent current(ProcHealth... healths) {
-    return state("run", 0, healths);
-  }
-
-  /** A snapshot that contains the world, with ranks from {@code first} on. */
-  public static WorldEvent state(String executionId, int first, ProcHealth... healths) {
-    List<ProcInfo> procs = new ArrayList<>();
-    for (ProcHealth health : healths) {
-      procs.add(proc(first + procs.size(), 1, health));
-    }
-    return new WorldEvent.Current(
-        new SystemSnapshot(List.of(world(procs)), List.of(), executionId, 1));
-  }
-
   /** A proc in the incarnation with this number. */
   public static ProcInfo proc(int rank, long life, ProcHealth health, FailedActor... failed) {
     return proc(rank, life, health, List.of(failed));
@@ -107,14 +85,20 @@ public final class Events {
         failed);
   }
 
+  /** The world with ranks from 0 on, in these states of health. */
+  public static WorldSnapshot world(ProcHealth... healths) {
+    return world(
+        IntStream.range(0, healths.length).mapToObj(rank -> proc(rank, 1, healths[rank])).toList());
+  }
+
+  /** The eviction of the world for this cause. */
+  public static WorldEvent.Change evicted(String cause) {
+    return new WorldEvent.Evicted(TRAIN, causes(cause));
+  }
+
   public static WorldSnapshot world(List<ProcInfo> procs) {
     return new WorldSnapshot(
         TRAIN, Shape.of(8), new WorldStatus.Live(), Labels.none(), List.of(), procs, List.of());
-  }
-
-  /** A snapshot that does not contain the world. */
-  public static WorldEvent nothing(String executionId) {
-    return new WorldEvent.Current(new SystemSnapshot(List.of(), List.of(), executionId, 1));
   }
 
   /** Returns the causes of a world in which one rank has ended. */

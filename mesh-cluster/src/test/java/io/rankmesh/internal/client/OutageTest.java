@@ -17,6 +17,7 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.protocol.Unavailable;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.WorldUpdate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,13 +45,15 @@ class OutageTest {
                 return Behaviors.same();
               }));
   private final ControlPlaneClient client = new ControlPlaneClient(kit.system(), controlPlane);
-  private final WorldClient world = new WorldClient(client, TRAIN);
+  private final WorldClient world = new WorldClient(client.watch(TRAIN.ref()));
   private final List<WorldEvent> events = new ArrayList<>();
   private boolean isSilent;
 
   private void answer(SystemMessage message) {
     if (!isSilent && message instanceof SystemMessage.Subscribe subscribe) {
-      subscribe.subscriber().tell(new WorldEvent.Current(STATE));
+      WorldUpdate.Version version = new WorldUpdate.Version(1, 0);
+      subscribe.subscriber().tell(new WorldUpdate.State(version, STATE));
+      subscribe.subscriber().tell(new WorldUpdate.Bookmark(version, subscribe.request()));
     } else if (!isSilent && message instanceof SystemMessage.Snapshot snapshot) {
       snapshot.replyTo().tell(STATE);
     } else if (!isSilent && message instanceof SystemMessage.Stop stop) {
@@ -61,7 +64,7 @@ class OutageTest {
   /** Starts all that a job waits for, and then the outage. */
   private List<CompletableFuture<?>> waitsOfAJob() {
     CompletableFuture<Done> subscription = new CompletableFuture<>();
-    client.events(SnapshotFilter.all(), events::add, subscription);
+    new EventStream(SnapshotFilter.all(), events::add, subscription).start(client);
     CompletableFuture<?> exits = world.exits();
     CompletableFuture<?> running = world.whenRunning(new Ranks(List.of(0)));
     assertThat(running).isCompleted();
@@ -89,7 +92,7 @@ class OutageTest {
             });
 
     assertThat(waits).noneMatch(CompletableFuture::isDone);
-    assertThat(world.watch().termination()).isNotDone();
+    assertThat(world.watch().state().end()).isEmpty();
   }
 
   @Test
@@ -108,7 +111,7 @@ class OutageTest {
   @DisplayName("SA-18: each outage has the whole grace")
   void theNextOutageStartsAnew() {
     CompletableFuture<Done> subscription = new CompletableFuture<>();
-    client.events(SnapshotFilter.all(), events::add, subscription);
+    new EventStream(SnapshotFilter.all(), events::add, subscription).start(client);
 
     for (int outage = 0; outage < 2; outage++) {
       isSilent = true;
@@ -136,6 +139,6 @@ class OutageTest {
                 assertThatThrownBy(() -> wait.getNow(null))
                     .hasMessageContaining("the control plane has not responded for more than 600 s")
                     .hasMessageContaining("mesh.host.control-plane-grace"));
-    assertThat(world.watch().termination()).as("ends the asks of the world").isDone();
+    assertThat(world.watch().state().end()).as("ends the asks of the world").isPresent();
   }
 }

@@ -8,8 +8,6 @@ import akka.Done;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
-import akka.actor.typed.ActorRef;
-import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
@@ -18,7 +16,8 @@ import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.protocol.ReplyInTransit;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
+import io.rankmesh.protocol.system.WorldUpdate;
+import io.rankmesh.protocol.system.WorldUpdate.Version;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
@@ -34,6 +33,10 @@ import org.junit.jupiter.api.Test;
 
 /** The client side of subscriptions. A probe acts as the control plane. */
 class SubscribersTest {
+  private static final Version FIRST = new Version(1, 0);
+  private static final WorldEvent.Change WARNING =
+      new WorldEvent.ProcWarning(new WorldId("a").proc(0), "is slow");
+
   @AutoClose("shutdownTestKit")
   private static ActorTestKit kit;
 
@@ -49,28 +52,30 @@ class SubscribersTest {
   @Test
   @DisplayName("SA-18: an unchanged state is not repeated")
   void deliversOneState() {
-    ActorRef<EventStream.Command> stream = subscribe();
+    Runnable close = subscribe();
     var subscriber = system.expectMessageClass(SystemMessage.Subscribe.class).subscriber();
 
-    subscriber.tell(state("a", "b"));
-    subscriber.tell(state("a", "b"));
-    subscriber.tell(new WorldEvent.Live(new WorldId("a")));
+    subscriber.tell(listed("a", "b"));
+    subscriber.tell(listed("a", "b"));
+    subscriber.tell(
+        new WorldUpdate.Next(FIRST, new Version(1, 1), new WorldUpdate.Notice(WARNING)));
 
-    assertThat(events).containsExactly(state("a", "b"), new WorldEvent.Live(new WorldId("a")));
-    stream.tell(new EventStream.Close());
+    assertThat(events).containsExactly(state("a", "b"), WARNING);
+    close.run();
   }
 
   @Test
   @DisplayName("SA-18: if the first state is lost, the events begin with the next state")
   void beginsWithAState() {
-    ActorRef<EventStream.Command> stream = subscribe();
+    Runnable close = subscribe();
     var subscriber = system.expectMessageClass(SystemMessage.Subscribe.class).subscriber();
 
-    subscriber.tell(new WorldEvent.Live(new WorldId("a")));
-    subscriber.tell(state("a"));
+    subscriber.tell(
+        new WorldUpdate.Next(FIRST, new Version(1, 1), new WorldUpdate.Notice(WARNING)));
+    subscriber.tell(listed("a"));
 
     assertThat(events).containsExactly(state("a"));
-    stream.tell(new EventStream.Close());
+    close.run();
   }
 
   @Test
@@ -87,26 +92,26 @@ class SubscribersTest {
   @Test
   @DisplayName("SA-18: a subscription waits as long as its first state is in transit")
   void waitsForAStateInTransit() {
-    ActorRef<EventStream.Command> stream = subscribe();
+    Runnable close = subscribe();
     var subscriber = system.expectMessageClass(SystemMessage.Subscribe.class).subscriber();
 
     for (int i = 0; i < 3; i++) {
       ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(20));
       subscriber.unsafeUpcast().tell(new ReplyInTransit());
     }
-    subscriber.tell(state("a"));
+    subscriber.tell(listed("a"));
 
     assertThat(events).containsExactly(state("a"));
-    stream.tell(new EventStream.Close());
+    close.run();
   }
 
   @Test
   @DisplayName("SA-18: a subscription ends with its subscriber")
   void unsubscribes() {
-    ActorRef<EventStream.Command> stream = subscribe();
+    Runnable close = subscribe();
     var subscriber = system.expectMessageClass(SystemMessage.Subscribe.class).subscriber();
 
-    stream.tell(new EventStream.Close());
+    close.run();
 
     system.expectMessage(new SystemMessage.Unsubscribe(subscriber));
   }
@@ -114,53 +119,32 @@ class SubscribersTest {
   @Test
   @DisplayName("SA-18: a subscription is renewed unchanged until it is closed")
   void renewsASubscription() {
-    ActorRef<EventStream.Command> stream = subscribe();
+    Runnable close = subscribe();
     var first = system.expectMessageClass(SystemMessage.Subscribe.class);
 
     passRetryInterval();
-    system.expectMessageClass(SystemMessage.Snapshot.class);
     assertThat(system.expectMessageClass(SystemMessage.Subscribe.class)).isEqualTo(first);
     passRetryInterval();
-    system.expectMessageClass(SystemMessage.Snapshot.class);
     assertThat(system.expectMessageClass(SystemMessage.Subscribe.class)).isEqualTo(first);
 
-    stream.tell(new EventStream.Close());
+    close.run();
     get(ended);
   }
 
-  @Test
-  @DisplayName("SA-18: a creation renews its subscription while it waits")
-  void renewsWhileAWorldIsCreated() {
-    CompletableFuture<WorldSnapshot> live = new CompletableFuture<>();
-    var creation =
-        kit.spawn(
-            new WorldCreator(new ControlPlaneClient(kit.system(), system.ref()))
-                .creation(WorldSpec.named("slow"), live, taken -> {}));
-    var first = system.expectMessageClass(SystemMessage.Subscribe.class);
-    system
-        .expectMessageClass(SystemMessage.UpsertWorld.class)
-        .replyTo()
-        .tell(new UpsertWorldReply.Accepted(new WorldId("slow")));
-
-    passRetryInterval();
-    system.expectMessageClass(SystemMessage.Snapshot.class);
-    assertThat(system.expectMessageClass(SystemMessage.Subscribe.class)).isEqualTo(first);
-    passRetryInterval();
-    system.expectMessageClass(SystemMessage.Snapshot.class);
-    assertThat(system.expectMessageClass(SystemMessage.Subscribe.class)).isEqualTo(first);
-    kit.stop(creation);
+  private Runnable subscribe() {
+    return new EventStream(SnapshotFilter.all(), events::add, ended)
+        .start(new ControlPlaneClient(kit.system(), system.ref()));
   }
 
-  private ActorRef<EventStream.Command> subscribe() {
-    return new ControlPlaneClient(kit.system(), system.ref())
-        .events(SnapshotFilter.all(), events::add, ended);
+  private static WorldUpdate listed(String... worlds) {
+    return new WorldUpdate.State(FIRST, state(worlds).snapshot());
   }
 
   private static void passRetryInterval() {
     ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(2));
   }
 
-  private static WorldEvent state(String... worlds) {
+  private static WorldEvent.Current state(String... worlds) {
     return new WorldEvent.Current(
         new SystemSnapshot(
             Arrays.stream(worlds)

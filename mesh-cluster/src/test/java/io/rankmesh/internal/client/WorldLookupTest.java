@@ -9,16 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.SynchronousKits;
-import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.topology.Shape;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,14 +23,14 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Lookups of worlds that are not LIVE. A probe acts as the control plane. */
+/** Lookups of worlds that are not LIVE. */
 class WorldLookupTest {
   @AutoClose("shutdownTestKit")
   private static final ActorTestKit KIT = SynchronousKits.create();
 
   private static final WorldStatus UNHEALTHY = new WorldStatus.Unhealthy(Instant.EPOCH);
 
-  private final TestProbe<SystemMessage> system = KIT.createTestProbe(SystemMessage.class);
+  private final ScriptedControlPlane controlPlane = new ScriptedControlPlane(KIT);
 
   @Test
   @DisplayName("a world whose procs are all alive is usable, even with a failed actor")
@@ -82,12 +79,9 @@ class WorldLookupTest {
         train(new WorldStatus.Updating(), List.of(new PendingRanks(rank(1), 1, "starting")), ALIVE);
 
     CompletableFuture<WorldSnapshot> world = lookUp(updating);
-    var events = system.expectMessageClass(SystemMessage.Subscribe.class).subscriber();
-    reply(updating);
     assertThat(world).isNotDone();
 
-    events.tell(new WorldEvent.Live(TRAIN));
-    reply(train(new WorldStatus.Live(), List.of(), ALIVE, ALIVE));
+    controlPlane.publish(Events.joined(1));
 
     assertThat(get(world).procs()).hasSize(2);
     assertThatThrownBy(() -> WorldLookup.requireRunning(updating))
@@ -95,26 +89,17 @@ class WorldLookupTest {
   }
 
   private CompletableFuture<WorldSnapshot> lookUp(WorldSnapshot answer) {
-    CompletableFuture<WorldSnapshot> world =
-        new WorldLookup(new ControlPlaneClient(KIT.system(), system.ref()))
-            .live(TRAIN)
-            .toCompletableFuture();
-    reply(answer);
-    return world;
-  }
-
-  private void reply(WorldSnapshot answer) {
-    system
-        .expectMessageClass(SystemMessage.Snapshot.class)
-        .replyTo()
-        .tell(new SystemSnapshot(List.of(answer), List.of(), "run", 1));
+    controlPlane.has(answer);
+    return new WorldLookup(controlPlane.client)
+        .live(TRAIN)
+        .thenApply(watch -> watch.state().toSnapshot());
   }
 
   private static WorldSnapshot train(
       WorldStatus status, List<PendingRanks> pending, ProcHealth... healths) {
-    WorldEvent.Current current = (WorldEvent.Current) Events.current(healths);
-    WorldSnapshot live = current.snapshot().worlds().get(0);
+    WorldSnapshot live = Events.world(healths);
+    int size = healths.length + pending.stream().mapToInt(PendingRanks::count).sum();
     return new WorldSnapshot(
-        TRAIN, live.shape(), status, live.labels(), live.hosts(), live.procs(), pending);
+        TRAIN, Shape.of(size), status, live.labels(), live.hosts(), live.procs(), pending);
   }
 }

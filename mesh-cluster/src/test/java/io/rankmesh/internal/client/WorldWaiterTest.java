@@ -1,16 +1,11 @@
 package io.rankmesh.internal.client;
 
-import static io.rankmesh.internal.client.Events.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
-import akka.actor.typed.ActorRef;
-import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.WaitLimits.Timeout;
 import io.rankmesh.protocol.system.SystemMessage;
@@ -39,7 +34,6 @@ class WorldWaiterTest {
       new ControlPlaneClient(KIT.system(), controlPlane.ref());
   private final List<CompletableFuture<String>> reads = new ArrayList<>();
   private CompletableFuture<String> result;
-  private ActorRef<WorldEvent> events;
 
   private record Done() implements Goal<String, String> {
     @Override
@@ -48,7 +42,7 @@ class WorldWaiterTest {
     }
 
     @Override
-    public Verdict<String> onState(String state, Instant now) {
+    public Verdict<String> judge(String state, Instant now) {
       return state.equals("done")
           ? new Verdict.Reached<>(state)
           : new Verdict.Pending<>(List.of(state));
@@ -62,10 +56,7 @@ class WorldWaiterTest {
 
   @BeforeEach
   void start() {
-    result =
-        WorldWaiter.follow(
-            SnapshotFilter.world(TRAIN), new WorldWaiter.Wait<>(client, new Done(), this::read));
-    events = controlPlane.expectMessageClass(SystemMessage.Subscribe.class).subscriber();
+    result = WorldWaiter.poll(client, new Done(), this::read);
   }
 
   private CompletableFuture<String> read() {
@@ -78,26 +69,13 @@ class WorldWaiterTest {
   }
 
   @Test
-  void aGoalIsReachedWithoutAnyEvent() {
+  void aStateIsPolledUntilTheGoalIsReached() {
     reply("starting");
 
     TIME.timePasses(client.settings().subscriptionRenewal());
     reply("done");
 
     assertThat(result).isCompletedWithValue("done");
-  }
-
-  @Test
-  void changesDuringAReadOutdateItAndCauseOneMore() {
-    events.tell(new WorldEvent.Unhealthy(TRAIN, WorldProblems.none()));
-    events.tell(new WorldEvent.Live(TRAIN));
-
-    reply("done");
-    assertThat(result).isNotDone();
-    reply("done");
-
-    assertThat(result).isCompletedWithValue("done");
-    assertThat(reads).hasSize(2);
   }
 
   @Test
@@ -125,9 +103,12 @@ class WorldWaiterTest {
   }
 
   @Test
-  void cancellingTheResultEndsTheSubscription() {
-    result.cancel(false);
+  void cancellingTheResultEndsThePolls() {
+    reply("starting");
 
-    controlPlane.expectMessage(new SystemMessage.Unsubscribe(events));
+    result.cancel(false);
+    TIME.timePasses(IDLE);
+
+    assertThat(reads).hasSize(1);
   }
 }

@@ -11,7 +11,6 @@ import io.rankmesh.admin.Inspection;
 import io.rankmesh.admin.Inspection.ChildState;
 import io.rankmesh.admin.Inspection.HostProcs;
 import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
@@ -29,6 +28,7 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -136,10 +136,7 @@ class InspectedRanksTest {
 
   private static SystemSnapshot system(Shape shape) {
     List<ProcInfo> procs =
-        Stream.of(Events.state("run", 0, ALIVE, ALIVE), Events.state("run", 4, ALIVE, ALIVE))
-            .map(event -> ((WorldEvent.Current) event).snapshot().worlds().get(0))
-            .flatMap(world -> world.procs().stream())
-            .toList();
+        IntStream.of(0, 1, 4, 5).mapToObj(rank -> Events.proc(rank, 1, ALIVE)).toList();
     WorldSnapshot train =
         new WorldSnapshot(
             TRAIN,

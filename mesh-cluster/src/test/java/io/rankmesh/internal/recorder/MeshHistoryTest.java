@@ -104,7 +104,7 @@ class MeshHistoryTest {
     ProcHealth health =
         new ProcHealth.Exited(
             new ProcExit(new ProcExit.Outcome.Exited(1), List.of("x".repeat((int) MAX_BYTES))));
-    WorldSnapshot state = ((WorldEvent.Current) Events.current(health)).snapshot().worlds().get(0);
+    WorldSnapshot state = Events.world(health);
     history.recordLastState(now, new LastState(state));
 
     record(new WorldEvent.Evicted(state.world(), Events.causes("why")));

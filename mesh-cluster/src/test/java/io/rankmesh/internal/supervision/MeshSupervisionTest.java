@@ -10,8 +10,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.MemberFailure;
 import io.rankmesh.Ownership.FailurePolicy;
 import io.rankmesh.Restarts;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.client.Events;
-import io.rankmesh.internal.client.TerminationCause;
+import io.rankmesh.internal.client.WorldScript;
 import io.rankmesh.internal.supervision.MeshSupervision.Next;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,21 +26,26 @@ import org.junit.jupiter.api.Test;
 class MeshSupervisionTest {
   private static final Restarts LIMIT = new Restarts(1, Duration.ofMinutes(1));
   private static final TerminationCause EVICTED =
-      new TerminationCause("was evicted: proc train[0] is gone");
+      new TerminationCause.Evicted(Events.causes("proc train[0] is gone"));
+
+  private final WorldScript world =
+      new WorldScript(
+          Events.world(
+              IntStream.range(0, 8).mapToObj(rank -> Events.proc(rank, 1, Events.ALIVE)).toList()));
 
   @Test
   @DisplayName("AM-7: each member's failure is reported once, even if its proc is lost later")
   void eachFailureIsReportedOnce() {
     MeshSupervision mesh = mesh(FailurePolicy.FAIL_RANK);
-    assertThat(mesh.changed(List.of(Events.failed(failure(0, "a", "boom", 10)))))
+    assertThat(changed(mesh, List.of(Events.failed(failure(0, "a", "boom", 10)))))
         .extracting(MemberFailure::toString)
         .containsExactly("train[0].a[0]: failed: boom");
 
-    assertThat(mesh.changed(List.of(Events.failed(failure(0, "a", "boom", 11))))).isEmpty();
-    assertThat(mesh.changed(List.of(lost(0, KILLED)))).isEmpty();
-    assertThat(mesh.changed(List.of(lost(1, REMOVED)))).hasSize(1);
-    assertThat(mesh.changed(List.of(lost(1, KILLED)))).isEmpty();
-    assertThat(mesh.changed(List.of(Events.failed(failure(1, "a", "late", 12))))).isEmpty();
+    assertThat(changed(mesh, List.of(Events.failed(failure(0, "a", "boom", 11))))).isEmpty();
+    assertThat(changed(mesh, List.of(lost(0, KILLED)))).isEmpty();
+    assertThat(changed(mesh, List.of(lost(1, REMOVED)))).hasSize(1);
+    assertThat(changed(mesh, List.of(lost(1, KILLED)))).isEmpty();
+    assertThat(changed(mesh, List.of(Events.failed(failure(1, "a", "late", 12))))).isEmpty();
     assertThat(mesh.failures()).hasSize(2);
   }
 
@@ -47,20 +54,21 @@ class MeshSupervisionTest {
   void otherFailuresAreIgnored() {
     MeshSupervision mesh = mesh(FailurePolicy.FAIL_MESH);
     assertThat(
-            mesh.changed(
+            changed(
+                mesh,
                 List.of(
                     Events.failed(failure(0, "a", "of a former mesh", 9)),
                     Events.failed(failure(0, "b", "of another mesh", 11)),
                     Events.failed(failure(7, "a", "of another rank", 11)))))
         .isEmpty();
-    assertThat(mesh.changed(List.of(lost(7, KILLED)))).isEmpty();
+    assertThat(changed(mesh, List.of(lost(7, KILLED)))).isEmpty();
     assertThat(mesh.afterFailures()).isEqualTo(Next.CONTINUE);
   }
 
   @Test
   @DisplayName("AM-7, SA-22: the failure of a lost proc contains its exit, world and rank")
   void aLostProcReportsItsExit() {
-    MemberFailure failure = mesh(FailurePolicy.FAIL_MESH).changed(List.of(lost(2, KILLED))).get(0);
+    MemberFailure failure = changed(mesh(FailurePolicy.FAIL_MESH), List.of(lost(2, KILLED))).get(0);
 
     assertThat(failure.toString()).isEqualTo("train[2].a[0]: proc train[2] was killed by signal 9");
     assertThat(failure.proc()).contains(KILLED);
@@ -73,10 +81,10 @@ class MeshSupervisionTest {
       "AM-7: FAIL_MESH stops the other members at the first failure, then fails with all failures")
   void failMeshStopsTheRest() {
     MeshSupervision mesh = mesh(FailurePolicy.FAIL_MESH);
-    mesh.changed(List.of(Events.failed(failure(1, "a", "boom", 11))));
+    changed(mesh, List.of(Events.failed(failure(1, "a", "boom", 11))));
     assertThat(mesh.afterFailures()).isEqualTo(Next.STOP_REST);
     assertThat(mesh.isKeptAlive()).isFalse();
-    mesh.changed(List.of(Events.failed(failure(2, "a", "bang", 12))));
+    changed(mesh, List.of(Events.failed(failure(2, "a", "bang", 12))));
     assertThat(mesh.afterFailures()).as("it is being stopped").isEqualTo(Next.CONTINUE);
     assertThat(mesh.stopping()).as("it is being stopped").isFalse();
 
@@ -94,12 +102,12 @@ class MeshSupervisionTest {
   @DisplayName("AM-7: FAIL_RANK continues until the last member has failed")
   void failRankContinues() {
     MeshSupervision mesh = mesh(FailurePolicy.FAIL_RANK);
-    mesh.changed(List.of(Events.failed(failure(1, "a", "boom", 11))));
-    mesh.changed(List.of(lost(0, KILLED)));
+    changed(mesh, List.of(Events.failed(failure(1, "a", "boom", 11))));
+    changed(mesh, List.of(lost(0, KILLED)));
     assertThat(mesh.afterFailures()).isEqualTo(Next.CONTINUE);
     assertThat(mesh.isKeptAlive()).isTrue();
 
-    mesh.changed(List.of(Events.failed(failure(2, "a", "bang", 12))));
+    changed(mesh, List.of(Events.failed(failure(2, "a", "bang", 12))));
 
     assertThat(mesh.afterFailures()).isEqualTo(Next.STOP_REST);
     assertThat(mesh.afterStop()).isEqualTo(Next.FAIL);
@@ -112,7 +120,7 @@ class MeshSupervisionTest {
     MeshSupervision mesh = mesh(FailurePolicy.FAIL_MESH);
     assertThat(mesh.stopping()).isTrue();
     assertThat(mesh.isKeptAlive()).isFalse();
-    mesh.changed(List.of(Events.failed(failure(1, "a", "boom", 11))));
+    changed(mesh, List.of(Events.failed(failure(1, "a", "boom", 11))));
 
     assertThat(mesh.afterFailures()).isEqualTo(Next.CONTINUE);
     assertThat(mesh.afterStop()).isEqualTo(Next.STOPPED);
@@ -122,7 +130,7 @@ class MeshSupervisionTest {
   @DisplayName("AM-6, SA-16: the meshes of a stopped world terminate normally")
   void aStoppedWorldEndsItsMeshesInOrder() {
     MeshSupervision mesh = mesh(FailurePolicy.FAIL_RANK);
-    mesh.changed(List.of(Events.failed(failure(1, "a", "boom", 11))));
+    changed(mesh, List.of(Events.failed(failure(1, "a", "boom", 11))));
 
     assertThat(mesh.worldTerminated(TerminationCause.STOPPED)).isEmpty();
     assertThat(mesh.afterStop()).isEqualTo(Next.STOPPED);
@@ -132,7 +140,7 @@ class MeshSupervisionTest {
   @DisplayName("AM-7, SA-13: the eviction of a world fails the remaining members")
   void anEvictedWorldFailsItsMeshes() {
     MeshSupervision mesh = mesh(FailurePolicy.FAIL_RANK);
-    mesh.changed(List.of(lost(0, KILLED)));
+    changed(mesh, List.of(lost(0, KILLED)));
 
     assertThat(mesh.worldTerminated(EVICTED))
         .extracting(MemberFailure::toString)
@@ -147,7 +155,7 @@ class MeshSupervisionTest {
   @DisplayName("AM-7, SA-13: an eviction is named even if all members are waiting for a restart")
   void anEvictionIsNamedWithoutRunningMembers() {
     MeshSupervision mesh = mesh(FailurePolicy.REPLACE_RANK);
-    mesh.changed(List.of(lost(0, KILLED), lost(1, KILLED), lost(2, KILLED)));
+    changed(mesh, List.of(lost(0, KILLED), lost(1, KILLED), lost(2, KILLED)));
 
     assertThat(mesh.worldTerminated(EVICTED)).isEmpty();
     assertThat(mesh.failure()).hasMessageContaining("has failed: the world was evicted");
@@ -158,7 +166,7 @@ class MeshSupervisionTest {
       "AM-7: the termination of a world during a stop does not change the result of the mesh")
   void aWorldThatEndsMeanwhile() {
     MeshSupervision failing = mesh(FailurePolicy.FAIL_MESH);
-    failing.changed(List.of(Events.failed(failure(1, "a", "boom", 11))));
+    changed(failing, List.of(Events.failed(failure(1, "a", "boom", 11))));
     failing.afterFailures();
     assertThat(failing.worldTerminated(EVICTED)).isEmpty();
     assertThat(failing.afterStop()).isEqualTo(Next.FAIL);
@@ -177,7 +185,8 @@ class MeshSupervisionTest {
             .mapToObj(i -> new MeshMember(rank(i).actor("a", 0), at(10), 1))
             .toList();
     MeshSupervision mesh =
-        new MeshSupervision("train.a", FailurePolicy.FAIL_RANK, members, LIMIT, () -> 0);
+        new MeshSupervision(
+            "train.a", world.state(), FailurePolicy.FAIL_RANK, members, LIMIT, () -> 0);
     mesh.worldTerminated(EVICTED);
 
     assertThat(mesh.failure())
@@ -188,12 +197,17 @@ class MeshSupervisionTest {
     assertThat(mesh.failure().failures()).hasSize(500);
   }
 
-  private static MeshSupervision mesh(FailurePolicy policy) {
+  private List<MemberFailure> changed(MeshSupervision mesh, List<WorldEvent.Change> events) {
+    events.forEach(world::apply);
+    return mesh.observe(world.state(), IntStream.range(0, 8));
+  }
+
+  private MeshSupervision mesh(FailurePolicy policy) {
     List<MeshMember> members =
         IntStream.range(0, 3)
             .mapToObj(i -> new MeshMember(rank(i).actor("a", 0), at(10), 1))
             .toList();
-    return new MeshSupervision("train.a", policy, members, LIMIT, () -> 0);
+    return new MeshSupervision("train.a", world.state(), policy, members, LIMIT, () -> 0);
   }
 
   private static Instant at(long second) {

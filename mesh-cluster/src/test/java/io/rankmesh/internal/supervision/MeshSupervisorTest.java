@@ -14,7 +14,7 @@ import io.rankmesh.MeshFailure;
 import io.rankmesh.Ownership;
 import io.rankmesh.Ownership.FailurePolicy;
 import io.rankmesh.internal.SynchronousKits;
-import io.rankmesh.internal.client.TerminationCause;
+import io.rankmesh.internal.client.Events;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
@@ -60,7 +60,7 @@ class MeshSupervisorTest {
 
     mesh.stopped.complete(Done.getInstance());
 
-    mesh.watch.expectTerminated(supervisor);
+    mesh.observer.expectTerminated(supervisor);
     assertThat(mesh.failure.join().failures())
         .extracting(MemberFailure::rank)
         .containsExactly(1, 2);
@@ -87,7 +87,7 @@ class MeshSupervisorTest {
     mesh.stops.expectMessage("stop");
     mesh.stopped.complete(Done.getInstance());
 
-    mesh.watch.expectTerminated(supervisor);
+    mesh.observer.expectTerminated(supervisor);
     assertThat(mesh.failure.join().failures()).hasSize(3);
   }
 
@@ -100,7 +100,7 @@ class MeshSupervisorTest {
     mesh.settle(supervisor);
     mesh.stopped.complete(Done.getInstance());
 
-    mesh.watch.expectTerminated(supervisor);
+    mesh.observer.expectTerminated(supervisor);
     assertThat(mesh.failure).isNotDone();
     mesh.stops.expectNoMessage(Duration.ZERO);
   }
@@ -115,7 +115,7 @@ class MeshSupervisorTest {
     owner.stop();
     mesh.stops.expectMessage("stop");
     mesh.stopped.complete(Done.getInstance());
-    mesh.watch.expectTerminated(supervisor);
+    mesh.observer.expectTerminated(supervisor);
 
     mesh.supervise(ownedBy(FailurePolicy.FAIL_RANK, owner));
     mesh.stops.expectMessage("stop");
@@ -140,7 +140,7 @@ class MeshSupervisorTest {
     mesh.stops.expectMessage("stop");
     mesh.stopped.completeExceptionally(new MeshException("no network"));
 
-    mesh.watch.expectTerminated(supervisor);
+    mesh.observer.expectTerminated(supervisor);
     assertThat(mesh.failure).isDone();
   }
 
@@ -148,9 +148,8 @@ class MeshSupervisorTest {
   @DisplayName("AM-7, SA-16: the supervisor stops normally when its world is stopped")
   void theSupervisorEndsWithItsWorld() {
     ActorRef<MeshSupervisor.Command> supervisor = mesh.supervise(Ownership.stopAllOnFailure());
-    mesh.endOfWorld.complete(TerminationCause.STOPPED);
+    mesh.tell(Events.stopped());
     TestProbe<String> other = KIT.createTestProbe();
-    mesh.watch.stop();
 
     other.expectTerminated(supervisor);
     assertThat(mesh.failure).isNotDone();
@@ -159,11 +158,11 @@ class MeshSupervisorTest {
   @Test
   @DisplayName("AM-7, SA-13: a mesh in a world that was already evicted fails")
   void aMeshOfAnEvictedWorldHasFailed() {
-    mesh.endOfWorld.complete(new TerminationCause("was evicted: no gpus"));
+    mesh.tell(Events.evicted("no gpus"));
     ActorRef<MeshSupervisor.Command> supervisor =
         KIT.spawn(mesh.supervisor(Ownership.stopAllOnFailure()));
 
-    mesh.watch.expectTerminated(supervisor);
+    mesh.observer.expectTerminated(supervisor);
     assertThat(mesh.failure.join())
         .hasMessageStartingWith("train[0].a[0]: the world was evicted: no");
   }

@@ -1,6 +1,5 @@
 package io.rankmesh.internal.supervision;
 
-import static io.rankmesh.admin.ProcHealth.ConnectionFailure.SUPERSEDED;
 import static io.rankmesh.internal.supervision.SupervisedMesh.RETRY;
 import static io.rankmesh.internal.supervision.SupervisedMesh.member;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,7 +14,6 @@ import io.rankmesh.Ownership;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.Events;
-import io.rankmesh.internal.client.TerminationCause;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
@@ -57,7 +55,6 @@ class ReplacedMembersTest {
     mesh.superviseWithListeners(Ownership.restartOnFailure());
     mesh.lose(2);
     mesh.reported.receiveMessage();
-    mesh.place(2, 1); // the lost incarnation
     mesh.starts.expectNoMessage(Duration.ZERO);
     mesh.place(2, 2);
     mesh.expectStart(2).complete(member(2, 2));
@@ -75,7 +72,7 @@ class ReplacedMembersTest {
   void anUnreportedLossIsDetected() {
     mesh.superviseWithListeners(Ownership.restartOnFailure());
     mesh.place(0, 2);
-    assertThat(mesh.reported.receiveMessage().proc()).contains(SUPERSEDED);
+    assertThat(mesh.reported.receiveMessage().proc()).contains(new ProcHealth.Superseded());
     mesh.expectStart(0);
   }
 
@@ -133,7 +130,7 @@ class ReplacedMembersTest {
     mesh.stops.expectMessage("stop");
     mesh.stopped.complete(Done.getInstance());
 
-    mesh.watch.expectTerminated(supervisor);
+    mesh.observer.expectTerminated(supervisor);
     assertThat(mesh.failure.join())
         .hasMessage(
             """
@@ -152,8 +149,7 @@ class ReplacedMembersTest {
         mesh.superviseWithListeners(Ownership.restartOnFailure());
     mesh.lose(2);
     mesh.reported.receiveMessage();
-    mesh.endOfWorld.complete(new TerminationCause("was evicted: no gpus"));
-    mesh.watch.stop();
+    mesh.tell(Events.evicted("no gpus"));
 
     mesh.reported.awaitAssert(
         () -> {
@@ -180,7 +176,7 @@ class ReplacedMembersTest {
     start.complete(member(1, 5));
 
     mesh.stops.expectMessage("stop");
-    mesh.watch.expectTerminated(supervisor);
+    mesh.observer.expectTerminated(supervisor);
     assertThat(mesh.failure).isNotDone();
   }
 

@@ -16,8 +16,7 @@ import io.rankmesh.Ownership;
 import io.rankmesh.Restarts;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.client.Events;
-import io.rankmesh.internal.client.Losses;
-import io.rankmesh.internal.client.TerminationCause;
+import io.rankmesh.internal.client.ScriptedControlPlane;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ProcId;
@@ -28,26 +27,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/**
- * The mesh train.a with members on ranks 0 to 2 and its supervisor. A probe acts as the watch of
- * its world.
- */
+/** The mesh train.a with members on ranks 0 to 2 and its supervisor. */
 public final class SupervisedMesh {
   public static final Duration LEASE = Duration.ofSeconds(30);
   public static final Duration RETRY = Duration.ofSeconds(2);
 
   private final ActorTestKit kit;
 
-  public final CompletableFuture<TerminationCause> endOfWorld = new CompletableFuture<>();
   public final CompletableFuture<MeshFailure> failure = new CompletableFuture<>();
   public final CompletableFuture<Done> stopped = new CompletableFuture<>();
-  public final TestProbe<WorldWatch.Command> watch;
+  public final TestProbe<Object> observer;
   public final TestProbe<Duration> renewals;
   public final TestProbe<String> stops;
   public final TestProbe<MemberFailure> reported;
   public final TestProbe<MemberReplacement> replaced;
   public final TestProbe<Start> starts;
-  private ActorRef<WorldWatch.News> news;
+  private final ScriptedControlPlane controlPlane;
+  private final WorldWatch watch;
 
   /** A request to restart a member. */
   public record Start(ProcId proc, CompletableFuture<MeshMember> started) {}
@@ -74,7 +70,10 @@ public final class SupervisedMesh {
 
   public SupervisedMesh(ActorTestKit kit) {
     this.kit = kit;
-    watch = kit.createTestProbe();
+    controlPlane =
+        new ScriptedControlPlane(kit, Events.world(Events.ALIVE, Events.ALIVE, Events.ALIVE));
+    watch = controlPlane.world().watch();
+    observer = kit.createTestProbe();
     renewals = kit.createTestProbe();
     stops = kit.createTestProbe();
     reported = kit.createTestProbe();
@@ -83,9 +82,7 @@ public final class SupervisedMesh {
   }
 
   public ActorRef<MeshSupervisor.Command> supervise(Ownership ownership) {
-    ActorRef<MeshSupervisor.Command> supervisor = kit.spawn(supervisor(ownership));
-    awaitListening();
-    return supervisor;
+    return kit.spawn(supervisor(ownership));
   }
 
   public Behavior<MeshSupervisor.Command> supervisor(Ownership ownership) {
@@ -98,7 +95,7 @@ public final class SupervisedMesh {
             ownership.restarts().orElse(new Restarts(3, Duration.ofMinutes(5))),
             LEASE,
             RETRY,
-            new WorldWatch.Handle(watch.ref(), endOfWorld, new CompletableFuture<>(), new Losses()),
+            watch,
             new Calls()),
         failure,
         new CompletableFuture<>());
@@ -134,13 +131,9 @@ public final class SupervisedMesh {
     return start.started();
   }
 
-  public void awaitListening() {
-    news = watch.expectMessageClass(WorldWatch.Listen.class).listener();
-  }
-
   /** Reports these changes of the world. */
   public void tell(WorldEvent.Change... changes) {
-    news.tell(new WorldWatch.News(List.of(changes)));
+    controlPlane.publish(changes);
   }
 
   public void fail(int rank) {

@@ -45,7 +45,6 @@ class UnhandledFailuresTest {
   @DisplayName("AM-7: an unhandled failure of a mesh fails its owner and the owner's parents")
   void anUnhandledFailureFailsTheOwners() {
     ActorRef<MeshSupervisor.Command> supervisor = start();
-    mesh.awaitListening();
     TestProbe<ActorRef<?>> begun = KIT.createTestProbe();
     ActorRef<String> root = KIT.spawn(watching(begun, watching(begun, supervisor)));
     List<ActorRef<?>> owners = begun.receiveSeveralMessages(2);
@@ -53,19 +52,18 @@ class UnhandledFailuresTest {
     mesh.stopped.complete(Done.getInstance());
     mesh.fail(1);
 
-    mesh.watch.expectTerminated(supervisor);
+    mesh.observer.expectTerminated(supervisor);
     assertThat(owners).contains(root);
-    owners.forEach(mesh.watch::expectTerminated);
+    owners.forEach(mesh.observer::expectTerminated);
   }
 
   @Test
   @DisplayName("AM-7: the failure of a mesh is logged once at error level, without a stack trace")
   void anUnhandledFailureIsLoggedOnce() {
     ActorRef<MeshSupervisor.Command> supervisor = start();
-    mesh.awaitListening();
     mesh.stopped.complete(Done.getInstance());
 
-    assertLoggedOnce(() -> mesh.watch.expectTerminated(supervisor));
+    assertLoggedOnce(() -> mesh.observer.expectTerminated(supervisor));
   }
 
   /** Fails a member, and checks the errors that are logged until the wait has ended. */
@@ -209,7 +207,7 @@ class UnhandledFailuresTest {
     mesh.stopped.complete(Done.getInstance());
     mesh.fail(1);
 
-    mesh.watch.expectTerminated(owner);
+    mesh.observer.expectTerminated(owner);
   }
 
   @Test

@@ -39,7 +39,8 @@ class WorldSummaryTest {
   @DisplayName("SA-8: a rank that has completed before a takeover is not shown as starting")
   void showsRanksThatHaveEndedWithoutJoining() {
     var ended =
-        new PendingRanks(Scenes.TRAIN.proc(2), 1, "", Optional.of(new ProcHealth.Completed()), 0);
+        new PendingRanks(
+            Scenes.TRAIN.proc(2), 1, "", Optional.of(new ProcHealth.Completed()), 0, 0);
     WorldSnapshot world = Scenes.UNHEALTHY;
 
     assertThat(Rendered.world(world.with(world.hosts(), world.procs(), List.of(ended))).jsonLine())

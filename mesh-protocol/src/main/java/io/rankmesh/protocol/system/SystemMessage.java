@@ -184,21 +184,24 @@ public sealed interface SystemMessage extends ProtocolMessage
   record GetProgress(Generation generation, ActorRef<Progress> replyTo) implements Call {}
 
   /**
-   * Subscribes to the events of the matching worlds. The first event is the current state.
+   * Subscribes to the state of the matching worlds. The subscriber receives that {@link
+   * WorldUpdate.State} and its changes, and a {@link WorldUpdate.Bookmark} for each such message.
    *
    * <p>A subscription expires after {@code mesh.system.subscription-lease}. The subscriber renews
    * it by repeating this message several times within that period. The subscriber need not be a
    * member of the cluster. A repetition with the same filter only renews the subscription. Another
    * filter replaces the old one, and the subscriber receives the current state again.
    *
-   * <p>An event that can't be delivered ends the subscription. The next repetition then starts a
+   * <p>An update that can't be delivered ends the subscription. The next repetition then starts a
    * new one, whose state includes everything that the subscriber has missed.
    *
    * @param isRecorder whether the subscriber keeps the history of worlds. It then also receives
    *     each {@link LastState} and {@link ReportResult} and, on the node of the control plane, each
    *     {@link ReadHistory}.
+   * @param request any number, which the bookmark repeats
    */
-  record Subscribe(SnapshotFilter filter, boolean isRecorder, ActorRef<WorldEvent> subscriber)
+  record Subscribe(
+      SnapshotFilter filter, boolean isRecorder, long request, ActorRef<WorldUpdate> subscriber)
       implements Request {}
 
   /**
@@ -227,7 +230,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * Ends the events of a subscription. A client sends this message once, when the subscriber has
    * stopped. There is no reply. If it is lost, the subscription expires.
    */
-  record Unsubscribe(ActorRef<WorldEvent> subscriber) implements Request {}
+  record Unsubscribe(ActorRef<WorldUpdate> subscriber) implements Request {}
 
   /**
    * Requests the address of a proc. A proc sends this message when it has an envelope for a proc

@@ -2,12 +2,12 @@ package io.rankmesh.internal.controlplane;
 
 import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.WorldUpdate;
 import io.rankmesh.system.SystemActor;
 import java.util.Optional;
 
@@ -55,12 +55,12 @@ public sealed interface Command extends DeadLetterSuppression {
   record Stored(Optional<Throwable> error) implements Command {}
 
   /** The subscriber has not renewed its subscription in time. */
-  record SubscriptionExpired(ActorRef<WorldEvent> subscriber) implements Command {}
+  record SubscriptionExpired(ActorRef<WorldUpdate> subscriber) implements Command {}
 
   /** The result of probing a creator whose subscription has expired. */
-  record CreatorProbed(ActorRef<WorldEvent> creator, Membership.Presence presence)
+  record CreatorProbed(ActorRef<WorldUpdate> creator, Membership.Presence presence)
       implements Command {}
 
   /** An event may not have reached its subscriber. */
-  record EventReturned(ActorRef<WorldEvent> subscriber, Throwable why) implements Command {}
+  record EventReturned(ActorRef<WorldUpdate> subscriber, Throwable why) implements Command {}
 }

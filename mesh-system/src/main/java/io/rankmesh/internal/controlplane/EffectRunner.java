@@ -6,6 +6,8 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.scaladsl.AskPattern;
 import akka.util.Timeout;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.controlplane.Command.DeadlineExpired;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.time.Timers;
@@ -18,9 +20,11 @@ import io.rankmesh.protocol.host.HostMessage.HostStopResult;
 import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
+import io.rankmesh.protocol.system.WorldUpdate;
 import io.rankmesh.topology.ProcId.ProcAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import scala.concurrent.ExecutionContext;
 
@@ -37,6 +41,7 @@ public final class EffectRunner {
   private final Epoch epoch;
   private final Subscriptions subscriptions;
   private final ActorRefResolver resolver;
+  private final WorldCache logged = new WorldCache();
   private boolean hasTerminated;
 
   public EffectRunner(
@@ -72,6 +77,14 @@ public final class EffectRunner {
   /** Returns whether everything has stopped, so that the control plane must terminate. */
   public boolean hasTerminated() {
     return hasTerminated;
+  }
+
+  /** Keeps the state that an earlier control plane has stored out of the log. */
+  public void onRestored(List<WorldSnapshot> worlds) {
+    for (WorldSnapshot world : worlds) {
+      logged.apply(
+          new WorldUpdate.Changed(world.ref(), world.procs(), world.pending(), Optional.of(world)));
+    }
   }
 
   /** Runs all effects in order. An effect that fails is logged and skipped. */
@@ -123,7 +136,7 @@ public final class EffectRunner {
     } else if (effect instanceof Effect.Reply reply) {
       reply.caller().accept(reply.report());
     } else if (effect instanceof Effect.Publish publish) {
-      log(publish.event());
+      logged.apply(publish.delta()).changes().forEach(this::log);
       subscriptions.publish(publish);
     } else if (effect instanceof Effect.Archive archive) {
       subscriptions.tellRecorders(archive.last());

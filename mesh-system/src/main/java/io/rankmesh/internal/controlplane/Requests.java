@@ -7,7 +7,6 @@ import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.SystemSnapshot.EndedWorld;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.internal.controlplane.Command.CreatorProbed;
 import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
@@ -19,6 +18,7 @@ import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.StopReply;
 import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
 import io.rankmesh.protocol.system.SystemMessage.WorldSupervisionReply;
+import io.rankmesh.protocol.system.WorldUpdate;
 import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -111,6 +111,7 @@ public final class Requests {
   public boolean putOff(SystemMessage.Request request) {
     if (request instanceof SystemMessage.Subscribe subscribe) {
       subscriptions.renew(subscribe.subscriber());
+      subscribe.subscriber().unsafeUpcast().tell(WRITE_WAITS);
     } else if (request instanceof SystemMessage.Call call) {
       defer(call);
     } else {
@@ -125,7 +126,8 @@ public final class Requests {
     if (request instanceof SystemMessage.Snapshot) {
       return stored.isKnown();
     } else if (request instanceof SystemMessage.Subscribe subscribe) {
-      return stored.isKnown() && stored.isCurrent(subscribe.filter());
+      return subscriptions.contains(subscribe)
+          || (stored.isKnown() && stored.isCurrent(subscribe.filter()));
     } else if (request instanceof SystemMessage.CompareWorld compare) {
       return stored.isCurrent(compare.request().world()) && stored.isCurrent(WorldId.SYSTEM);
     } else if (request instanceof SystemMessage.GetProgress get) {
@@ -185,12 +187,15 @@ public final class Requests {
     return () -> replies.send(request.replyTo(), snapshot);
   }
 
+  /** Labels of procs select no ranks here, because the deltas cover all of them. */
   private Runnable onSubscribe(SystemMessage.Subscribe request) {
     subscriptions.renew(request.subscriber());
     if (subscriptions.contains(request)) {
-      return NO_REPLY;
+      replies.confirmIfInTransit(request.subscriber()); // the bookmark may wait behind the state
+      return () -> subscriptions.confirm(request);
     }
-    SystemSnapshot current = snapshot(request.filter(), true);
+    var current =
+        new WorldUpdate.State(worlds.version(), snapshot(request.filter().withAllProcs(), true));
     return () -> subscriptions.add(request, current);
   }
 
@@ -214,7 +219,7 @@ public final class Requests {
   }
 
   public void onSubscriptionExpired(SubscriptionExpired expired) {
-    ActorRef<WorldEvent> subscriber = expired.subscriber();
+    ActorRef<WorldUpdate> subscriber = expired.subscriber();
     subscriptions.expire(subscriber, worlds.hasOwner(effects.addressOf(subscriber)));
   }
 

@@ -1,9 +1,9 @@
 package io.rankmesh.internal.controlplane;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.Command.CreatorProbed;
 import io.rankmesh.internal.controlplane.Membership.Presence;
+import io.rankmesh.protocol.system.WorldUpdate;
 import io.rankmesh.system.SystemActor;
 import java.time.Duration;
 import java.util.HashMap;
@@ -23,7 +23,7 @@ final class SilentCreators {
   private final ActorRef<Command> self;
   private final Membership membership;
   private final SystemSettings settings;
-  private final Map<ActorRef<WorldEvent>, Creator> creators = new HashMap<>();
+  private final Map<ActorRef<WorldUpdate>, Creator> creators = new HashMap<>();
 
   private static final class Creator {
     final Membership.Probe probe;
@@ -43,7 +43,7 @@ final class SilentCreators {
   }
 
   /** Probes a creator that has missed another lease. The result is a {@link CreatorProbed}. */
-  void probe(ActorRef<WorldEvent> subscriber) {
+  void probe(ActorRef<WorldUpdate> subscriber) {
     Creator creator =
         creators.computeIfAbsent(
             subscriber, first -> new Creator(membership.probe(first.path().address())));
@@ -55,12 +55,12 @@ final class SilentCreators {
   }
 
   /** Forgets a creator that has renewed its subscription, or has no worlds left. */
-  void forget(ActorRef<WorldEvent> subscriber) {
+  void forget(ActorRef<WorldUpdate> subscriber) {
     creators.remove(subscriber);
   }
 
   /** Returns how the creator was lost, or nothing if it may return. */
-  Optional<String> onProbed(ActorRef<WorldEvent> subscriber, Presence presence) {
+  Optional<String> onProbed(ActorRef<WorldUpdate> subscriber, Presence presence) {
     Creator creator = creators.get(subscriber);
     if (creator == null) {
       return Optional.empty();
@@ -77,7 +77,7 @@ final class SilentCreators {
   }
 
   private Optional<String> onSilent(
-      ActorRef<WorldEvent> creator, Duration silence, boolean isRepeated) {
+      ActorRef<WorldUpdate> creator, Duration silence, boolean isRepeated) {
     if (silence.compareTo(settings.silentCreatorTimeout()) >= 0) {
       return Optional.of(
           "was paused, asleep or unreachable for %s s; raise mesh.system.silent-creator-timeout to wait longer"

@@ -3,8 +3,6 @@ package io.rankmesh.internal.controlplane;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.Command.CreatorProbed;
 import io.rankmesh.internal.controlplane.Command.EventReturned;
 import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
@@ -15,6 +13,8 @@ import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.system.SystemMessage.ReadHistory;
 import io.rankmesh.protocol.system.SystemMessage.Subscribe;
+import io.rankmesh.protocol.system.WorldUpdate;
+import io.rankmesh.protocol.system.WorldUpdate.Version;
 import io.rankmesh.system.SystemActor;
 import java.time.Duration;
 import java.util.HashMap;
@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The subscribers to world events. Each one holds a lease: death watch is not an option because
- * subscribers need not be members of the cluster.
+ * The subscribers to the state of worlds. Each one holds a lease: death watch is not an option
+ * because subscribers need not be members of the cluster.
  *
  * <p>The lease outlasts a subscription that ends early, so that the worlds of a subscriber keep
  * running while it resubscribes. When it expires, {@link SilentCreators} decides about them.
@@ -41,10 +41,15 @@ public final class Subscriptions {
   private final Timers<Command> timers;
   private final ControlTransport transport;
   private final Duration lease;
-  private final Map<ActorRef<WorldEvent>, SnapshotFilter> filters = new LinkedHashMap<>();
-  private final Map<ActorRef<WorldEvent>, Long> renewedAtNanos = new HashMap<>();
-  private final Set<ActorRef<WorldEvent>> recorders = new LinkedHashSet<>();
+  private final Map<ActorRef<WorldUpdate>, Subscription> subscriptions = new LinkedHashMap<>();
+  private final Map<ActorRef<WorldUpdate>, Long> renewedAtNanos = new HashMap<>();
+  private final Set<ActorRef<WorldUpdate>> recorders = new LinkedHashSet<>();
   private final SilentCreators creators;
+
+  /**
+   * @param version the version of the subscriber's copy, once it has received all updates
+   */
+  private record Subscription(SnapshotFilter filter, Version version) {}
 
   public Subscriptions(ActorRef<Command> self, Timers<Command> timers, ControlPlaneSetup setup) {
     this.self = self;
@@ -54,57 +59,68 @@ public final class Subscriptions {
     this.creators = new SilentCreators(self, setup.membership(), setup.settings());
   }
 
-  /** Returns whether the subscriber already receives the events that it requests. */
+  /** Returns whether the subscriber already receives the updates that it requests. */
   boolean contains(Subscribe request) {
-    return request.filter().equals(filters.get(request.subscriber()));
+    Subscription known = subscriptions.get(request.subscriber());
+    return known != null && known.filter().equals(request.filter());
   }
 
   /** Starts a subscription with the current state, unless an earlier request has started it. */
-  void add(Subscribe request, SystemSnapshot current) {
+  void add(Subscribe request, WorldUpdate.State current) {
     if (!contains(request)) {
-      filters.put(request.subscriber(), request.filter());
+      subscriptions.put(
+          request.subscriber(), new Subscription(request.filter(), current.version()));
       if (request.isRecorder()) {
         recorders.add(request.subscriber());
       }
-      deliver(request.subscriber(), new WorldEvent.Current(current));
+      deliver(request.subscriber(), current);
+    }
+    confirm(request);
+  }
+
+  /** Sends a bookmark, unless the subscription has ended. */
+  void confirm(Subscribe request) {
+    Subscription known = subscriptions.get(request.subscriber());
+    if (known != null) {
+      deliver(request.subscriber(), new WorldUpdate.Bookmark(known.version(), request.request()));
     }
   }
 
-  void renew(ActorRef<WorldEvent> subscriber) {
+  void renew(ActorRef<WorldUpdate> subscriber) {
     creators.forget(subscriber);
     renewedAtNanos.put(subscriber, AwakeClock.nanos());
     startLease(subscriber);
   }
 
   /** Returns the time since a creator has renewed its lease, unless it is known to be gone. */
-  Optional<Duration> silence(Predicate<ActorRef<WorldEvent>> isCreator) {
+  Optional<Duration> silence(Predicate<ActorRef<WorldUpdate>> isCreator) {
     return renewedAtNanos.entrySet().stream()
         .filter(renewal -> isCreator.test(renewal.getKey()))
         .map(renewal -> AwakeClock.since(renewal.getValue()))
         .findAny();
   }
 
-  private void startLease(ActorRef<WorldEvent> subscriber) {
+  private void startLease(ActorRef<WorldUpdate> subscriber) {
     timers.startSingleTimer(subscriber, new SubscriptionExpired(subscriber), lease);
   }
 
   /** Starts the lease of a subscriber whose subscription has not arrived yet. */
-  void await(ActorRef<WorldEvent> subscriber) {
-    if (!filters.containsKey(subscriber)) {
+  void await(ActorRef<WorldUpdate> subscriber) {
+    if (!subscriptions.containsKey(subscriber)) {
       renew(subscriber);
     }
   }
 
-  /** Ends the events until the subscriber renews. Returns false if they had already ended. */
-  boolean remove(ActorRef<WorldEvent> subscriber) {
+  /** Ends the updates until the subscriber renews. Returns false if they had already ended. */
+  boolean remove(ActorRef<WorldUpdate> subscriber) {
     recorders.remove(subscriber);
-    return filters.remove(subscriber) != null;
+    return subscriptions.remove(subscriber) != null;
   }
 
   public void onReturned(EventReturned returned) {
     if (remove(returned.subscriber())) {
       LOG.warn(
-          "system: an event did not reach a subscriber on {}: {}. It receives the current"
+          "system: an update did not reach a subscriber on {}: {}. It receives the current"
               + " state when it renews its subscription",
           returned.subscriber().path().address(),
           returned.why().getMessage());
@@ -112,7 +128,7 @@ public final class Subscriptions {
   }
 
   /** Handles the expiry of a lease. A creator of worlds is probed. */
-  void expire(ActorRef<WorldEvent> subscriber, boolean isCreator) {
+  void expire(ActorRef<WorldUpdate> subscriber, boolean isCreator) {
     remove(subscriber);
     if (isCreator) {
       creators.probe(subscriber);
@@ -128,17 +144,21 @@ public final class Subscriptions {
     return creators.onProbed(probed.creator(), probed.presence());
   }
 
-  void publish(Effect.Publish publish) {
-    filters.forEach(
-        (subscriber, filter) -> {
-          if (publish.matches(filter)) {
-            deliver(subscriber, publish.event());
+  /** Sends a change to its subscribers, except those whose first state has overtaken it. */
+  void publish(Effect.Publish change) {
+    Version next = change.version();
+    subscriptions.replaceAll(
+        (subscriber, known) -> {
+          if (!change.matches(known.filter()) || known.version().revision() >= next.revision()) {
+            return known;
           }
+          deliver(subscriber, new WorldUpdate.Next(known.version(), next, change.delta()));
+          return new Subscription(known.filter(), next);
         });
   }
 
   void onShutdown() {
-    filters.keySet().forEach(subscriber -> deliver(subscriber, new MeshShutDown()));
+    subscriptions.keySet().forEach(subscriber -> deliver(subscriber, new MeshShutDown()));
   }
 
   void tellRecorders(MeshSerializable message) {
@@ -154,7 +174,7 @@ public final class Subscriptions {
         .forEach(recorder -> recorder.unsafeUpcast().tell(query));
   }
 
-  private void deliver(ActorRef<WorldEvent> subscriber, MeshSerializable message) {
+  private void deliver(ActorRef<WorldUpdate> subscriber, MeshSerializable message) {
     transport
         .deliver(subscriber.unsafeUpcast(), message)
         .whenComplete(

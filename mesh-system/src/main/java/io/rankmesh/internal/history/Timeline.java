@@ -114,7 +114,7 @@ final class Timeline {
     int rank = lost.proc().rank().value();
     if (lost.health() instanceof ProcHealth.Restarting) {
       stoppedOnRequest.set(rank);
-    } else if (!lost.health().equals(ProcHealth.ConnectionFailure.SUPERSEDED)) {
+    } else if (!(lost.health() instanceof ProcHealth.Superseded)) {
       failed(now, RankFailure.ofProc(lost.proc(), lost.health(), at, "", 0));
     }
   }

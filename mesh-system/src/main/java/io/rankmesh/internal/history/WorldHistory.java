@@ -119,11 +119,11 @@ public final class WorldHistory {
   }
 
   private void changed(int rank, ProcHealth health) {
-    if (health.isStoppedOnRequest()) {
+    if (health.isStoppedOnRequest() || health instanceof ProcHealth.Superseded) {
       reset(rank);
     } else if (health instanceof ProcHealth.Completed) {
       completed(rank);
-    } else if (!(health instanceof ProcHealth.Alive || health instanceof ProcHealth.Unreachable)) {
+    } else if (health.hasEnded()) {
       latest.failed(rank);
     }
   }

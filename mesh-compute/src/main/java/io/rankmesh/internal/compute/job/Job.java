@@ -1,7 +1,5 @@
 package io.rankmesh.internal.compute.job;
 
-import static io.rankmesh.admin.ProcHealth.ConnectionFailure.SUPERSEDED;
-
 import akka.Done;
 import akka.actor.Cancellable;
 import akka.actor.DeadLetterSuppression;
@@ -19,6 +17,7 @@ import io.rankmesh.OwnedActorMesh;
 import io.rankmesh.Reply;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.actor.FailureCause;
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.admin.WorldProblems;
@@ -266,7 +265,7 @@ public final class Job {
   private Behavior<Command> onMemberLost(MemberFailure failure) {
     Fault fault = Fault.lost(failure.actor().owner(), failure.message());
     int index = members.slice().rankOf(failure.rank());
-    if (failure.proc().equals(Optional.of(SUPERSEDED))) {
+    if (failure.proc().filter(ProcHealth.Superseded.class::isInstance).isPresent()) {
       state.onMemberSuperseded(index, fault);
     } else {
       state.onMemberLost(index, fault);

@@ -1,7 +1,6 @@
 package io.rankmesh.internal.controlplane.core;
 
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.health.Evictions;
 import io.rankmesh.internal.controlplane.core.routing.Routing;
 import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
@@ -11,7 +10,6 @@ import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
 import io.rankmesh.internal.controlplane.core.state.RankState.Running;
 import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
-import io.rankmesh.internal.controlplane.core.state.RankState.Unknown;
 import io.rankmesh.internal.controlplane.core.state.WorldShutdown;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
@@ -64,26 +62,13 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
       world.ranks().adopt(request);
     } else if (slot.get().state() instanceof Stopping) {
       world.ranks().transition(slot.get(), new Stopping(Optional.of(request)));
-      return; // it needs the control plane to hand over, but is of no use to subscribers
+      return; // it has joined only to hand over its state
     } else {
       world.ranks().transition(slot.get(), new Running(request));
     }
     world.failures().reachable(proc.rank().value());
-    if (slot.filter(before -> before.state() instanceof Unknown).isEmpty()) {
-      world.publish(
-          new WorldEvent.ProcJoined(
-              proc,
-              request.incarnation(),
-              request.node(),
-              request.pid(),
-              request.address(),
-              slot.flatMap(ProcSlot::host)
-                  .map(host -> host.node())
-                  .filter(node -> !node.equals(request.node()))));
-    }
     if (health(request) instanceof ProcHealth.Unreachable silent) {
       world.failures().unreachable(world.slot(proc).orElseThrow().failure(silent, now));
-      world.publish(new WorldEvent.ProcUnreachable(proc, silent));
     }
     evictions.review(world, now);
   }

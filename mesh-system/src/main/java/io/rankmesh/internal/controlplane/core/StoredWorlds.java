@@ -77,16 +77,11 @@ public final class StoredWorlds {
     shown.removeIf(world -> !isCurrent(world.world()));
     stored.values().stream()
         .filter(world -> !isCurrent(world.world()) && filter.matches(world))
-        .forEach(world -> shown.add(withMatchingProcs(world, filter)));
+        .forEach(world -> shown.add(filter.selectProcs(world)));
     shown.sort(Comparator.comparing(WorldSnapshot::world));
     Set<String> idle = new TreeSet<>();
     worlds.hosts().nodes().stream().map(ClusterNode::address).forEach(idle::add);
     shown.forEach(world -> world.hosts().forEach(host -> idle.remove(host.node())));
     return new View(shown, List.copyOf(idle), drainingHosts);
-  }
-
-  private static WorldSnapshot withMatchingProcs(WorldSnapshot world, SnapshotFilter filter) {
-    var procs = world.procs().stream().filter(proc -> filter.matchesProc(proc.labels())).toList();
-    return world.with(world.hosts(), procs, world.pending()).with(world.problems());
   }
 }

@@ -28,6 +28,7 @@ import io.rankmesh.protocol.host.HostMessage.ProcStarts;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
 import io.rankmesh.protocol.system.SystemMessage.ProcSupervisionState;
+import io.rankmesh.protocol.system.WorldUpdate.Notice;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.ProcStart;
 import io.rankmesh.topology.WorldId.WorldRef;
@@ -59,7 +60,8 @@ public record Supervision(
   /** Publishes a host's warning about a program. */
   public void warning(ProcId proc, long start, String warning) {
     slot(proc, start)
-        .ifPresent(slot -> worldOf(slot).publish(new WorldEvent.ProcWarning(proc, warning)));
+        .ifPresent(
+            slot -> worldOf(slot).publish(new Notice(new WorldEvent.ProcWarning(proc, warning))));
   }
 
   /** Publishes a checkpoint, even if its proc has exited or was replaced since. */
@@ -68,7 +70,8 @@ public record Supervision(
     state
         .world(proc.world())
         .filter(world -> !state.isOfStoppedWorld(start))
-        .ifPresent(world -> world.publish(new WorldEvent.Checkpointed(proc, checkpoint)));
+        .ifPresent(
+            world -> world.publish(new Notice(new WorldEvent.Checkpointed(proc, checkpoint))));
   }
 
   /**
@@ -231,7 +234,6 @@ public record Supervision(
     }
     if (world.goal().isHandedOver(slot.rank())) {
       state.ledger().remove(slot.proc());
-      world.publish(new WorldEvent.ProcLost(slot.proc(), new ProcHealth.Restarting()));
     } else if (isOwnFailure(slot, health)) {
       world.failures().addLate(slot.failure(health, now));
     }
@@ -265,16 +267,11 @@ public record Supervision(
     world.ranks().transition(slot, next);
     Optional<Instant> silentSince = world.failures().unreachableSince(slot.rank());
     world.failures().reachable(slot.rank());
-    if (!isFailure(world, slot, health)) {
-      return;
-    }
-    if (isCompleted) {
-      world.publish(new WorldEvent.ProcCompleted(slot.proc()));
+    if (isCompleted || !isFailure(world, slot, health)) {
       return;
     }
     Instant at = health instanceof ProcHealth.Expired ? silentSince.orElse(now) : now;
     world.failures().add(slot.failure(health, at));
-    world.publish(new WorldEvent.ProcLost(slot.proc(), health));
     if (world.managesSystem() && !world.respawns() && !world.isStopping()) {
       shutdowns.stopEverything();
     }
@@ -318,9 +315,8 @@ public record Supervision(
   }
 
   /**
-   * Records and publishes the failures in a report that are not in {@code before}. An owner may
-   * stop its world because of a failure before that is reported, so a stopping world still records
-   * them.
+   * Records the failures in a report that are not in {@code before}. An owner may stop its world
+   * because of a failure before that is reported, so a stopping world still records them.
    */
   private void actorsFailed(
       WorldState world, ProcSupervisionState before, ProcSupervisionState report) {
@@ -338,7 +334,7 @@ public record Supervision(
       } else {
         world.slot(report.proc()).ifPresent(slot -> world.failures().add(slot.failure(event)));
         world.changed();
-        world.publish(new WorldEvent.ActorFailed(Causes.failedActor(event)));
+        world.unpublished().rank(report.proc().rank().value(), Causes.failedActor(event));
       }
     }
     state.wake(world);
@@ -360,12 +356,9 @@ public record Supervision(
     if (isLost) {
       lost(world, slot.get(), after.health(), now);
     } else if (after.health() instanceof ProcHealth.Alive) {
-      if (world.failures().reachable(proc.rank().value()) && !world.isStopping()) {
-        world.publish(new WorldEvent.ProcReachable(proc));
-      }
+      world.failures().reachable(proc.rank().value());
     } else if (isFailure(world, slot.get(), after.health())) {
       world.failures().unreachable(slot.get().failure(after.health(), now));
-      world.publish(new WorldEvent.ProcUnreachable(proc, after.health()));
     }
   }
 }

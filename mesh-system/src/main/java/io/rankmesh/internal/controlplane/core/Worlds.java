@@ -5,6 +5,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot.EndedWorld;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.core.health.Evictions;
+import io.rankmesh.internal.controlplane.core.health.Publisher;
 import io.rankmesh.internal.controlplane.core.health.Snapshots;
 import io.rankmesh.internal.controlplane.core.reconcile.Admission;
 import io.rankmesh.internal.controlplane.core.reconcile.ChangeTracker;
@@ -35,6 +36,7 @@ import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
 import io.rankmesh.protocol.system.SystemMessage.WorldComparison;
 import io.rankmesh.protocol.system.SystemMessage.WorldSupervisionReply;
 import io.rankmesh.protocol.system.WorldRequest;
+import io.rankmesh.protocol.system.WorldUpdate;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.ProcId.ProcStart;
@@ -59,6 +61,7 @@ import java.util.function.Consumer;
 public final class Worlds {
   private final MeshState state;
   private final Snapshots snapshots;
+  private final Publisher publisher;
   private final Routing routing;
   private final Shutdowns shutdowns;
   private final Evictions evictions;
@@ -83,6 +86,7 @@ public final class Worlds {
   Worlds(Epoch epoch, Limits limits, Consumer<Transition> onTransition) {
     this.state = new MeshState(epoch, limits, onTransition);
     this.snapshots = new Snapshots(state);
+    this.publisher = new Publisher(state);
     this.routing = new Routing(state);
     this.shutdowns = new Shutdowns(state, routing, snapshots::of);
     this.evictions = new Evictions(state, shutdowns);
@@ -112,10 +116,17 @@ public final class Worlds {
 
   /** Reconciles what the last input has changed, and returns the effects since the last call. */
   public List<Effect> takeEffects(Instant now) {
+    publisher.capture();
     if (takeover.isClusterKnown()) {
       reconciler.run(takeover.isOver(), now);
     }
+    publisher.publish();
     return state.takeEffects();
+  }
+
+  /** Returns the version of the state that subscribers have once they have received all changes. */
+  public WorldUpdate.Version version() {
+    return state.publishedVersion();
   }
 
   /**

@@ -274,6 +274,8 @@ class FailureHistoryTest {
         .extracting(group -> group.ranks().toString())
         .containsExactly("2", "0");
     assertThat(problems.first().flatMap(RankFailure::exitCode)).contains(1);
+    scene.graceIsOver(TRAIN);
+    scene.graceIsOver(TRAIN); // the exits have extended the deadline
     assertThat(lostRanks()).containsExactly(0, 2);
   }
 

@@ -53,7 +53,8 @@ class JoiningTest {
                 new ProcHealth.Alive(),
                 Optional.empty(),
                 List.of(),
-                0));
+                0,
+                Optional.of("p")));
   }
 
   @Test

@@ -176,7 +176,7 @@ class RankStateTest {
     scene.join(TRAIN, 2);
 
     assertThat(scene.snapshot(TRAIN).procs())
-        .extracting(proc -> proc.isPlannedSuccessorOf(start))
+        .extracting(proc -> proc.lostStart() < start)
         .containsExactly(true, false);
   }
 

@@ -61,12 +61,12 @@ class ReportTest {
   void everyFailureIsPublishedOnce() {
     scene.reports(report(FIRST, ALIVE, failed("boom")));
     scene.forgetEffects();
-    scene.reports(report(FIRST, ALIVE, failed("boom"), failed("bang"), failed("boom", 5)));
-    scene.reports(report(FIRST, ALIVE, failed("bang")));
+    scene.reports(report(FIRST, ALIVE, failed("boom"), failed("bang", 1), failed("boom", 5)));
+    scene.reports(report(FIRST, ALIVE, failed("bang", 1)));
 
     assertThat(scene.events())
         .containsExactly(
-            failureEvent("bang", 0),
+            failureEvent("bang", 1),
             failureEvent("boom", 5),
             new WorldEvent.CausesChanged(TRAIN, scene.snapshot(TRAIN).causes()));
   }
@@ -192,7 +192,7 @@ class ReportTest {
     scene.reports(report(FIRST, silent));
 
     assertThat(unhealthy().get(0).health()).isEqualTo(silent);
-    assertThat(scene.events()).startsWith(new WorldEvent.ProcUnreachable(FIRST, silent));
+    assertThat(scene.events()).startsWith(new WorldEvent.ProcLost(FIRST, silent));
   }
 
   @Test

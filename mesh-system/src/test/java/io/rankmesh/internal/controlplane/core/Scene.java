@@ -10,6 +10,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
@@ -81,6 +82,8 @@ final class Scene {
   Instant now = Instant.parse("2026-11-21T12:00:00Z");
   private final Map<WorldId, WorldUid> uids = new HashMap<>();
   private final List<Effect> effects = new ArrayList<>();
+  private final WorldCache subscriber = new WorldCache();
+  private final List<WorldEvent.Change> events = new ArrayList<>();
   private final Map<ProcId, Long> starts = new HashMap<>();
   private final Map<WorldId, WorldRecord> records = new TreeMap<>();
   private Epoch epoch = EPOCH;
@@ -99,7 +102,7 @@ final class Scene {
   void loadsRecords() {
     epoch = new Epoch(epoch.value() + 1);
     worlds = new Worlds(epoch, LIMITS, transitions::add);
-    effects.clear();
+    forgetEffects();
     worlds.restore(List.copyOf(records.values()), now);
     keep();
   }
@@ -498,11 +501,12 @@ final class Scene {
   }
 
   List<WorldEvent.Change> events() {
-    return all(Effect.Publish.class).stream().map(Effect.Publish::event).toList();
+    return List.copyOf(events);
   }
 
   void forgetEffects() {
     effects.clear();
+    events.clear();
   }
 
   /** Returns the notifications about addresses, without replies to requests. */
@@ -548,7 +552,9 @@ final class Scene {
     effects.addAll(decided);
     worlds.takeRecords(now).forEach(record -> records.put(record.world(), record));
     for (Effect effect : decided) {
-      if (effect instanceof Effect.SpawnProcs spawn) {
+      if (effect instanceof Effect.Publish publish) {
+        events.addAll(subscriber.apply(publish.delta()).changes());
+      } else if (effect instanceof Effect.SpawnProcs spawn) {
         for (ProcStart start : spawn.procs().stream().toList()) {
           starts.put(start.proc(), start.start());
         }

@@ -62,6 +62,7 @@ class SeverityTest {
     assertThat(ProcHealth.class.getPermittedSubclasses())
         .filteredOn(kind -> kind != ProcHealth.Restarting.class)
         .filteredOn(kind -> kind != ProcHealth.Stopped.class)
+        .filteredOn(kind -> kind != ProcHealth.Superseded.class) // only subscribers infer it
         .containsExactlyInAnyOrderElementsOf(inTable);
   }
 

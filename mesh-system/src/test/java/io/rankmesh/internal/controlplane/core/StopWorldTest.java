@@ -13,7 +13,6 @@ import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
 import io.rankmesh.protocol.system.SystemMessage.WorldSupervisionReply;
-import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.WorldId;
@@ -91,7 +90,8 @@ class StopWorldTest {
         .containsExactly(
             new Effect.CancelDeadline(new Deadline.StopTimeout(TRAIN)),
             scene.all(Effect.Archive.class).get(0),
-            new Effect.Publish(new WorldEvent.Stopped(TRAIN), scene.uid(TRAIN), Labels.none()));
+            scene.all(Effect.Publish.class).get(0));
+    assertThat(scene.events()).containsExactly(new WorldEvent.Stopped(TRAIN));
     assertThat(scene.snapshots()).isEmpty();
     assertThat(scene.worlds.lookup(FIRST)).isEmpty();
     assertThat(scene.worlds.supervision(TRAIN))

@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
-import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import java.util.List;
 import java.util.Optional;
@@ -43,9 +42,8 @@ class UnbindWorldTest {
         .containsExactly(worlds.unbind(EVAL, Set.of(uid(FIRST)), ASKER, SIBLING));
     List<Effect> effects = scene.effects();
     assertThat(effects.indexOf(scene.notifications().get(0)))
-        .isLessThan(
-            effects.indexOf(
-                new Effect.Publish(new WorldEvent.Stopped(EVAL), scene.uid(EVAL), Labels.none())));
+        .isLessThan(effects.indexOf(scene.all(Effect.Publish.class).get(0)));
+    assertThat(scene.events()).containsExactly(new WorldEvent.Stopped(EVAL));
   }
 
   @Test

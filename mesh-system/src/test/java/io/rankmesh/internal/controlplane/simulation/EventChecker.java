@@ -2,18 +2,21 @@ package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.cache.CachedWorld;
+import io.rankmesh.internal.cache.WorldCache;
+import io.rankmesh.internal.cache.WorldDiff;
+import io.rankmesh.protocol.system.WorldUpdate;
+import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /**
- * Subscribes to the events of all worlds, and checks that the events of successive control planes
- * are consistent.
+ * Follows all worlds with a {@link WorldCache}, through successive control planes. Checks that its
+ * events form a possible history, and that its copy ends up equal to the control plane's state.
  */
 final class EventChecker {
   private static final Set<String> FINAL = Set.of("Completed", "Failed");
@@ -21,62 +24,76 @@ final class EventChecker {
       Set.of("Live", "Updating", "Unhealthy", "Completed", "Failed");
 
   private final Mesh mesh;
-  private final Map<Plane, Map<WorldId, String>> known = new HashMap<>();
+  private final long renewal;
+  private final WorldCache cache = new WorldCache();
+  private final Map<WorldId, CachedWorld> copies = new TreeMap<>();
+  private final Map<WorldId, String> statuses = new TreeMap<>();
+  private final Set<ProcId> running = new HashSet<>();
 
-  EventChecker(Mesh mesh) {
+  /**
+   * @param renewal the time between its renewals; if that exceeds the lease, it misses changes
+   */
+  EventChecker(Mesh mesh, long renewal) {
     this.mesh = mesh;
+    this.renewal = renewal;
   }
 
   /** Subscribes, and repeats the subscription. */
   void start() {
     mesh.request(plane -> plane.onSubscribe(this));
-    mesh.clock.in(Times.RENEWAL, this::start);
+    mesh.clock.in(renewal, this::start);
   }
 
-  void tell(Plane from, Consumer<EventChecker> event) {
-    mesh.reply(from, () -> event.accept(this));
+  void tell(Plane from, WorldUpdate update) {
+    mesh.reply(from, () -> cache.apply(update).ifPresent(this::onUpdate));
   }
 
-  void onCurrent(Plane from, List<WorldSnapshot> worlds) {
-    Map<WorldId, String> states = new TreeMap<>();
-    worlds.forEach(world -> states.put(world.world(), name(world.status())));
-    known.put(from, states);
+  private void onUpdate(WorldCache.Applied update) {
+    update.changes().forEach(this::onChange);
+    for (WorldDiff diff : update.diffs()) {
+      copies.put(diff.after().id(), diff.after());
+    }
+    copies.values().removeIf(world -> world.end().isPresent());
   }
 
-  void onChange(Plane from, WorldEvent.Change event) {
-    Map<WorldId, String> states = known.get(from);
-    String before = states.get(event.world());
+  private void onChange(WorldEvent.Change event) {
+    String before = statuses.get(event.world());
     String after = event.getClass().getSimpleName();
     if (event instanceof WorldEvent.Created) {
-      expect(before == null || before.equals("AwaitingCreation"), event, before);
-      states.put(event.world(), "Unhealthy");
+      expect(before == null, event, before);
+      statuses.put(event.world(), "Unhealthy");
     } else if (STATUSES.contains(after)) {
       expect(before != null && !before.equals(after) && !FINAL.contains(before), event, before);
-      states.put(event.world(), after);
-    } else {
-      expect(before != null, event, before);
-      if (event instanceof WorldEvent.Stopped || event instanceof WorldEvent.Evicted) {
-        states.remove(event.world());
-      }
+      statuses.put(event.world(), after);
+    } else if (event instanceof WorldEvent.ProcJoined joined) {
+      expect(running.add(joined.proc()), event, "running");
+    } else if (event instanceof WorldEvent.ProcLost lost) {
+      running.remove(lost.proc());
+    } else if (event instanceof WorldEvent.ProcCompleted completed) {
+      running.remove(completed.proc());
+    } else if (event instanceof WorldEvent.Stopped || event instanceof WorldEvent.Evicted) {
+      statuses.remove(event.world());
+      running.removeIf(proc -> proc.world().equals(event.world()));
     }
   }
 
-  /** Checks that the last events agree with the actual state, after a time without faults. */
-  void agreesWith(Plane plane, List<WorldSnapshot> worlds) {
-    Map<WorldId, String> states = new TreeMap<>();
-    worlds.forEach(world -> states.put(world.world(), name(world.status())));
-    mesh.checker.check(
-        states.equals(known.get(plane)),
-        "a watcher knows %s, but there is %s",
-        known.get(plane),
-        states);
+  /** Checks that the copy agrees with the actual state, after a time without faults. */
+  void agreesWith(List<WorldSnapshot> worlds) {
+    List<?> actual = worlds.stream().map(EventChecker::compared).toList();
+    List<?> known =
+        copies.values().stream().map(CachedWorld::toSnapshot).map(EventChecker::compared).toList();
+    mesh.checker.check(actual.equals(known), "a watcher knows %s, but there is %s", known, actual);
+    for (WorldSnapshot world : worlds) {
+      String heard = statuses.getOrDefault(world.world(), "AwaitingCreation");
+      expect(heard.equals(world.status().getClass().getSimpleName()), heard, world.status());
+    }
   }
 
-  private void expect(boolean fits, WorldEvent event, String before) {
-    mesh.checker.check(fits, "a watcher hears %s of a world that is %s", event, before);
+  private static List<?> compared(WorldSnapshot world) {
+    return List.of(world.ref(), world.status(), world.causes(), world.procs(), world.pending());
   }
 
-  private static String name(WorldStatus status) {
-    return status.getClass().getSimpleName();
+  private void expect(boolean fits, Object event, Object before) {
+    mesh.checker.check(fits, "a watcher hears %s of what is %s", event, before);
   }
 }

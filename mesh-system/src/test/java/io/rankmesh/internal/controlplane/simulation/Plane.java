@@ -1,6 +1,7 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.internal.controlplane.core.DurableCommits;
@@ -18,6 +19,7 @@ import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage.StopScope;
 import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
+import io.rankmesh.protocol.system.WorldUpdate;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -65,6 +67,7 @@ final class Plane {
     node.later(Times.RESTORE, this::restoreTimedOut);
     mesh.clock.say("%s restores", this);
     worlds.restore(records, now());
+    effects.onRestored(snapshot());
     isRestoring = !worlds.isRestored();
     commit();
     if (isNewest()) {
@@ -290,7 +293,17 @@ final class Plane {
 
   void onSubscribe(EventChecker watcher) {
     if (!effects.renew(watcher)) {
-      var current = snapshot();
+      var current =
+          new WorldUpdate.State(
+              worlds.version(),
+              new SystemSnapshot(
+                  snapshot(),
+                  List.of(),
+                  List.of(),
+                  "mesh",
+                  worlds.version().epoch(),
+                  Optional.empty(),
+                  worlds.ended(SnapshotFilter.all())));
       commit(() -> effects.subscribe(watcher, current));
     }
   }

@@ -2,16 +2,19 @@ package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.protocol.host.HostMessage.FindPortReply;
 import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.system.WorldUpdate;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -21,16 +24,19 @@ final class PlaneEffects {
   private final Plane plane;
   private final Map<Deadline, Object> timers = new HashMap<>();
   private final Map<EventChecker, Long> leases = new LinkedHashMap<>();
+  private final Map<EventChecker, WorldUpdate.Version> sent = new HashMap<>();
+  private final WorldCache published = new WorldCache();
 
   PlaneEffects(Mesh mesh, Plane plane) {
     this.mesh = mesh;
     this.plane = plane;
   }
 
-  void subscribe(EventChecker watcher, List<WorldSnapshot> now) {
+  void subscribe(EventChecker watcher, WorldUpdate.State now) {
     if (!renew(watcher)) {
       leases.put(watcher, mesh.clock.now());
-      watcher.tell(plane, w -> w.onCurrent(plane, now));
+      sent.put(watcher, now.version());
+      watcher.tell(plane, now);
     }
   }
 
@@ -108,12 +114,25 @@ final class PlaneEffects {
   }
 
   private void publish(Effect.Publish publish) {
-    WorldEvent.Change event = publish.event();
-    mesh.clock.say("%s: %s", plane, event);
-    mesh.seen.add(event.getClass().getSimpleName());
-    mesh.checker.worlds.published(plane, publish);
+    for (WorldEvent.Change event : published.apply(publish.delta()).changes()) {
+      mesh.clock.say("%s: %s", plane, event);
+      mesh.seen.add(event.getClass().getSimpleName());
+      mesh.checker.worlds.published(plane, publish.worldLabels(), event);
+    }
     expire();
-    leases.keySet().forEach(w -> w.tell(plane, watcher -> watcher.onChange(plane, event)));
+    for (EventChecker watcher : leases.keySet()) {
+      WorldUpdate.Version previous = sent.put(watcher, publish.version());
+      watcher.tell(plane, new WorldUpdate.Next(previous, publish.version(), publish.delta()));
+    }
+  }
+
+  /** Keeps the restored state from counting as changes. */
+  void onRestored(List<WorldSnapshot> worlds) {
+    worlds.forEach(
+        world ->
+            published.apply(
+                new WorldUpdate.Changed(
+                    world.ref(), world.procs(), world.pending(), Optional.of(world))));
   }
 
   private void over(Deadline deadline, Object timer) {

@@ -41,8 +41,9 @@ final class Simulation {
     this.mesh = new Mesh(seed, controlPlaneNodes);
     this.clock = mesh.clock;
     this.user = new User(mesh);
-    this.faithful = new EventChecker(mesh);
-    this.latecomer = new EventChecker(mesh);
+    this.faithful = new EventChecker(mesh, Times.RENEWAL);
+    this.latecomer = new EventChecker(mesh, Times.RENEWAL);
+    new EventChecker(mesh, 3 * Times.LEASE).start();
     this.faults = new Faults(mesh);
     this.operator = new Operator(mesh);
     if (clock.chance(0.2)) {
@@ -124,8 +125,8 @@ final class Simulation {
     new FinalChecker(mesh).atTheEnd(worlds);
     Plane plane = mesh.singleton.current().orElseThrow();
     mesh.checker.changes.checkOutcomes(plane);
-    faithful.agreesWith(plane, worlds);
-    latecomer.agreesWith(plane, worlds);
+    faithful.agreesWith(worlds);
+    latecomer.agreesWith(worlds);
   }
 
   private void stopEverything() {

@@ -176,9 +176,8 @@ final class WorldChecker {
 
   // Events
 
-  void published(Plane plane, Effect.Publish publish) {
-    WorldHistory history = of(publish.worldLabels());
-    WorldEvent.Change event = publish.event();
+  void published(Plane plane, Labels labels, WorldEvent.Change event) {
+    WorldHistory history = of(labels);
     if (event instanceof WorldEvent.ProcJoined joined && history != null) {
       history.joined(joined.proc().rank().value());
     } else if (event instanceof WorldEvent.Evicted evicted) {

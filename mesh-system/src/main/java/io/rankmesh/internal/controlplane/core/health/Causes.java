@@ -24,7 +24,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Decides why a world is unhealthy. Events and snapshots take their causes from here. */
@@ -126,13 +125,6 @@ public final class Causes {
             .map(Death::reason);
     return new WorldCause.NotJoined(
         slot.proc(), slot.start() != ProcSlot.NEVER, death, slot.state().doing());
-  }
-
-  /** Returns the lines as the indented continuation of an error. */
-  public static String indented(List<String> lines) {
-    return lines.stream()
-        .map(line -> "\n  " + line.replace("\n", "\n  "))
-        .collect(Collectors.joining());
   }
 
   /** Returns the first lines of a long list, followed by the number of omitted lines. */

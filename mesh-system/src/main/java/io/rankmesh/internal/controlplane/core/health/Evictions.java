@@ -1,7 +1,6 @@
 package io.rankmesh.internal.controlplane.core.health;
 
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldStatus;
@@ -50,8 +49,7 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
       return;
     }
     WorldStatus status = status(world, now);
-    boolean isNew = status.getClass() != world.status().getClass();
-    if (isNew) {
+    if (status.getClass() != world.status().getClass()) {
       world.status(status);
       world.changed();
       if (status instanceof WorldStatus.Live) {
@@ -63,12 +61,8 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     if (!status.isOver()) {
       reviewDeadline(world, now);
     }
-    boolean hasNewCauses =
-        world.failures().takeChanged() && status instanceof WorldStatus.Unhealthy;
-    if (isNew) {
-      world.publish(event(world));
-    } else if (hasNewCauses) {
-      world.publish(new WorldEvent.CausesChanged(world.id(), Causes.of(world)));
+    if (world.failures().takeChanged()) {
+      world.unpublished().status();
     }
     if (!status.isOver() && world.restartsJointly() && world.ranks().count(Failed.class) > 0) {
       shutdowns.evict(
@@ -128,22 +122,6 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
 
   private Duration recoveryTime(WorldState world) {
     return world.request().map(state.limits()::recoveryTime).orElse(state.limits().worldEviction());
-  }
-
-  /** Returns the event for the new status of a world. */
-  private WorldEvent.Change event(WorldState world) {
-    if (world.status() instanceof WorldStatus.Live) {
-      return new WorldEvent.Live(world.id());
-    }
-    if (world.status() instanceof WorldStatus.Updating) {
-      return new WorldEvent.Updating(world.id());
-    }
-    if (world.status() instanceof WorldStatus.Completed) {
-      return new WorldEvent.Completed(world.id());
-    }
-    return world.status() instanceof WorldStatus.Failed
-        ? new WorldEvent.Failed(world.id(), Causes.of(world))
-        : new WorldEvent.Unhealthy(world.id(), Causes.of(world));
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.rankmesh.internal.controlplane.core.reconcile;
 
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
-import io.rankmesh.internal.controlplane.core.health.Causes;
 import io.rankmesh.internal.controlplane.core.state.ChangeLog;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
@@ -13,6 +12,7 @@ import io.rankmesh.internal.controlplane.core.state.RankState.Failed;
 import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
 import io.rankmesh.internal.controlplane.core.state.RankState.Running;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.internal.error.ErrorText;
 import io.rankmesh.internal.protocol.ChangeRecord;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.Change;
@@ -133,7 +133,7 @@ public record ChangeTracker(MeshState state) {
         "no progress for " + timeout(world).toMillis() + " ms (mesh.system.change-timeout)";
     for (ChangeLog.Open change : world.changes().open()) {
       String outcome = "not all ranks have restarted, but they will when they can; ";
-      fail(world, change.record(), outcome + reason + Causes.indented(remaining(world, change)));
+      fail(world, change.record(), outcome + reason + ErrorText.indented(remaining(world, change)));
     }
   }
 

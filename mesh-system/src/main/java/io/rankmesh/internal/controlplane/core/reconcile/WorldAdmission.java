@@ -1,7 +1,6 @@
 package io.rankmesh.internal.controlplane.core.reconcile;
 
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.health.Causes;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -52,7 +51,6 @@ public record WorldAdmission(MeshState state) {
     }
     world.status(new WorldStatus.Unhealthy(now));
     request.owner().ifPresent(owner -> state.emit(new Effect.AwaitOwner(owner)));
-    world.publish(new WorldEvent.Created(world.id(), request.uid(), request.shape()));
     // These hosts have served an evicted world of this name, or their rank was taken.
     for (HostNode host : state.hosts().dedicatedTo(world.id())) {
       int hostRank = host.dedicated().orElseThrow().rank().value();

@@ -86,16 +86,6 @@ final class LastStates {
   private static ProcInfo stopped(ProcInfo proc) {
     boolean isRunning =
         proc.health() instanceof ProcHealth.Alive || proc.health().isStoppedOnRequest();
-    return new ProcInfo(
-        proc.proc(),
-        proc.incarnation(),
-        proc.node(),
-        proc.pid(),
-        proc.address(),
-        proc.labels(),
-        isRunning ? new ProcHealth.Stopped() : proc.health(),
-        proc.failure(),
-        proc.failedActors(),
-        proc.lostStart());
+    return isRunning ? proc.with(new ProcHealth.Stopped()) : proc;
   }
 }

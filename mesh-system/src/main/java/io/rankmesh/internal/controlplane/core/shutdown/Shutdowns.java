@@ -2,11 +2,13 @@ package io.rankmesh.internal.controlplane.core.shutdown;
 
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ShutdownReport;
+import io.rankmesh.admin.SystemSnapshot.EndedWorld;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.core.routing.Routing;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.internal.controlplane.core.state.EndedWorlds;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
@@ -21,6 +23,7 @@ import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
 import io.rankmesh.protocol.system.SystemMessage.StopScope;
+import io.rankmesh.protocol.system.WorldUpdate;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -404,11 +407,12 @@ public final class Shutdowns {
   /** The hosts that have stopped with the world are forgotten, unless a drain still awaits them. */
   private void remove(WorldState world, WorldShutdown shutdown, Duration gracePeriod) {
     WorldSnapshot last = LastStates.of(shutdown, snapshots.apply(world));
+    EndedWorld ended = EndedWorlds.of(last, shutdown.end(last.causes()));
     if (world.request().isPresent()) {
       List<ClusterNode> silent = List.copyOf(shutdown.awaitedHosts());
       state.remains(world.id(), new Remains(silent, gracePeriod, world.group().isHeld()));
       state.emit(new Effect.Archive(new LastState(last)));
-      state.ended().add(last, shutdown.end(last.causes()));
+      state.ended().add(ended);
     }
     routing.worldRemoved(world);
     state.remove(world);
@@ -417,7 +421,7 @@ public final class Shutdowns {
           .filter(host -> host.dedicated().isPresent() && !state.hosts().isDraining(host))
           .forEach(host -> state.hosts().remove(host.node()));
     }
-    world.publish(shutdown.end(last.causes()));
+    world.publish(new WorldUpdate.Removed(ended));
   }
 
   private void replyToWaiters() {

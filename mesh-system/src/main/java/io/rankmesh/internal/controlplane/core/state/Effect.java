@@ -3,7 +3,6 @@ package io.rankmesh.internal.controlplane.core.state;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.protocol.LastState;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostMessage.Extent;
@@ -12,6 +11,8 @@ import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.host.ProcessGroup;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
+import io.rankmesh.protocol.system.WorldUpdate;
+import io.rankmesh.protocol.system.WorldUpdate.Version;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
@@ -19,6 +20,7 @@ import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldId.WorldRef;
 import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
 import java.util.List;
@@ -128,10 +130,11 @@ public sealed interface Effect {
   /** Replies to a caller that has waited for the outcome of a stop. */
   record Reply(Consumer<ShutdownReport> caller, ShutdownReport report) implements Effect {}
 
-  /** Sends the event to the subscribers whose filter matches the labels of its world. */
-  record Publish(WorldEvent.Change event, WorldUid uid, Labels worldLabels) implements Effect {
+  /** Sends a change to the subscribers whose filter matches its world. */
+  record Publish(Version version, WorldUpdate.Delta delta, WorldRef world, Labels worldLabels)
+      implements Effect {
     public boolean matches(SnapshotFilter filter) {
-      return filter.matchesWorld(event.world(), uid, worldLabels);
+      return filter.matchesWorld(world.name(), world.uid(), worldLabels);
     }
   }
 

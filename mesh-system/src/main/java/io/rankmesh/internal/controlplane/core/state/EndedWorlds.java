@@ -19,15 +19,20 @@ public final class EndedWorlds {
 
   private final Map<WorldId, EndedWorld> byName = new LinkedHashMap<>();
 
-  public void add(WorldSnapshot last, WorldEvent.Change event) {
+  /** Returns the end of a world, without the procs that have ended as they should. */
+  public static EndedWorld of(WorldSnapshot last, WorldEvent.Change event) {
     List<ProcInfo> ended =
         last.status() instanceof WorldStatus.Completed
             ? List.of()
             : last.procs().stream()
                 .filter(proc -> !(proc.health() instanceof ProcHealth.Stopped))
                 .toList();
-    byName.remove(last.world());
-    byName.put(last.world(), new EndedWorld(withProcs(last, ended), event));
+    return new EndedWorld(withProcs(last, ended), event);
+  }
+
+  public void add(EndedWorld world) {
+    byName.remove(world.last().world());
+    byName.put(world.last().world(), world);
     while (byName.size() > EndedWorld.MAX_KEPT || (byName.size() > 1 && procs() > MAX_PROCS)) {
       byName.remove(byName.keySet().iterator().next());
     }

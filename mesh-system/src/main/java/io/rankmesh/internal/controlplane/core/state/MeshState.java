@@ -10,6 +10,7 @@ import io.rankmesh.protocol.host.HostMessage.ProcStarts;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.system.WorldRequest;
+import io.rankmesh.protocol.system.WorldUpdate;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.ProcStart;
 import io.rankmesh.topology.WorldId;
@@ -46,7 +47,11 @@ public final class MeshState {
   private final Limits limits;
   private final Map<WorldId, WorldState> worlds = new TreeMap<>();
   private final Map<WorldId, WorldShutdown> shutdowns = new TreeMap<>();
-  private final SupervisionLedger ledger = new SupervisionLedger();
+  private final SupervisionLedger ledger =
+      new SupervisionLedger(
+          proc ->
+              world(proc.world())
+                  .ifPresent(world -> world.unpublished().rank(proc.rank().value())));
   private final HostPool hosts = new HostPool();
   private final Map<ClusterNode, Boolean> removedNodes = new Latest<>();
   private final Map<WorldId, Tombstone> stoppedWorlds = new Latest<>();
@@ -55,12 +60,14 @@ public final class MeshState {
   private final Map<WorldUid, Boolean> stoppedUids = new Latest<>();
   private final ChangeLog hostChanges = newLog(WorldId.SYSTEM);
   private final NavigableSet<WorldId> awake = new TreeSet<>();
+  private final Map<WorldId, WorldState> unpublished = new TreeMap<>();
   private final Set<WorldId> needHosts = new HashSet<>();
   private final Consumer<Transition> onTransition;
   private Set<WorldId> changed = new TreeSet<>();
   private List<Effect> effects = new ArrayList<>();
   private long newestNumber;
   private long lastRevision;
+  private long published;
 
   /** What is remembered of a stopped world. */
   private record Tombstone(WorldUid uid, long newestStart, ChangeLog changes) {}
@@ -161,6 +168,39 @@ public final class MeshState {
     return new RecordVersion(epoch, lastRevision);
   }
 
+  // Subscribers
+
+  /** Notes that a world has unpublished changes. Returns false if it is stopping, and does not. */
+  boolean markUnpublished(WorldState world) {
+    boolean isFollowed = !world.isStopping() && worlds.containsKey(world.id());
+    if (isFollowed) {
+      unpublished.put(world.id(), world);
+    }
+    return isFollowed;
+  }
+
+  /** Returns the worlds that have unpublished changes. */
+  public List<WorldState> unpublished() {
+    return List.copyOf(unpublished.values());
+  }
+
+  /** Returns the worlds that have unpublished changes, and forgets them. */
+  public List<WorldState> takeUnpublished() {
+    List<WorldState> taken = unpublished();
+    unpublished.clear();
+    return taken;
+  }
+
+  void publish(WorldState world, WorldUpdate.Delta delta) {
+    published++;
+    emit(new Effect.Publish(publishedVersion(), delta, world.ref(), world.labels()));
+  }
+
+  /** Returns the version of the last change that was published. */
+  public WorldUpdate.Version publishedVersion() {
+    return new WorldUpdate.Version(epoch.value(), published);
+  }
+
   // Work for the reconciler
 
   /** Schedules a world for the reconciler. */
@@ -259,6 +299,7 @@ public final class MeshState {
     worldStopped(world.ref(), newestStart(world));
     worlds.remove(world.id());
     awake.remove(world.id());
+    unpublished.remove(world.id());
     needHosts.remove(world.id());
     ledger.remove(world.id());
     world.hosts().byRank().values().forEach(host -> hosts.used(host, world.id(), false));

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.controlplane.core.state;
 
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.internal.protocol.PendingRuns;
 import io.rankmesh.protocol.host.HostNode;
 import java.util.Optional;
 import java.util.Set;
@@ -64,7 +65,7 @@ public sealed interface RankState {
   record Pending() implements RankState {
     @Override
     public String doing() {
-      return "waiting for a host";
+      return PendingRuns.WAITING;
     }
   }
 

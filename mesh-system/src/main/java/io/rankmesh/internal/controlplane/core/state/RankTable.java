@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.controlplane.core.state.RankState.Ended;
+import io.rankmesh.internal.controlplane.core.state.RankState.Failed;
 import io.rankmesh.internal.controlplane.core.state.RankState.Lost;
 import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
 import io.rankmesh.internal.controlplane.core.state.RankState.Running;
@@ -186,6 +187,11 @@ public final class RankTable {
       world.hosts().vacate(before.flatMap(ProcSlot::hostRank), slot.hostRank());
     }
     world.queue().add(rank);
+    world.unpublished().rank(rank);
+    if (slot.state() instanceof Failed
+        || before.filter(old -> old.state() instanceof Failed).isPresent()) {
+      world.unpublished().status(); // its problems list the abandoned ranks
+    }
   }
 
   /** Returns the stored form, at a cost that depends on its size, not on the number of ranks. */

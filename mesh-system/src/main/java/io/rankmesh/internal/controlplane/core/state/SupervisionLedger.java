@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * The health of every supervised proc, indexed by world and by node.
@@ -37,6 +38,14 @@ public final class SupervisionLedger {
 
   private final Map<WorldId, WorldEntry> worlds = new HashMap<>();
   private final Multimap<ClusterNode, ProcId> byNode = new Multimap<>();
+  private final Consumer<ProcId> changed;
+
+  /**
+   * @param changed is told each proc whose state changes
+   */
+  public SupervisionLedger(Consumer<ProcId> changed) {
+    this.changed = changed;
+  }
 
   private static final class WorldEntry {
     final Map<ProcId, Entry> procs = new HashMap<>();
@@ -142,6 +151,7 @@ public final class SupervisionLedger {
     var state = new ProcSupervisionState(proc, join.incarnation(), join.address(), health, failed);
     WorldEntry world = worlds.computeIfAbsent(proc.world(), w -> new WorldEntry());
     world.procs.put(proc, new Entry(join, state));
+    changed.accept(proc);
     if (state.isHealthy()) {
       world.unhealthy.remove(proc);
     } else {

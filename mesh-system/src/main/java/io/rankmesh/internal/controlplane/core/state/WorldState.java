@@ -1,7 +1,6 @@
 package io.rankmesh.internal.controlplane.core.state;
 
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.protocol.WorldRecord;
@@ -10,6 +9,7 @@ import io.rankmesh.protocol.host.ProcessGroup.RestartCounts;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
 import io.rankmesh.protocol.system.WorldRequest.Recovery.Respawn;
+import io.rankmesh.protocol.system.WorldUpdate;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.ProcAddress;
@@ -35,6 +35,7 @@ public final class WorldState {
   private final WorldId id;
   private final ChangeLog changes;
   private final WorkQueue queue;
+  private final Unpublished unpublished;
   private final WorldGoal goal;
   private final RankTable ranks;
   private final WorldHosts hosts;
@@ -51,6 +52,7 @@ public final class WorldState {
     this.mesh = mesh;
     this.id = id;
     this.changes = changes;
+    this.unpublished = new Unpublished(mesh, this);
     this.goal = new WorldGoal(mesh, this);
     this.ranks = new RankTable(mesh, this);
     this.hosts = new WorldHosts(mesh, this);
@@ -66,8 +68,13 @@ public final class WorldState {
     request.ifPresent(its -> mesh.changed(id));
   }
 
-  public void publish(WorldEvent.Change event) {
-    mesh.emit(new Effect.Publish(event, uid(), labels()));
+  /** Returns what subscribers have not been told yet. */
+  public Unpublished unpublished() {
+    return unpublished;
+  }
+
+  public void publish(WorldUpdate.Delta delta) {
+    mesh.publish(this, delta);
   }
 
   public boolean isStopping() {
@@ -126,6 +133,7 @@ public final class WorldState {
 
   public void status(WorldStatus next) {
     status = next;
+    unpublished.status();
   }
 
   /** Returns when the world will be evicted, if its eviction deadline is running. */
@@ -136,6 +144,7 @@ public final class WorldState {
   /** Starts the eviction deadline, or starts it again. */
   public void evictAfter(Duration timeout, Instant now) {
     evictionAt = Optional.of(now.plus(timeout));
+    unpublished.status();
     changed();
     mesh.emit(new Effect.StartDeadline(new Deadline.Eviction(id), timeout));
   }
@@ -143,6 +152,7 @@ public final class WorldState {
   public void cancelEviction() {
     if (evictionAt.isPresent()) {
       evictionAt = Optional.empty();
+      unpublished.status();
       changed();
       mesh.emit(new Effect.CancelDeadline(new Deadline.Eviction(id)));
     }
@@ -157,7 +167,10 @@ public final class WorldState {
 
   /** Sets the request. Hosts and procs that arrived earlier are kept. */
   public void request(WorldRequest next) {
-    ranks.all().forEach(slot -> queue.add(slot.rank()));
+    for (ProcSlot slot : ranks.all()) {
+      queue.add(slot.rank());
+      unpublished.rank(slot.rank()); // a filter by uid or labels matches only from now on
+    }
     request = Optional.of(next);
     requestBytes = next.bytes();
     queue.retryPlacement();

@@ -1,6 +1,5 @@
 package io.rankmesh.internal.client;
 
-import static io.rankmesh.admin.ProcHealth.ConnectionFailure.SUPERSEDED;
 import static io.rankmesh.internal.client.Events.ALIVE;
 import static io.rankmesh.internal.client.Events.KILLED;
 import static io.rankmesh.internal.client.Events.TRAIN;
@@ -20,7 +19,11 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.topology.HostId;
+import io.rankmesh.internal.cache.CachedRank;
+import io.rankmesh.internal.cache.WorldCache;
+import io.rankmesh.internal.cache.WorldDiff;
+import io.rankmesh.protocol.system.WorldUpdate;
+import io.rankmesh.protocol.system.WorldUpdate.Version;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
@@ -31,6 +34,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -39,35 +43,38 @@ import org.junit.jupiter.api.Test;
  * Events that a subscriber receives for a repeated state. At first, train[0] and train[1] are
  * alive.
  */
-class WorldViewTest {
+class WorldCacheTest {
   private static final WorldStatus LIVE = new WorldStatus.Live();
   private static final WorldStatus UNHEALTHY = new WorldStatus.Unhealthy(Instant.EPOCH);
 
-  private final WorldView known = new WorldView();
+  private static final ProcHealth SUPERSEDED = new ProcHealth.Superseded();
+  private static final WorldUid UID = new WorldUid("first");
+
+  private final WorldCache known = new WorldCache();
+  private final WorldScript script =
+      new WorldScript(state(LIVE, proc(0, 1, ALIVE), proc(1, 1, ALIVE)).worlds().get(0));
 
   @BeforeEach
   void theFirstStateIsHandedOver() {
     SystemSnapshot first = state(LIVE, proc(0, 1, ALIVE), proc(1, 1, ALIVE));
-    assertThat(known.isNewRun(first)).isTrue();
-    assertThat(known.apply(first))
+    assertThat(list(first))
         .containsExactly(
-            new WorldEvent.Created(TRAIN, WorldUid.NONE, Shape.of(8)),
+            new WorldEvent.Created(TRAIN, UID, Shape.of(8)),
             Events.joined(0, 1),
             Events.joined(1, 1),
             new WorldEvent.Live(TRAIN));
-    assertThat(known.isNewRun(first)).isFalse();
   }
 
   @Test
   @DisplayName("SA-19: changes that were already received as events are not repeated")
   void knownChangesAreNotRepeated() {
-    assertThat(known.apply(state(LIVE, proc(0, 1, ALIVE), proc(1, 1, ALIVE)))).isEmpty();
+    assertThat(list(state(LIVE, proc(0, 1, ALIVE), proc(1, 1, ALIVE)))).isEmpty();
     learn(lost(1, KILLED));
     learn(new WorldEvent.Unhealthy(TRAIN, WorldProblems.none()));
     learn(joined(1));
     learn(failed(failure(0, "a", "boom", 1)));
     assertThat(
-            known.apply(
+            list(
                 state(UNHEALTHY, proc(0, 1, ALIVE, failure(0, "a", "bo..", 1)), proc(1, 2, ALIVE))))
         .isEmpty();
   }
@@ -76,20 +83,31 @@ class WorldViewTest {
   @DisplayName(
       "SA-19: a rank that was restarted between two states is reported as lost, then as joined")
   void aRankThatWasStartedAgain() {
-    assertThat(known.apply(state(LIVE, proc(0, 1, ALIVE), proc(1, 2, ALIVE))))
+    assertThat(list(state(LIVE, proc(0, 1, ALIVE), proc(1, 2, ALIVE))))
         .containsExactly(lost(1, SUPERSEDED), joined(1));
-    assertThat(known.apply(state(LIVE, proc(0, 2, KILLED), proc(1, 2, ALIVE))))
+    assertThat(list(state(LIVE, proc(0, 2, KILLED), proc(1, 2, ALIVE))))
         .containsExactly(lost(0, SUPERSEDED), joined(0), lost(0, KILLED));
   }
 
   @Test
   @DisplayName("SA-19: a missed join names the host of a proc that has a node of its own")
   void aMissedJoinNamesTheHost() {
-    var host = new WorldSnapshot.HostInfo(HostId.of(TRAIN, 0), "h", RankSet.range(0, 2));
-    WorldSnapshot train =
-        Events.world(List.of()).with(List.of(host), List.of(proc(1, 2, ALIVE)), List.of());
+    ProcInfo proc = proc(1, 2, ALIVE);
+    ProcInfo hosted =
+        new ProcInfo(
+            proc.proc(),
+            proc.incarnation(),
+            "n",
+            100,
+            proc.address(),
+            Labels.none(),
+            ALIVE,
+            Optional.empty(),
+            List.of(),
+            0,
+            Optional.of("h"));
 
-    assertThat(known.apply(new SystemSnapshot(List.of(train), List.of(), "run", 1)))
+    assertThat(list(state(LIVE, hosted)))
         .last()
         .extracting(joined -> ((WorldEvent.ProcJoined) joined).host())
         .isEqualTo(Optional.of("h"));
@@ -110,9 +128,10 @@ class WorldViewTest {
             ALIVE,
             next.failure(),
             List.of(),
-            0);
+            0,
+            Optional.empty());
 
-    assertThat(known.apply(state(LIVE, proc(0, 1, ALIVE), planned)))
+    assertThat(list(state(LIVE, proc(0, 1, ALIVE), planned)))
         .containsExactly(lost(1, new ProcHealth.Restarting()), joined(1));
   }
 
@@ -125,14 +144,14 @@ class WorldViewTest {
             proc(0, 1, ALIVE, failure(0, "a", "boom", 1)),
             proc(1, 1, KILLED),
             proc(2, 1, ALIVE));
-    assertThat(known.apply(now))
+    assertThat(list(now))
         .containsExactly(
             failed(failure(0, "a", "boom", 1)),
             lost(1, KILLED),
             Events.joined(2, 1),
             new WorldEvent.Unhealthy(TRAIN, now.worlds().get(0).causes()));
-    assertThat(known.apply(now)).isEmpty();
-    assertThat(known.apply(state(LIVE, proc(0, 1, ALIVE), proc(1, 2, ALIVE), proc(2, 1, ALIVE))))
+    assertThat(list(now)).isEmpty();
+    assertThat(list(state(LIVE, proc(0, 1, ALIVE), proc(1, 2, ALIVE), proc(2, 1, ALIVE))))
         .containsExactly(joined(1), new WorldEvent.Live(TRAIN));
   }
 
@@ -142,18 +161,17 @@ class WorldViewTest {
     WorldProblems causes = Events.causes(0, KILLED);
     List<PendingRanks> pending =
         List.of(
-            new PendingRanks(TRAIN.proc(0), 1, "starting", Optional.empty(), 1),
+            new PendingRanks(TRAIN.proc(0), 1, "starting", Optional.empty(), 1, 0),
             new PendingRanks(TRAIN.proc(1), 1, "has not reported since the takeover"));
     WorldSnapshot world =
-        new WorldSnapshot(
-            TRAIN, Shape.of(8), UNHEALTHY, Labels.none(), List.of(), List.of(), pending, causes);
+        state(UNHEALTHY).worlds().get(0).with(List.of(), List.of(), pending).with(causes);
     SystemSnapshot now = new SystemSnapshot(List.of(world), List.of(), "run", 2);
 
-    assertThat(known.apply(now))
+    assertThat(list(now))
         .containsExactly(
             lost(0, causes.first().orElseThrow().health()),
             new WorldEvent.Unhealthy(TRAIN, causes));
-    assertThat(known.apply(now)).isEmpty();
+    assertThat(list(now)).isEmpty();
   }
 
   @Test
@@ -161,9 +179,9 @@ class WorldViewTest {
   void aMissedUpdate() {
     SystemSnapshot updating = state(new WorldStatus.Updating(), proc(0, 1, ALIVE));
 
-    assertThat(known.apply(updating)).containsExactly(new WorldEvent.Updating(TRAIN));
-    assertThat(known.apply(updating)).isEmpty();
-    assertThat(known.apply(state(UNHEALTHY, proc(0, 1, KILLED))))
+    assertThat(list(updating)).containsExactly(new WorldEvent.Updating(TRAIN));
+    assertThat(list(updating)).isEmpty();
+    assertThat(list(state(UNHEALTHY, proc(0, 1, KILLED))))
         .last()
         .isInstanceOf(WorldEvent.Unhealthy.class);
   }
@@ -172,36 +190,76 @@ class WorldViewTest {
   @DisplayName("SA-19: missed creations and terminations of worlds are reported")
   void missedWorldsAreReported() {
     SystemSnapshot none = new SystemSnapshot(List.of(), List.of(), "run", 1);
-    assertThat(known.apply(none)).containsExactly(new WorldEvent.Stopped(TRAIN));
-    assertThat(known.apply(none)).isEmpty();
-    assertThat(known.apply(state(LIVE, proc(1, 2, ALIVE))))
+    assertThat(list(none)).containsExactly(new WorldEvent.Stopped(TRAIN));
+    assertThat(list(none)).isEmpty();
+    assertThat(list(state(LIVE, proc(1, 2, ALIVE))))
         .containsExactly(
-            new WorldEvent.Created(TRAIN, WorldUid.NONE, Shape.of(8)),
-            joined(1),
-            new WorldEvent.Live(TRAIN));
+            new WorldEvent.Created(TRAIN, UID, Shape.of(8)), joined(1), new WorldEvent.Live(TRAIN));
     learn(new WorldEvent.Evicted(TRAIN, WorldProblems.none()));
-    assertThat(known.apply(none)).isEmpty();
+    assertThat(list(none)).isEmpty();
   }
 
   @Test
-  @DisplayName("SA-18: the state of another run replaces the previous state")
-  void anotherRunReplacesTheState() {
-    SystemSnapshot another = new SystemSnapshot(List.of(), List.of(), "another run", 1);
-    assertThat(known.isNewRun(another)).isTrue();
-    assertThat(known.apply(another)).isEmpty();
-    assertThat(known.apply(state(LIVE, proc(0, 1, ALIVE)))).contains(Events.joined(0, 1));
+  @DisplayName("SA-18: the state of another mesh replaces the previous state")
+  void anotherMeshReplacesTheState() {
+    SystemSnapshot another = new SystemSnapshot(List.of(), List.of(), "another mesh", 0);
+
+    WorldCache.Applied update =
+        known.apply(new WorldUpdate.State(new Version(0, 0), another)).orElseThrow();
+
+    assertThat(update.events()).singleElement().isEqualTo(new WorldEvent.Current(another));
+    assertThat(update.diffs()).singleElement().matches(diff -> diff.after().end().isPresent());
   }
 
   @Test
-  @DisplayName("AM-7: only the latest failed actors are kept")
+  @DisplayName(
+      "SA-18: a change after a gap is ignored, and so is all that a former control plane sends")
+  void onlyTheNextVersionIsApplied() {
+    WorldUpdate.Delta loss = script.apply(lost(1, KILLED));
+    SystemSnapshot old = state(LIVE, proc(0, 1, ALIVE), proc(1, 1, ALIVE));
+
+    assertThat(known.apply(new WorldUpdate.Next(new Version(1, 1), new Version(1, 2), loss)))
+        .isEmpty();
+    assertThat(known.apply(new WorldUpdate.Bookmark(new Version(1, 2), 1))).isEmpty();
+    assertThat(known.apply(new WorldUpdate.State(new Version(2, 0), old))).isPresent();
+    assertThat(known.apply(new WorldUpdate.Next(new Version(1, 0), new Version(1, 1), loss)))
+        .isEmpty();
+    assertThat(known.apply(new WorldUpdate.State(new Version(1, 5), old))).isEmpty();
+    assertThat(
+            known
+                .apply(new WorldUpdate.Next(new Version(2, 0), new Version(2, 1), loss))
+                .orElseThrow()
+                .changes())
+        .containsExactly(lost(1, KILLED));
+  }
+
+  @Test
+  @DisplayName("the change of one rank leaves the other ranks of a large world untouched")
+  void aChangeSharesTheOtherRanks() {
+    list(
+        state(
+            LIVE,
+            IntStream.range(0, 100_000)
+                .mapToObj(rank -> proc(rank, 1, ALIVE))
+                .toArray(ProcInfo[]::new)));
+
+    WorldDiff diff = known.apply(script.apply(lost(1, KILLED))).diffs().get(0);
+
+    assertThat(diff.ranks()).isEqualTo(RankSet.range(1, 2));
+    assertThat(diff.after().notAlive()).hasSize(1);
+    assertThat(diff.after().rank(99_999)).isSameAs(diff.before().rank(99_999));
+  }
+
+  @Test
+  @DisplayName("AM-7: only the latest failed actors of a proc are kept")
   void theLatestFailuresAreKept() {
-    for (int i = 0; i <= WorldView.MAX_FAILURES; i++) {
-      learn(failed(failure(0, "a" + i, "boom", i)));
+    for (int i = 0; i <= CachedRank.MAX_FAILURES; i++) {
+      script.apply(failed(failure(0, "a" + i, "boom", i)));
     }
-    assertThat(known.failures(TRAIN))
-        .hasSize(WorldView.MAX_FAILURES)
+    assertThat(script.state().rank(0).failures())
+        .hasSize(CachedRank.MAX_FAILURES)
         .first()
-        .isEqualTo(failed(failure(0, "a1", "boom", 1)));
+        .isEqualTo(failure(0, "a1", "boom", 1));
   }
 
   @Test
@@ -211,7 +269,7 @@ class WorldViewTest {
     WorldSnapshot last =
         new WorldSnapshot(
             TRAIN,
-            WorldUid.random(),
+            UID,
             Shape.of(8),
             LIVE,
             Labels.none(),
@@ -232,8 +290,8 @@ class WorldViewTest {
             Optional.empty(),
             List.of(new EndedWorld(last, evicted)));
 
-    assertThat(known.apply(now)).containsExactly(lost(1, KILLED), evicted);
-    assertThat(known.apply(now)).isEmpty();
+    assertThat(list(now)).containsExactly(lost(1, KILLED), evicted);
+    assertThat(list(now)).isEmpty();
   }
 
   @Test
@@ -246,32 +304,48 @@ class WorldViewTest {
             .with(
                 List.of(),
                 List.of(),
-                List.of(new PendingRanks(TRAIN.proc(0), 2, "lost", Optional.of(KILLED), 0)));
+                List.of(new PendingRanks(TRAIN.proc(0), 2, "lost", Optional.of(KILLED), 1, 1)));
     SystemSnapshot now = new SystemSnapshot(List.of(train), List.of(), "run", 2);
     learn(lost(0, KILLED));
 
-    assertThat(known.apply(now)).containsExactly(lost(1, KILLED));
-    assertThat(known.apply(now)).isEmpty();
+    assertThat(list(now)).containsExactly(lost(1, KILLED));
+    assertThat(list(now)).isEmpty();
   }
 
   @Test
   @DisplayName("SA-18: another uid under the same name is another world")
   void anotherUidEndsTheKnownWorld() {
-    learn(new WorldEvent.Created(TRAIN, WorldUid.random(), Shape.of(8)));
-
-    assertThat(known.apply(state(LIVE)))
+    assertThat(list(new SystemSnapshot(List.of(Events.world()), List.of(), "run", 1)))
         .extracting(change -> change.getClass().getSimpleName())
         .containsExactly("Stopped", "Created", "Live");
   }
 
-  private void learn(WorldEvent event) {
-    known.apply((WorldEvent.Change) event);
+  private void learn(WorldEvent.Change event) {
+    known.apply(script.apply(event));
+  }
+
+  private List<WorldEvent.Change> list(SystemSnapshot state) {
+    return known
+        .apply(new WorldUpdate.State(new Version(state.epoch(), 0), state))
+        .orElseThrow()
+        .changes();
   }
 
   private static SystemSnapshot state(WorldStatus status, ProcInfo... procs) {
     WorldSnapshot train =
         new WorldSnapshot(
-            TRAIN, Shape.of(8), status, Labels.none(), List.of(), Arrays.asList(procs), List.of());
+            TRAIN,
+            UID,
+            Shape.of(8),
+            status,
+            Labels.none(),
+            List.of(),
+            Arrays.asList(procs),
+            List.of(),
+            WorldProblems.none(),
+            false,
+            Duration.ZERO,
+            Map.of());
     return new SystemSnapshot(List.of(train), List.of(), "run", 1);
   }
 }

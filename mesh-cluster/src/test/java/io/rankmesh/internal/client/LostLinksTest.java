@@ -25,10 +25,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-class ProcNodesTest {
+/** What the state of a world means for the links to the nodes of its procs. */
+class LostLinksTest {
   private static final String NODE = "akka://mesh@127.0.0.1:1";
   private static final String OWN = "/system/mesh-proc";
 
@@ -36,14 +38,19 @@ class ProcNodesTest {
   private final ActorTestKit kit = SynchronousKits.create();
 
   private final Links links = Links.get(kit.system());
-  private final ProcNodes nodes = new ProcNodes(kit.system(), lost -> {});
+  private final ScriptedControlPlane controlPlane = new ScriptedControlPlane(kit, Events.world());
+
+  @BeforeEach
+  void watchTheWorld() {
+    controlPlane.world();
+  }
 
   @Test
   @DisplayName("RT-5: messages to a killed proc are returned with the cause until it is replaced")
   void aKillClosesTheLink() {
     join(OWN, 1);
 
-    nodes.on(lost(0, KILLED));
+    controlPlane.publish(lost(0, KILLED));
 
     assertThat(get(post())).isEqualTo(new ProcLost(rank(0), "was killed by signal 9"));
     join(OWN, 2);
@@ -55,8 +62,8 @@ class ProcNodesTest {
   void aSharedNodeOutlivesItsProc() {
     join("/system/mesh-host/train-0", 1);
 
-    nodes.on(lost(0, KILLED));
-    nodes.onTerminated(TerminationCause.STOPPED);
+    controlPlane.publish(lost(0, KILLED));
+    controlPlane.publish(Events.stopped());
 
     assertThat(isClosed()).isFalse();
   }
@@ -66,8 +73,8 @@ class ProcNodesTest {
   void anUnreachableProcMayReturn() {
     join(OWN, 1);
 
-    nodes.on(new WorldEvent.ProcUnreachable(Events.rank(0), Events.UNREACHABLE));
-    nodes.on(lost(0, new ProcHealth.ConnectionFailure("it has not rejoined")));
+    controlPlane.publish(new WorldEvent.ProcUnreachable(Events.rank(0), Events.UNREACHABLE));
+    controlPlane.publish(lost(0, new ProcHealth.ConnectionFailure("it has not rejoined")));
     join(OWN, 1);
 
     assertThat(isClosed()).isFalse();
@@ -75,7 +82,7 @@ class ProcNodesTest {
 
   private void join(String path, long life) {
     ProcAddress agent = new ProcAddress(NODE + path);
-    nodes.on(
+    controlPlane.publish(
         new ProcJoined(rank(0), new Incarnation(life, life), NODE, 100, agent, Optional.empty()));
   }
 

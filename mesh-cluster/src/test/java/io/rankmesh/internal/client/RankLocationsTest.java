@@ -1,0 +1,126 @@
+package io.rankmesh.internal.client;
+
+import static io.rankmesh.internal.client.Events.ALIVE;
+import static io.rankmesh.internal.client.Events.TRAIN;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.messaging.Receivers;
+import io.rankmesh.internal.messaging.Route;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
+import io.rankmesh.topology.Selection;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.Slice;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+class RankLocationsTest {
+  private static final Shape SHAPE = Shape.parse("node=10,slot=2");
+  private static final Slice ALL = Slice.all(SHAPE);
+
+  @Test
+  @DisplayName("AM-3: the members on one node share a route")
+  void membersOnANodeShareARoute() {
+    Receivers group = locations().group("a", ALL);
+
+    assertThat(group.byRoute()).hasSize(10);
+    assertThat(group.byRoute().get(new Route.ToNode("n1")))
+        .containsExactly(
+            new Target(group.member(2).inbox(), 7), new Target(group.member(3).inbox(), 7));
+  }
+
+  @Test
+  @DisplayName("SA-8: a slice contains the ranks whose procs have a label")
+  void selectsRanksByLabel() {
+    RankLocations locations = locations();
+    Slice second = ALL.select("slot", Selection.at(1));
+
+    assertThat(locations.withLabel(second, "zone", "b")).hasToString("node=5..10,slot=1");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> locations.withLabel(second, "zone", "c"))
+        .withMessage(
+            "world train: no slice has exactly the procs with label zone=c: no rank is selected");
+  }
+
+  @Test
+  @DisplayName(
+      "SA-14: a restarted rank has its new address and incarnation; other ranks are unchanged")
+  void aRestartedRankHasMoved() {
+    WorldScript world = world();
+
+    world.apply(joined(1, 9, "akka://new"));
+
+    RankLocations moved = new RankLocations(world.state());
+    Receivers after = moved.group("a", IntStream.range(0, 3));
+    assertThat(after.byRoute())
+        .containsExactly(
+            Map.entry(new Route.ToNode("n0"), List.of(new Target(after.member(0).inbox(), 7))),
+            Map.entry(
+                new Route.ToNode("akka://new"), List.of(new Target(after.member(1).inbox(), 9))),
+            Map.entry(new Route.ToNode("n1"), List.of(new Target(after.member(2).inbox(), 7))));
+    assertThat(moved.procs()).extracting(ProcInfo::pid).startsWith(1L, 200L, 1L);
+  }
+
+  @Test
+  @DisplayName("RT-5: messages to a lost node are returned until its rank runs on another one")
+  void aLostNodeHasNoRoute() {
+    WorldScript world = world();
+    world.apply(joined(0, 8, "akka://old"));
+
+    world.apply(Events.lost(0, Events.KILLED));
+    RankLocations lost = new RankLocations(world.state());
+    world.apply(joined(0, 9, "akka://new"));
+    RankLocations replaced = new RankLocations(world.state());
+
+    assertThat(lost.group("a", IntStream.of(0)).byRoute())
+        .containsOnlyKeys(new Route.Back(Events.KILLED.loss(TRAIN.proc(0))));
+    assertThat(lost.procs().get(0).health()).isEqualTo(Events.KILLED);
+    assertThat(replaced.group("a", IntStream.of(0)).byRoute())
+        .containsOnlyKeys(new Route.ToNode("akka://new"));
+  }
+
+  private static WorldEvent.ProcJoined joined(int rank, long start, String node) {
+    ProcAddress agent = new ProcAddress(node + "/system/mesh-proc");
+    return new WorldEvent.ProcJoined(
+        TRAIN.proc(rank), new Incarnation(start, start), node, 200, agent, Optional.empty());
+  }
+
+  /** Returns the locations of two procs on each of ten nodes. */
+  private static RankLocations locations() {
+    return new RankLocations(world().state());
+  }
+
+  private static WorldScript world() {
+    int perNode = SHAPE.dimensions().get(1).size();
+    List<ProcInfo> procs =
+        IntStream.range(0, SHAPE.size()).mapToObj(rank -> proc(rank, perNode)).toList();
+    WorldSnapshot snapshot =
+        new WorldSnapshot(
+            TRAIN, SHAPE, new WorldStatus.Live(), Labels.none(), List.of(), procs, List.of());
+    return new WorldScript(snapshot);
+  }
+
+  private static ProcInfo proc(int rank, int perNode) {
+    return new ProcInfo(
+        TRAIN.proc(rank),
+        new Incarnation(7, 1),
+        "n" + rank / perNode,
+        1,
+        new ProcAddress("akka://n"),
+        Labels.of("zone", rank / perNode < 5 ? "a" : "b"),
+        ALIVE,
+        Optional.empty(),
+        List.of());
+  }
+}

@@ -1,0 +1,121 @@
+package io.rankmesh.internal.cache;
+
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.admin.WorldSnapshot.FailedActor;
+import io.rankmesh.admin.WorldSnapshot.PendingRanks;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.topology.ProcId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a subscriber knows of one rank. Immutable.
+ *
+ * @param proc the newest incarnation that has joined. It stays while the rank is pending, because a
+ *     control plane that has just taken over does not know it.
+ * @param pending what the rank does, unless {@code proc} is its current incarnation
+ * @param lastEnd the newest incarnation that has ended, with or without having joined
+ * @param failures the failed actors of {@code proc}, oldest first
+ */
+public record CachedRank(
+    ProcId id,
+    Optional<ProcInfo> proc,
+    Optional<PendingRanks> pending,
+    Optional<End> lastEnd,
+    List<FailedActor> failures) {
+
+  /** Limits the memory for a long-lived proc whose actors keep failing. */
+  public static final int MAX_FAILURES = 1_000;
+
+  /** How the incarnation with a start number has ended. */
+  public record End(long start, ProcHealth health) {}
+
+  static CachedRank unknown(ProcId id) {
+    return new CachedRank(id, Optional.empty(), Optional.empty(), Optional.empty(), List.of());
+  }
+
+  /** Returns the incarnation that has joined and not ended. It may be unreachable. */
+  public Optional<ProcInfo> live() {
+    return proc.filter(known -> endOf(known.incarnation().start()).isEmpty());
+  }
+
+  /** Returns how the rank has ended, unless a newer incarnation has joined since. */
+  public Optional<ProcHealth> loss() {
+    return lastEnd.filter(end -> live().isEmpty()).map(End::health);
+  }
+
+  /** Returns whether the rank is alive, or its program has completed. */
+  public boolean isHealthy() {
+    return pending
+        .map(PendingRanks::end)
+        .orElseGet(() -> proc.map(ProcInfo::health))
+        .filter(now -> now instanceof ProcHealth.Alive || now instanceof ProcHealth.Completed)
+        .isPresent();
+  }
+
+  /** Returns how the incarnation with this start number has ended; empty if it may still run. */
+  public Optional<ProcHealth> endOf(long start) {
+    long ended = lastEnd.map(End::start).orElse(-1L);
+    if (ended == start) {
+      return lastEnd.map(End::health);
+    }
+    if (ended < start && proc.filter(known -> known.incarnation().start() > start).isEmpty()) {
+      return Optional.empty();
+    }
+    long lost =
+        pending.map(PendingRanks::lostStart).orElseGet(() -> proc.orElseThrow().lostStart());
+    return Optional.of(lost < start ? new ProcHealth.Restarting() : new ProcHealth.Superseded());
+  }
+
+  /** Returns the rank after the control plane has listed it as joined. */
+  CachedRank with(ProcInfo now) {
+    long start = now.incarnation().start();
+    // A proc that was given up after a failover may still rejoin.
+    Optional<End> end =
+        now.health().hasEnded()
+            ? lastEnd
+                .filter(known -> known.start() == start)
+                .or(() -> Optional.of(new End(start, now.health())))
+            : lastEnd.filter(known -> known.start() < start);
+    boolean isSame =
+        proc.filter(known -> known.incarnation().equals(now.incarnation())).isPresent();
+    List<FailedActor> all = new ArrayList<>(isSame ? failures : List.of());
+    now.failedActors().stream().filter(one -> !isSame || !has(one)).forEach(all::add);
+    List<FailedActor> latest = all.subList(Math.max(0, all.size() - MAX_FAILURES), all.size());
+    return new CachedRank(id, Optional.of(now), Optional.empty(), end, List.copyOf(latest));
+  }
+
+  /** Compares only actors and times, because a snapshot truncates the causes. */
+  boolean has(FailedActor failure) {
+    return failures.stream()
+        .anyMatch(
+            known -> known.at().equals(failure.at()) && known.actor().equals(failure.actor()));
+  }
+
+  /**
+   * Returns the rank after the control plane has listed it as pending.
+   *
+   * @param missed the failures that may explain a loss that this subscriber has missed
+   */
+  CachedRank with(PendingRanks now, WorldProblems missed) {
+    long start = Math.max(now.endedStart(), now.lostStart());
+    long since = live().map(known -> known.incarnation().start()).orElse(start);
+    Optional<End> end = lastEnd;
+    if (start >= since && start > lastEnd.map(End::start).orElse(0L)) {
+      ProcHealth how = now.lostStart() < since ? new ProcHealth.Restarting() : lossIn(missed);
+      end = Optional.of(new End(start, now.end().orElse(how)));
+    }
+    return new CachedRank(id, proc, Optional.of(now.at(id.rank().value(), 1)), end, failures);
+  }
+
+  private ProcHealth lossIn(WorldProblems problems) {
+    return problems.groups().stream()
+        .filter(group -> group.ranks().contains(id.rank().value()))
+        .map(group -> group.first().health())
+        .filter(ProcHealth::hasEnded)
+        .findFirst()
+        .orElseGet(ProcHealth.Superseded::new);
+  }
+}

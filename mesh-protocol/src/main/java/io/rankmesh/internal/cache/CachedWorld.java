@@ -1,0 +1,143 @@
+package io.rankmesh.internal.cache;
+
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.PendingRanks;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.protocol.PendingRuns;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldId.WorldRef;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import scala.collection.immutable.TreeMap;
+import scala.jdk.javaapi.CollectionConverters;
+import scala.jdk.javaapi.OptionConverters;
+import scala.math.Ordering$;
+
+/**
+ * What a subscriber knows of one world. Immutable. Successive states share their unchanged ranks in
+ * Scala's persistent maps, so the change of one of n ranks takes O(log n) time.
+ */
+public final class CachedWorld {
+  private static final TreeMap<Integer, CachedRank> NO_RANKS =
+      new TreeMap<>(Ordering$.MODULE$.comparatorToOrdering(Comparator.<Integer>naturalOrder()));
+
+  private final WorldSnapshot summary;
+  private final TreeMap<Integer, CachedRank> ranks;
+  private final TreeMap<Integer, CachedRank> notAlive;
+  private final int joined;
+  private final Optional<TerminationCause> end;
+
+  private CachedWorld(
+      WorldSnapshot summary,
+      TreeMap<Integer, CachedRank> ranks,
+      TreeMap<Integer, CachedRank> notAlive,
+      int joined,
+      Optional<TerminationCause> end) {
+    this.summary = summary;
+    this.ranks = ranks;
+    this.notAlive = notAlive;
+    this.joined = joined;
+    this.end = end;
+  }
+
+  /** Returns a world of which nothing is known yet. */
+  public static CachedWorld unknown(WorldRef world) {
+    WorldSnapshot summary =
+        new WorldSnapshot(
+            world.name(),
+            world.uid(),
+            Shape.unknown(),
+            new WorldStatus.AwaitingCreation(),
+            Labels.none(),
+            List.of(),
+            List.of(),
+            List.of(),
+            WorldProblems.none(),
+            false,
+            Duration.ZERO,
+            Map.of());
+    return new CachedWorld(summary, NO_RANKS, NO_RANKS, 0, Optional.empty());
+  }
+
+  /** Returns the world without its hosts and ranks. */
+  public WorldSnapshot summary() {
+    return summary;
+  }
+
+  public WorldId id() {
+    return summary.world();
+  }
+
+  public boolean isCreated() {
+    return !(summary.status() instanceof WorldStatus.AwaitingCreation);
+  }
+
+  /** Returns why the world has terminated, if it has. The rest is then its last known state. */
+  public Optional<TerminationCause> end() {
+    return end;
+  }
+
+  public CachedRank rank(int rank) {
+    return OptionConverters.toJava(ranks.get(rank))
+        .orElseGet(() -> CachedRank.unknown(id().proc(rank)));
+  }
+
+  /** Returns the ranks that have got a host or have joined, in order. */
+  public Stream<CachedRank> ranks() {
+    return CollectionConverters.asJava(ranks).values().stream();
+  }
+
+  /** Returns those of {@link #ranks} that are pending, unreachable or have ended. */
+  public Stream<CachedRank> notAlive() {
+    return notAlive.isEmpty()
+        ? Stream.empty()
+        : CollectionConverters.asJava(notAlive).values().stream();
+  }
+
+  /** Returns whether each rank has joined at some time. */
+  public boolean haveAllJoined() {
+    return isCreated() && joined == summary.shape().size();
+  }
+
+  /** Returns the world as a snapshot without hosts, in O(n) time. */
+  public WorldSnapshot toSnapshot() {
+    PendingRuns pending = new PendingRuns(id());
+    ranks().forEach(rank -> pending.add(rank.id().rank().value(), rank.pending()));
+    List<ProcInfo> procs =
+        ranks().filter(rank -> rank.pending().isEmpty()).flatMap(r -> r.proc().stream()).toList();
+    List<PendingRanks> runs = isCreated() ? pending.upTo(summary.shape().size()) : List.of();
+    return summary.with(List.of(), procs, runs).with(summary.problems());
+  }
+
+  /** Returns this world after its termination. */
+  public CachedWorld terminated(TerminationCause cause) {
+    return new CachedWorld(summary, ranks, notAlive, joined, Optional.of(cause));
+  }
+
+  CachedWorld with(WorldSnapshot status) {
+    WorldSnapshot next = status.with(List.of(), List.of(), List.of()).with(status.problems());
+    return new CachedWorld(next, ranks, notAlive, joined, end);
+  }
+
+  CachedWorld with(CachedRank next) {
+    int rank = next.id().rank().value();
+    boolean isAlive =
+        next.pending().isEmpty() && next.proc().orElseThrow().health() instanceof ProcHealth.Alive;
+    boolean isFirstJoin = next.proc().isPresent() && rank(rank).proc().isEmpty();
+    return new CachedWorld(
+        summary,
+        ranks.updated(rank, next),
+        isAlive ? notAlive.removed(rank) : notAlive.updated(rank, next),
+        isFirstJoin ? joined + 1 : joined,
+        end);
+  }
+}

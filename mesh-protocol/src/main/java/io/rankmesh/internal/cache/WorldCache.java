@@ -1,0 +1,184 @@
+package io.rankmesh.internal.cache;
+
+import static java.util.Objects.requireNonNull;
+
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.SystemSnapshot.EndedWorld;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldEvent.Change;
+import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.PendingRanks;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.protocol.PendingRuns;
+import io.rankmesh.protocol.system.WorldUpdate;
+import io.rankmesh.protocol.system.WorldUpdate.Version;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldId.WorldRef;
+import io.rankmesh.topology.WorldId.WorldUid;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The worlds that one subscriber follows, at one version. Not thread-safe. */
+public final class WorldCache {
+  private final Map<WorldId, CachedWorld> worlds = new TreeMap<>();
+
+  /** The latest world of each name whose end this subscriber knows, oldest first. */
+  private final Map<WorldId, WorldUid> ended = new LinkedHashMap<>();
+
+  private Optional<String> mesh = Optional.empty();
+  private Optional<Version> version = Optional.empty();
+
+  /**
+   * What an update has changed.
+   *
+   * @param state the whole state, if the control plane has sent it
+   * @param isFirst whether {@code state} is the first one of its mesh
+   * @param notice an event that is not part of any state
+   */
+  public record Applied(
+      Optional<SystemSnapshot> state,
+      boolean isFirst,
+      List<WorldDiff> diffs,
+      Optional<Change> notice) {
+
+    /** Returns the changes, oldest first. */
+    public List<Change> changes() {
+      return Stream.concat(diffs.stream().flatMap(diff -> diff.events().stream()), notice.stream())
+          .toList();
+    }
+
+    /** Returns the first state of a mesh, or else the changes. */
+    public List<? extends WorldEvent> events() {
+      return isFirst ? List.of(new WorldEvent.Current(state.orElseThrow())) : changes();
+    }
+  }
+
+  /**
+   * Applies an update.
+   *
+   * @return empty if the update was ignored, because it follows a gap or comes from a former
+   *     control plane
+   */
+  public Optional<Applied> apply(WorldUpdate update) {
+    if (update instanceof WorldUpdate.State state) {
+      boolean isFirst = !mesh.equals(Optional.of(state.snapshot().executionId()));
+      if (!isFirst && state.version().epoch() < version.orElseThrow().epoch()) {
+        return Optional.empty();
+      }
+      mesh = Optional.of(state.snapshot().executionId());
+      version = Optional.of(state.version());
+      List<WorldDiff> diffs = apply(state.snapshot());
+      return Optional.of(
+          new Applied(Optional.of(state.snapshot()), isFirst, diffs, Optional.empty()));
+    }
+    Version previous = update instanceof WorldUpdate.Next next ? next.previous() : update.version();
+    if (!version.equals(Optional.of(previous))) {
+      return Optional.empty();
+    }
+    version = Optional.of(update.version());
+    return Optional.of(
+        update instanceof WorldUpdate.Next next
+            ? apply(next.delta())
+            : new Applied(Optional.empty(), false, List.of(), Optional.empty()));
+  }
+
+  /** Applies a delta without checking its version. */
+  public Applied apply(WorldUpdate.Delta delta) {
+    List<WorldDiff> diffs = new ArrayList<>();
+    Optional<Change> event = Optional.empty();
+    if (delta instanceof WorldUpdate.Changed changed) {
+      diffs.add(store(diff(known(changed.world(), diffs), changed, WorldProblems.none())));
+    } else if (delta instanceof WorldUpdate.Removed removed) {
+      remove(removed.world(), diffs);
+    } else {
+      event = Optional.of(((WorldUpdate.Notice) delta).event());
+    }
+    return new Applied(Optional.empty(), false, diffs, event);
+  }
+
+  private List<WorldDiff> apply(SystemSnapshot state) {
+    List<WorldDiff> diffs = new ArrayList<>();
+    for (EndedWorld gone : state.ended()) {
+      if (!gone.last().uid().equals(ended.get(gone.last().world()))) {
+        remove(gone, diffs);
+      }
+    }
+    Set<WorldId> missing = new TreeSet<>(worlds.keySet());
+    for (WorldSnapshot world : state.worlds()) {
+      missing.remove(world.world());
+      diffs.add(store(diff(known(world.ref(), diffs), world)));
+    }
+    missing.forEach(world -> diffs.add(forget(requireNonNull(worlds.get(world)))));
+    return diffs;
+  }
+
+  /** Returns the copy of a world. A world of the same name with another uid has terminated. */
+  private CachedWorld known(WorldRef world, List<WorldDiff> diffs) {
+    CachedWorld known = worlds.get(world.name());
+    if (known != null && known.isCreated() && !known.summary().uid().equals(world.uid())) {
+      diffs.add(forget(known));
+    }
+    return worlds.computeIfAbsent(world.name(), name -> CachedWorld.unknown(world));
+  }
+
+  private void remove(EndedWorld gone, List<WorldDiff> diffs) {
+    WorldDiff last = diff(known(gone.last().ref(), diffs), gone.last());
+    CachedWorld after = last.after().terminated(TerminationCause.of(gone.event()));
+    diffs.add(store(new WorldDiff(last.before(), after, last.ranks())));
+  }
+
+  private WorldDiff forget(CachedWorld world) {
+    CachedWorld after = world.terminated(new TerminationCause.Forgotten());
+    return store(new WorldDiff(world, after, RankSet.none()));
+  }
+
+  private WorldDiff store(WorldDiff diff) {
+    CachedWorld world = diff.after();
+    if (world.end().isEmpty()) {
+      worlds.put(world.id(), world);
+      return diff;
+    }
+    worlds.remove(world.id());
+    if (world.isCreated()) {
+      ended.remove(world.id());
+      ended.put(world.id(), world.summary().uid());
+    }
+    if (ended.size() > 2 * EndedWorld.MAX_KEPT) { // leaves room for the forgotten ones
+      ended.remove(ended.keySet().iterator().next());
+    }
+    return diff;
+  }
+
+  private static WorldDiff diff(CachedWorld before, WorldSnapshot now) {
+    var all = new WorldUpdate.Changed(now.ref(), now.procs(), now.pending(), Optional.of(now));
+    return diff(before, all, now.causes());
+  }
+
+  private static WorldDiff diff(
+      CachedWorld before, WorldUpdate.Changed change, WorldProblems missed) {
+    CachedWorld world = change.status().map(before::with).orElse(before);
+    IntStream.Builder ranks = IntStream.builder();
+    for (ProcInfo proc : change.procs()) {
+      ranks.add(proc.proc().rank().value());
+      world = world.with(world.rank(proc.proc().rank().value()).with(proc));
+    }
+    for (PendingRanks run : change.pending()) {
+      int count = PendingRuns.areUntouched(run) ? 0 : run.count();
+      for (int rank = run.first().rank().value(); count > 0; rank++, count--) {
+        ranks.add(rank);
+        world = world.with(world.rank(rank).with(run, missed));
+      }
+    }
+    return new WorldDiff(before, world, RankSet.of(ranks.build()));
+  }
+}

@@ -1,0 +1,136 @@
+package io.rankmesh.internal.cache;
+
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldEvent.Change;
+import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Two successive states of a world. All events that describe a change of state are derived here,
+ * whether the subscriber has received a delta or, after a gap, the whole state.
+ *
+ * @param ranks the ranks that may differ
+ */
+public record WorldDiff(CachedWorld before, CachedWorld after, RankSet ranks) {
+
+  /** Returns the events that lead from one state to the other. */
+  public List<Change> events() {
+    List<Change> events = new ArrayList<>();
+    WorldSnapshot now = after.summary();
+    if (after.isCreated() && !before.isCreated()) {
+      events.add(new WorldEvent.Created(now.world(), now.uid(), now.shape()));
+    }
+    ranks.stream().forEach(rank -> addEvents(before.rank(rank), after.rank(rank), events));
+    if (after.end().isEmpty() || now.status().isOver()) {
+      statusEvent(before.summary(), now).ifPresent(events::add);
+    }
+    after.end().ifPresent(cause -> events.add(endEvent(cause)));
+    return events;
+  }
+
+  /** Returns the procs that have ended, including those that have completed. */
+  public List<WorldEvent.ProcLost> ends() {
+    return ranks.stream()
+        .mapToObj(rank -> firstEnd(before.rank(rank), after.rank(rank)))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static Optional<WorldEvent.ProcLost> firstEnd(CachedRank before, CachedRank after) {
+    return replaced(before, after)
+        .or(() -> newEnd(before, after))
+        .map(end -> new WorldEvent.ProcLost(after.id(), end));
+  }
+
+  /** Returns how the known incarnation has ended, if its successor has joined already. */
+  private static Optional<ProcHealth> replaced(CachedRank before, CachedRank after) {
+    return before
+        .live()
+        .map(ProcInfo::incarnation)
+        .filter(old -> !old.equals(after.proc().orElseThrow().incarnation()))
+        .map(old -> after.endOf(old.start()).orElseGet(ProcHealth.Superseded::new));
+  }
+
+  private static Optional<ProcHealth> newEnd(CachedRank before, CachedRank after) {
+    return after.loss().filter(any -> !after.lastEnd().equals(before.lastEnd()));
+  }
+
+  private static void addEvents(CachedRank before, CachedRank after, List<Change> events) {
+    ProcId id = after.id();
+    boolean isNewProc =
+        !after.proc().map(ProcInfo::incarnation).equals(before.proc().map(ProcInfo::incarnation));
+    boolean hasJoined = isNewProc || (before.live().isEmpty() && after.live().isPresent());
+    replaced(before, after).ifPresent(end -> events.add(endEvent(id, end)));
+    if (hasJoined) {
+      ProcInfo proc = after.proc().orElseThrow();
+      events.add(
+          new WorldEvent.ProcJoined(
+              id, proc.incarnation(), proc.node(), proc.pid(), proc.address(), proc.host()));
+    }
+    if (!after.failures().equals(before.failures())) {
+      after.failures().stream()
+          .filter(failure -> !before.has(failure))
+          .forEach(failure -> events.add(new WorldEvent.ActorFailed(failure)));
+    }
+    ProcHealth was = hasJoined ? new ProcHealth.Alive() : health(before);
+    newEnd(before, after).ifPresent(end -> events.add(endEvent(id, end)));
+    if (after.live().isPresent() && !health(after).equals(was)) {
+      events.add(
+          health(after) instanceof ProcHealth.Alive
+              ? new WorldEvent.ProcReachable(id)
+              : new WorldEvent.ProcUnreachable(id, health(after)));
+    }
+  }
+
+  private static ProcHealth health(CachedRank rank) {
+    return rank.proc().map(ProcInfo::health).orElseGet(ProcHealth.Alive::new);
+  }
+
+  private static Change endEvent(ProcId proc, ProcHealth end) {
+    return end instanceof ProcHealth.Completed
+        ? new WorldEvent.ProcCompleted(proc)
+        : new WorldEvent.ProcLost(proc, end);
+  }
+
+  /** A new world is UNHEALTHY until its ranks have joined, which is not worth an event. */
+  private static Optional<Change> statusEvent(WorldSnapshot before, WorldSnapshot now) {
+    WorldId id = now.world();
+    WorldStatus status = now.status();
+    WorldProblems causes = now.causes();
+    if (status instanceof WorldStatus.Unhealthy && !before.status().isUp()) {
+      boolean areSame =
+          causes.problems().equals(before.causes().problems())
+              && causes.omitted() == before.causes().omitted();
+      return areSame ? Optional.empty() : Optional.of(new WorldEvent.CausesChanged(id, causes));
+    } else if (status.getClass() == before.status().getClass()) {
+      return Optional.empty();
+    } else if (status instanceof WorldStatus.Live) {
+      return Optional.of(new WorldEvent.Live(id));
+    } else if (status instanceof WorldStatus.Updating) {
+      return Optional.of(new WorldEvent.Updating(id));
+    } else if (status instanceof WorldStatus.Completed) {
+      return Optional.of(new WorldEvent.Completed(id));
+    } else if (status instanceof WorldStatus.Failed) {
+      return Optional.of(new WorldEvent.Failed(id, causes));
+    }
+    return Optional.of(new WorldEvent.Unhealthy(id, causes));
+  }
+
+  private Change endEvent(TerminationCause cause) {
+    if (cause instanceof TerminationCause.Evicted evicted) {
+      return new WorldEvent.Evicted(after.id(), evicted.causes());
+    }
+    return cause instanceof TerminationCause.Stopped stopped
+        ? new WorldEvent.Stopped(after.id(), stopped.causes())
+        : new WorldEvent.Stopped(after.id());
+  }
+}
