@@ -12,7 +12,7 @@ import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.WorldUpdate;
+import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;

@@ -5,6 +5,7 @@ import static io.rankmesh.benchmarks.Results.require;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
@@ -45,6 +46,7 @@ final class LiveWorld {
   private final Worlds worlds = new Worlds(new Epoch(1), LIMITS);
   private final long[] starts;
   private final Set<Deadline> deadlines = new HashSet<>();
+  private final WorldCache subscriber = new WorldCache();
   private boolean live;
 
   LiveWorld(Fleet fleet) {
@@ -139,7 +141,7 @@ final class LiveWorld {
           starts[start.proc().rank().value()] = start.start();
         }
       } else if (effect instanceof Effect.Publish publish) {
-        heed(publish.event());
+        subscriber.apply(publish.delta()).changes().forEach(this::heed);
       } else if (effect instanceof Effect.StartDeadline start) {
         deadlines.add(start.deadline());
       } else if (effect instanceof Effect.CancelDeadline cancel) {

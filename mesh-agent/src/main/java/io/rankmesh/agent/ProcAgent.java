@@ -221,8 +221,7 @@ public final class ProcAgent {
         .onMessage(
             Command.JoinReplied.class,
             replied -> isObeyed(replied.reply()) ? onJoined(replied.reply()) : Behaviors.same())
-        .onMessage(
-            Command.RouteMessages.class, then(route -> messaging.addresses().routeMessages()))
+        .onMessage(Command.RouteMessages.class, then(route -> messaging.addresses().flush()))
         .onMessage(Command.RetryAddresses.class, then(retry -> messaging.addresses().retry()))
         .onMessage(Command.SelfCheck.class, then(timer -> actors.onSelfCheck()))
         .onMessage(Command.ActorBegan.class, then(actors::onBegan))

@@ -2,9 +2,11 @@ package io.rankmesh.admin;
 
 import akka.Done;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The exception that crashed a program or an actor.
@@ -16,6 +18,9 @@ import java.util.regex.Pattern;
 public record StackTrace(String error, Optional<String> frame) {
   /** Maximum length of an error in characters, because a world may have many failures. */
   private static final int MAX_ERROR = 300;
+
+  /** Ends a chain of causes that is a cycle. */
+  private static final int MAX_CAUSES = 100;
 
   /** The message of an exception may have several lines. */
   private static final int MAX_MESSAGE_LINES = 10;
@@ -100,28 +105,46 @@ public record StackTrace(String error, Optional<String> frame) {
   }
 
   /**
-   * Summarizes a Java exception. Its innermost cause is appended to the error, because the frame is
-   * that of the cause.
-   *
-   * @param error type and message of the exception
-   * @param trace the exception as {@link Throwable#printStackTrace} prints it
+   * Summarizes a Java exception. Its innermost cause is appended to the error, and the frame is the
+   * innermost one in the user's code of any cause.
    */
-  public static StackTrace of(String error, String trace) {
-    Optional<String> cause =
-        trace
-            .lines()
-            .filter(line -> line.startsWith(CAUSED_BY))
-            .reduce((outer, inner) -> inner)
-            .map(line -> line.substring(CAUSED_BY.length()))
-            .filter(innermost -> !error.contains(innermost));
+  public static StackTrace of(Throwable thrown) {
+    List<Throwable> chain =
+        Stream.iterate(thrown, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES).toList();
+    String error = oneLine(thrown);
+    String innermost = oneLine(chain.get(chain.size() - 1));
     return new StackTrace(
-        cause.map(inner -> cut(error, MAX_ERROR / 2) + ", caused by " + inner).orElse(error),
-        frame(trace));
+        error.contains(innermost) ? error : cut(error, MAX_ERROR / 2) + ", caused by " + innermost,
+        chain.stream()
+            .flatMap(cause -> userFrame(cause.getStackTrace()).stream())
+            .reduce((outer, inner) -> inner));
+  }
+
+  private static String oneLine(Throwable thrown) {
+    return String.valueOf(thrown).strip().replaceAll("\\s*\\R\\s*", " ");
+  }
+
+  /** Returns the innermost frame that is {@linkplain #isUserCode the user's}. */
+  public static Optional<String> userFrame(StackTraceElement[] stack) {
+    return Stream.of(stack)
+        .filter(frame -> isUserCode(frame.getClassName()))
+        .findFirst()
+        .map(StackTrace::format);
+  }
+
+  /** Formats a frame as in a stack trace, without class loader and module. */
+  public static String format(StackTraceElement frame) {
+    String text = frame.toString();
+    return text.substring(text.lastIndexOf('/') + 1);
+  }
+
+  /** Returns the type of the exception, such as {@code ValueError}. */
+  public String type() {
+    return error.split(":", 2)[0];
   }
 
   /** Returns the innermost call in the user's code of a printed Java exception. */
-  private static Optional<String> frame(String trace) {
-    List<String> lines = trace.lines().toList();
+  private static Optional<String> frame(List<String> lines) {
     Optional<String> innermost = Optional.empty();
     boolean isFirst = true;
     for (String line : lines) {
@@ -149,7 +172,7 @@ public record StackTrace(String error, Optional<String> frame) {
         && (lines.get(first).startsWith(CAUSED_BY) || isInsideTrace(lines.get(first)))) {
       first--;
     }
-    Optional<String> frame = frame(String.join("\n", lines.subList(Math.max(0, first), last + 1)));
+    Optional<String> frame = frame(lines.subList(Math.max(0, first), last + 1));
     for (int i = header; i >= Math.max(0, header - MAX_MESSAGE_LINES); i--) {
       Matcher error = JAVA_ERROR.matcher(lines.get(i));
       if (error.find()) {

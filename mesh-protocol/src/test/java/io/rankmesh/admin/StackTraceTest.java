@@ -2,6 +2,8 @@ package io.rankmesh.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.EOFException;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -40,33 +42,38 @@ class StackTraceTest {
         \tat com.fasterxml.jackson.databind.ObjectMapper.readValue(ObjectMapper.java:1)
         \tat shop.Loader.size(Loader.java:88)""";
 
-    assertThat(summary(trace).frame()).contains("shop.Loader.size(Loader.java:88)");
+    assertThat(StackTrace.find(trace.lines().toList()).orElseThrow().frame())
+        .contains("shop.Loader.size(Loader.java:88)");
   }
 
   @Test
   @DisplayName("a wrapped exception is summarized with its innermost cause, once")
   void namesTheInnermostCause() {
-    String causes =
-        """
+    Throwable innermost = new EOFException("shard 3");
+    innermost.setStackTrace(
+        new StackTraceElement[] {
+          new StackTraceElement("java.io.DataInputStream", "readInt", "DataInputStream.java", 1),
+          new StackTraceElement("shop.Loader", "read", "Loader.java", 88)
+        });
+    Throwable cause = new IOException("no batch", innermost);
 
-        \tat shop.Main.run(Main.java:12)
-        Caused by: java.io.IOException: no batch
-        \t... 1 more
-        Caused by: java.io.EOFException: shard 3
-        \tat shop.Loader.read(Loader.java:88)""";
-
-    assertThat(summary("java.lang.Error: can't start" + causes))
+    assertThat(StackTrace.of(new Error("can't\n  start", cause)))
         .hasToString(
             "java.lang.Error: can't start, caused by java.io.EOFException: shard 3"
                 + " at shop.Loader.read(Loader.java:88)");
-    assertThat(summary("java.lang.Error: java.io.EOFException: shard 3" + causes).error())
+    assertThat(StackTrace.of(new Error(innermost)).error())
         .isEqualTo("java.lang.Error: java.io.EOFException: shard 3");
-    assertThat(summary("java.lang.Error: " + "x".repeat(500) + causes).error())
+    assertThat(StackTrace.of(new Error("x".repeat(500), cause)).error())
         .endsWith("x ..., caused by java.io.EOFException: shard 3");
   }
 
-  private static StackTrace summary(String trace) {
-    return StackTrace.of(trace.lines().findFirst().orElseThrow(), trace);
+  @Test
+  @DisplayName("an exception whose causes form a cycle is summarized")
+  void endsACycle() {
+    Throwable first = new Error("first");
+    first.initCause(new Error("second", first));
+
+    assertThat(StackTrace.of(first).error()).startsWith("java.lang.Error: first");
   }
 
   @Test

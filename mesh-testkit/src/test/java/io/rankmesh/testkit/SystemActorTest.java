@@ -216,7 +216,7 @@ class SystemActorTest {
     TestProbe<Ack> caller = KIT.createTestProbe(Ack.class);
     ActorSupervisionEvent failed =
         new ActorSupervisionEvent(
-            proc.actor("trainer", 0), new Cause.Failed("boom", "at Trainer"), Instant.EPOCH);
+            proc.actor("trainer", 0), new Cause.Failed("boom"), Instant.EPOCH);
     plane.system.tell(
         new SystemMessage.ReportSupervision(
             new ProcSupervisionState(

@@ -23,7 +23,7 @@ import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage.StopReply;
 import io.rankmesh.protocol.system.SystemMessage.StopScope;
-import io.rankmesh.protocol.system.WorldUpdate;
+import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.ProcId;

@@ -92,7 +92,7 @@ public sealed interface Command extends DeadLetterSuppression {
 
   record CloseClient(ActorId client) implements Command {}
 
-  /** Senders have left messages whose address is not known. */
+  /** More messages are waiting than the agent has sent in one batch. */
   record RouteMessages() implements Command {}
 
   /** Messages have waited for an address for the retry interval. */

@@ -107,7 +107,7 @@ public final class StackAnalysis {
                         isCommon(one, all)
                             && !(one.activity() instanceof Activity.UserThread)
                             && !holdsUpPeers(one, waits))
-                .thenComparingInt(one -> order(one, waits))
+                .thenComparing(one -> suspicion(one, waits))
                 .thenComparingInt(one -> one.ranks().size())
                 .thenComparing(RankActivity::longest, Comparator.reverseOrder()))
         .toList();
@@ -277,33 +277,48 @@ public final class StackAnalysis {
     return List.of(kind, one.hasLongQueue() ? Integer.toString(one.maxMessages()).length() : 0);
   }
 
-  /** Returns how likely these ranks hold up others; the most likely ones have the lowest number. */
-  private static int order(RankActivity one, ActorWaits waits) {
+  /** How likely ranks hold up the others, from the most likely to the least. */
+  private enum Suspicion {
+    HOLDS_LOCK,
+    /** In a deadlock, or in the middle of a chain of locks. */
+    HOLDS_LOCK_AND_IS_BLOCKED,
+    AWAITED_BY_PEERS,
+    /** Suspended, or in another state that needs attention. */
+    ABNORMAL,
+    RUNS_PROGRAM,
+    BUSY,
+    LONG_QUEUE,
+    AWAITS_REPLY,
+    WAITING,
+    BLOCKED,
+    /** Waits for another rank, or is a thread outside the actors. */
+    BYSTANDER,
+    WORKING_OR_IDLE,
+    UNREMARKABLE
+  }
+
+  private static Suspicion suspicion(RankActivity one, ActorWaits waits) {
     Activity activity = one.activity();
     if (activity.isBlockingOthers()) {
-      return isBlocked(activity) ? 1 : 0; // 1: a deadlock, or the middle of a chain
-    }
-    if (holdsUpPeers(one, waits)) {
-      return 2;
-    }
-    if (waits.isWaiting(one)) {
-      return 10;
-    }
-    if (activity instanceof Activity.Other other) {
-      return other.needsAttention() ? 3 : 12;
-    }
-    if (activity instanceof Activity.Program program) {
-      return program.isSuspended() ? 3 : 4;
-    }
-    if (activity instanceof Activity.UserThread) {
-      return 10;
+      return isBlocked(activity) ? Suspicion.HOLDS_LOCK_AND_IS_BLOCKED : Suspicion.HOLDS_LOCK;
+    } else if (holdsUpPeers(one, waits)) {
+      return Suspicion.AWAITED_BY_PEERS;
+    } else if (waits.isWaiting(one) || activity instanceof Activity.UserThread) {
+      return Suspicion.BYSTANDER;
+    } else if (activity instanceof Activity.Other other) {
+      return other.needsAttention() ? Suspicion.ABNORMAL : Suspicion.UNREMARKABLE;
+    } else if (activity instanceof Activity.Program program) {
+      return program.isSuspended() ? Suspicion.ABNORMAL : Suspicion.RUNS_PROGRAM;
     }
     Activity.Actor actor = (Activity.Actor) activity;
     return switch (actor.state()) {
-      case BUSY -> 5;
-      case WAITING -> 8;
-      case BLOCKED -> 9;
-      case WORKING, IDLE -> one.hasLongQueue() ? 6 : actor.pendingAsk().isPresent() ? 7 : 11;
+      case BUSY -> Suspicion.BUSY;
+      case WAITING -> Suspicion.WAITING;
+      case BLOCKED -> Suspicion.BLOCKED;
+      case WORKING, IDLE ->
+          one.hasLongQueue()
+              ? Suspicion.LONG_QUEUE
+              : actor.pendingAsk().isPresent() ? Suspicion.AWAITS_REPLY : Suspicion.WORKING_OR_IDLE;
     };
   }
 

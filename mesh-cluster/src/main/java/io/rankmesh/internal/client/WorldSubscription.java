@@ -15,7 +15,7 @@ import io.rankmesh.internal.protocol.Unavailable;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.WorldUpdate;
+import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

@@ -17,7 +17,7 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.protocol.Unavailable;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.WorldUpdate;
+import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

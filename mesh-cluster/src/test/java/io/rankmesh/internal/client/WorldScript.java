@@ -13,7 +13,7 @@ import io.rankmesh.internal.cache.CachedRank;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.protocol.PendingRuns;
-import io.rankmesh.protocol.system.WorldUpdate;
+import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import java.time.Instant;

@@ -2,6 +2,7 @@ package io.rankmesh.protocol.proc;
 
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.Inspection.ProcSnapshot;
+import io.rankmesh.admin.StackTrace;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Epoch.OfEpoch;
@@ -189,9 +190,14 @@ public sealed interface ProcMessage extends ProtocolMessage
        * The actor's behaviour threw an exception.
        *
        * @param error the root cause, in one line
-       * @param stackTrace where it was thrown
+       * @param thrown its summary, with the place in the user's code
        */
-      record Failed(String error, String stackTrace) implements Cause {
+      record Failed(String error, StackTrace thrown) implements Cause {
+        /** Creates a failure without a place. */
+        public Failed(String error) {
+          this(error, new StackTrace(error, Optional.empty()));
+        }
+
         @Override
         public String toString() {
           return "failed: " + error;

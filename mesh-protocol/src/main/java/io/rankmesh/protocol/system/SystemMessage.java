@@ -5,9 +5,13 @@ import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.SystemSnapshot.EndedWorld;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldProblems.WorldCause;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.PendingRanks;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.protocol.LastState;
 import io.rankmesh.internal.protocol.ReplyInTransit;
 import io.rankmesh.internal.protocol.ReplyReturned;
@@ -379,5 +383,63 @@ public sealed interface SystemMessage extends ProtocolMessage
      */
     record Supervised(WorldId world, List<ProcSupervisionState> unhealthy)
         implements WorldSupervisionReply {}
+  }
+
+  /**
+   * What the control plane sends in reply to {@link Subscribe}: the {@link State}, and then each
+   * change of it, as in a list and watch of Kubernetes. If an update can't be delivered, the
+   * subscription ends, and its next renewal gets the state again.
+   */
+  sealed interface WorldUpdate extends ProtocolMessage {
+    /** Returns the version of the subscriber's copy after this update. */
+    Version version();
+
+    /**
+     * Identifies a state of the control plane.
+     *
+     * @param revision increases with each change of any world, and starts again in each epoch
+     */
+    record Version(long epoch, long revision) {}
+
+    /** The whole state of the matching worlds. */
+    record State(Version version, SystemSnapshot snapshot) implements WorldUpdate {}
+
+    /** A change, which applies only to a copy that has the version {@code previous}. */
+    record Next(Version previous, Version version, Delta delta) implements WorldUpdate {}
+
+    /**
+     * Answers a {@link Subscribe}, after all changes that preceded it.
+     *
+     * @param request the number of that message
+     */
+    record Bookmark(Version version, long request) implements WorldUpdate {}
+
+    /** A change of one world. */
+    sealed interface Delta {}
+
+    /**
+     * The new state of the ranks that one input has changed. A rank that has passed through several
+     * states is listed with each, those in {@code procs} first.
+     *
+     * @param procs they list only the failures of actors that are new, with their whole causes
+     * @param status the world without its hosts and ranks, if its status or problems have changed
+     */
+    record Changed(
+        WorldRef world,
+        List<ProcInfo> procs,
+        List<PendingRanks> pending,
+        Optional<WorldSnapshot> status)
+        implements Delta {
+      public Changed {
+        procs = List.copyOf(procs);
+        pending = List.copyOf(pending);
+      }
+    }
+
+    /** A world was removed. This is the only change after its stop has begun. */
+    record Removed(EndedWorld world) implements Delta {}
+
+    /** An event that is not part of any state: a warning or a checkpoint. */
+    record Notice(WorldEvent.Change event) implements Delta {}
   }
 }

@@ -7,7 +7,7 @@ import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.WorldUpdate;
+import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.system.SystemActor;
 import java.util.Optional;
 

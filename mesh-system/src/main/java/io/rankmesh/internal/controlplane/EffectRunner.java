@@ -20,7 +20,7 @@ import io.rankmesh.protocol.host.HostMessage.HostStopResult;
 import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
-import io.rankmesh.protocol.system.WorldUpdate;
+import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.topology.ProcId.ProcAddress;
 import java.time.Duration;
 import java.util.List;

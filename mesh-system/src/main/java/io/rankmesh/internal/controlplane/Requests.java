@@ -18,7 +18,7 @@ import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.StopReply;
 import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
 import io.rankmesh.protocol.system.SystemMessage.WorldSupervisionReply;
-import io.rankmesh.protocol.system.WorldUpdate;
+import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;

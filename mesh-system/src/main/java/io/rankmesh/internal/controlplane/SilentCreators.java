@@ -3,7 +3,7 @@ package io.rankmesh.internal.controlplane;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.internal.controlplane.Command.CreatorProbed;
 import io.rankmesh.internal.controlplane.Membership.Presence;
-import io.rankmesh.protocol.system.WorldUpdate;
+import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.system.SystemActor;
 import java.time.Duration;
 import java.util.HashMap;

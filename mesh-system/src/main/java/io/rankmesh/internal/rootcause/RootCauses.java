@@ -7,6 +7,7 @@ import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.RankFailure.ErrorOrigin;
 import io.rankmesh.admin.RankFailure.FailureGroup;
+import io.rankmesh.admin.StackTrace;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldProblems.Problem;
 import java.time.Duration;
@@ -149,11 +150,7 @@ public final class RootCauses {
 
   /** Returns the type of the exception. Without one, only identical failures are of one type. */
   private static String type(FailureGroup group) {
-    return group
-        .first()
-        .thrown()
-        .map(thrown -> thrown.error().split(":", 2)[0])
-        .orElseGet(group.first()::kind);
+    return group.first().thrown().map(StackTrace::type).orElseGet(group.first()::kind);
   }
 
   /** Returns false if the group was killed, or has a defect that others cannot cause. */

@@ -219,7 +219,8 @@ class ResourcesOfAProcTest {
     assertThat(events.get(0).cause())
         .isInstanceOfSatisfying(
             Cause.Failed.class,
-            failed -> assertThat(failed.stackTrace()).contains("ResourcesOfAProcTest"));
+            failed ->
+                assertThat(failed.thrown().frame().orElseThrow()).contains("ResourcesOfAProcTest"));
     TestProbe<RankStatus> rank = proc.probe(RankStatus.class);
     proc.agent.tell(new GetRankStatus(NAME, rank.getRef()));
     rank.expectMessage(new RankStatus(ValueOverlay.of(7, new Status.Failed(reason))));

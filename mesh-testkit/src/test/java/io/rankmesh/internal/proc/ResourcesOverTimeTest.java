@@ -74,7 +74,7 @@ class ResourcesOverTimeTest {
     resources.create(NAME, "worker");
     resources.awaitStatus(NAME, new Status.Running());
     resources.keepAlive(NAME, Duration.ofSeconds(1));
-    Cause cause = new Cause.Failed("a reported failure", "");
+    Cause cause = new Cause.Failed("a reported failure");
     proc.agent.tell(new ActorSupervisionEvent(TestProc.actor(NAME.value()), cause, Instant.EPOCH));
     assertThat(resources.state(NAME).status()).isInstanceOf(Status.Failed.class);
 

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.proc.inspection;
 
+import io.rankmesh.admin.StackTrace;
 import io.rankmesh.admin.WorldStacks.Activity.State;
 import io.rankmesh.internal.proc.lifecycle.ActorThread.Observation;
 import io.rankmesh.internal.proc.lifecycle.UserCode;
@@ -92,7 +93,7 @@ final class ThreadDump {
     Observation actor = actorOn.get(holder.getThreadId());
     String name =
         actor == null ? "thread " + holder.getThreadName() : actor.source().actor().toString();
-    Optional<String> place = UserCode.firstOf(holder.getStackTrace());
+    Optional<String> place = StackTrace.userFrame(holder.getStackTrace());
     boolean isMonitor = thread.getThreadState() == Thread.State.BLOCKED; // released on return
     boolean mayBeOlder = place.isEmpty() || (actor != null && isYoungerThanWaiters(holder, actor));
     String earlier = isMonitor || !mayBeOlder ? "" : ranOn.apply(holder);

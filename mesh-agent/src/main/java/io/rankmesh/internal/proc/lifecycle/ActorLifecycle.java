@@ -378,12 +378,13 @@ public final class ActorLifecycle {
     boolean hasBegun = ledger.hasBegun(actor);
     boolean wasInterrupted = ledger.isInterrupted(actor);
     Cause cause = ledger.terminationCause(actor, failure(signal));
-    messaging.closeAll(actor, unexpected(cause));
+    Optional<String> unexpected = unexpected(actor, cause);
+    messaging.closeAll(actor, unexpected);
     String notStarted =
         requireNonNull(child.refusal().get()).orElse("did not start: " + why(cause));
     String why = hasBegun ? why(cause) : text(actor.name(), notStarted);
-    boolean isExpected = unexpected(cause).isEmpty();
-    lastTerminated = Optional.of(new TerminatedActor(actor.name() + " " + cause, isExpected));
+    lastTerminated =
+        Optional.of(new TerminatedActor(actor.name() + " " + cause, unexpected.isEmpty()));
     boolean continues =
         !hasBegun || supervise.test(new ActorSupervisionEvent(actor, cause, setup.now()));
     ledger.terminated(actor, cause instanceof Cause.Failed, why, setup.now());
@@ -405,11 +406,11 @@ public final class ActorLifecycle {
   }
 
   /** Describes a termination that neither the actor nor its owner has asked for. */
-  private static Optional<String> unexpected(Cause cause) {
+  private Optional<String> unexpected(ActorId actor, Cause cause) {
     if (cause instanceof Cause.Failed failed) {
       return Optional.of("failed: " + failed.error());
     }
-    return why(cause).equals(ORPHANED) ? Optional.of("was stopped: " + ORPHANED) : Optional.empty();
+    return leases.expiry(actor).map(expired -> "was stopped: " + ORPHANED);
   }
 
   private static String why(Cause cause) {

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.proc.lifecycle;
 
+import io.rankmesh.admin.StackTrace;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
 import java.util.Collections;
@@ -117,7 +118,7 @@ public final class ActorThread {
             + " for "
             + Duration.ofNanos(nanos).toSeconds()
             + " s"
-            + UserCode.firstOf(stack).map(where -> ", at " + where).orElse(""));
+            + StackTrace.userFrame(stack).map(where -> ", at " + where).orElse(""));
   }
 
   /** Returns true if the thread is running the actor's code. */

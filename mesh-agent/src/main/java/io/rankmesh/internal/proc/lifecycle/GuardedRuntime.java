@@ -3,6 +3,7 @@ package io.rankmesh.internal.proc.lifecycle;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.actor.ActorRuntime;
 import io.rankmesh.actor.ActorRuntime.PeerProgress;
+import io.rankmesh.admin.StackTrace;
 import io.rankmesh.internal.code.ProgramFiles;
 import io.rankmesh.internal.proc.lifecycle.BlockingTasks.Task;
 import io.rankmesh.topology.ActorId;
@@ -160,6 +161,6 @@ public final class GuardedRuntime implements ActorRuntime {
                     actor,
                     task.name(),
                     stopTimeout.toSeconds(),
-                    UserCode.firstOf(thread.getStackTrace()).map(", at "::concat).orElse("")));
+                    StackTrace.userFrame(thread.getStackTrace()).map(", at "::concat).orElse("")));
   }
 }

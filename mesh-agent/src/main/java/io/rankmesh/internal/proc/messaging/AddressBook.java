@@ -1,5 +1,7 @@
 package io.rankmesh.internal.proc.messaging;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.actor.FailureCause;
@@ -27,6 +29,7 @@ import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
@@ -39,22 +42,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 
 /**
- * The addresses that a proc knows, and the one place where a message waits for an address.
+ * Sends the messages of one proc to the addresses in its {@link AddressTable}. A message whose
+ * address is unknown waits here while the control plane is asked, and so do later ones to its proc.
  *
- * <p>Any thread may call {@link #send}. If the address is known and no earlier message waits for
- * it, the message goes to the router at once. Otherwise it goes to the proc's agent, which owns the
- * waiting messages, asks the control plane, and calls all other methods.
+ * <p>Thread-safe: one lock guards all state. Messages are sent and returned outside the lock,
+ * because that may run their listeners. Only the proc's agent calls the public methods, which
+ * release waiting messages.
  */
 public final class AddressBook {
   private static final PortId CONTROL_PLANE = WorldId.SYSTEM.proc(0).actor("root", 0).inbox();
 
-  /** Maximum number of messages that the agent takes before it does its other work. */
+  /** Maximum number of messages to one proc that the agent sends before it does its other work. */
   private static final int MAX_BATCH = 1000;
 
   private final ActorSystem<?> system;
@@ -64,40 +65,12 @@ public final class AddressBook {
   private final LinkedProc self;
   private final ActorRef<ProcMessage> agent;
   private final ActorRef<Command> commands;
-
-  // Shared with the senders.
-  private final Map<ProcId, Address> addresses = new ConcurrentHashMap<>();
-  private final Queue<Waiting> forAgent = new ConcurrentLinkedQueue<>();
-  private final AtomicBoolean isAgentNotified = new AtomicBoolean();
-  private final Map<ProcId, Integer> unsent = new ConcurrentHashMap<>();
-  private volatile ActorRef<SystemMessage> controlPlane;
-  private volatile boolean isConfigured;
-  private volatile boolean isClosed;
-
-  // Only used by the agent.
+  private final AddressTable table = new AddressTable();
   private final Map<ProcId, Deque<Waiting>> queues = new LinkedHashMap<>();
+  private ActorRef<SystemMessage> controlPlane;
+  private boolean isConfigured;
+  private boolean isClosed;
   private boolean isRetryScheduled;
-
-  /**
-   * The address of a proc.
-   *
-   * @param incarnation empty if the address is from a Configure message
-   */
-  private record Address(
-      ProcAddress reference,
-      Optional<Incarnation> incarnation,
-      Located located,
-      AtomicBoolean isReported) {
-    Address(ProcAddress reference, Optional<Incarnation> incarnation) {
-      this(
-          reference,
-          incarnation,
-          new Located(
-              new Route.ToNode(reference.node()),
-              incarnation.map(Incarnation::start).orElse(Target.ANY_INCARNATION)),
-          new AtomicBoolean());
-    }
-  }
 
   /** The route to an incarnation of a proc. */
   private record Located(Route route, long incarnation) {
@@ -111,12 +84,7 @@ public final class AddressBook {
     }
   }
 
-  /** A message, and the time when it was sent. */
-  private record Waiting(Outgoing message, long since) {
-    ProcId to() {
-      return procOf(message);
-    }
-  }
+  private record Waiting(Outgoing message, long sinceNanos) {}
 
   AddressBook(
       ActorSystem<?> system,
@@ -154,28 +122,32 @@ public final class AddressBook {
 
   /** Sends a message by name. */
   void send(Outgoing message) {
-    ProcId to = procOf(message);
-    Optional<Located> located = unsent.containsKey(to) ? Optional.empty() : locate(message);
-    if (located.isPresent()) {
-      located.get().send(router, message);
-    } else if (router.admit(message)) {
-      unsent.merge(to, 1, Integer::sum);
-      forAgent.add(new Waiting(message, AwakeClock.nanos()));
-      if (isClosed) {
-        returnQueued();
-      } else {
-        notifyAgent();
+    Optional<Located> located = locateUnlessQueued(message);
+    if (located.isEmpty() && router.admit(message)) {
+      located = locateOrEnqueue(message);
+    }
+    located.ifPresent(to -> to.send(router, message));
+  }
+
+  private synchronized Optional<Located> locateUnlessQueued(Outgoing message) {
+    return queues.containsKey(procOf(message)) ? Optional.empty() : locate(message);
+  }
+
+  private synchronized Optional<Located> locateOrEnqueue(Outgoing message) {
+    Optional<Located> located = locateUnlessQueued(message);
+    if (located.isEmpty()) {
+      ProcId to = procOf(message);
+      Deque<Waiting> queue = queues.computeIfAbsent(to, first -> new ArrayDeque<>());
+      queue.add(new Waiting(message, AwakeClock.nanos()));
+      if (queue.size() == 1) {
+        resolve(to);
+        scheduleRetry();
       }
     }
+    return located;
   }
 
-  private void notifyAgent() {
-    if (isAgentNotified.compareAndSet(false, true)) {
-      commands.tell(new Command.RouteMessages());
-    }
-  }
-
-  private Optional<Located> locate(Outgoing message) {
+  private synchronized Optional<Located> locate(Outgoing message) {
     if (isClosed) { // a thread can outlive its proc, and the others may be those of a later world
       return Optional.of(Located.back(new NoSuchName(setup.proc())));
     }
@@ -193,7 +165,12 @@ public final class AddressBook {
       long start = here == null ? message.target().incarnation() : here.incarnation().start();
       return Optional.of(new Located(new Route.ToNode(links.self()), start));
     }
-    return address(to).map(Address::located);
+    return address(to)
+        .map(
+            known ->
+                new Located(
+                    known.route(),
+                    known.incarnation().map(Incarnation::start).orElse(Target.ANY_INCARNATION)));
   }
 
   private Located toControlPlane() {
@@ -202,11 +179,11 @@ public final class AddressBook {
     return new Located(new Route.ToPort(port), Target.ANY_INCARNATION);
   }
 
-  private Optional<Address> address(ProcId proc) {
-    return isConfigured ? Optional.ofNullable(addresses.get(proc)) : Optional.empty();
+  private synchronized Optional<AddressTable.Entry> address(ProcId proc) {
+    return isConfigured ? table.get(proc) : Optional.empty();
   }
 
-  /** Returns whether messages to a proc need not wait for its address. Thread-safe. */
+  /** Returns whether messages to a proc need not wait for its address. */
   boolean knows(ProcId proc) {
     return address(proc).isPresent();
   }
@@ -215,48 +192,56 @@ public final class AddressBook {
     return message.target().port().owner().owner();
   }
 
-  /** Takes the messages that senders have left for the agent. */
-  public void routeMessages() {
-    isAgentNotified.set(false);
-    for (int taken = 0; taken < MAX_BATCH && !forAgent.isEmpty(); taken++) {
-      Waiting waiting = forAgent.remove();
-      Deque<Waiting> queue = queues.computeIfAbsent(waiting.to(), first -> new ArrayDeque<>());
-      queue.add(waiting);
-      if (!flush(queue) && queue.size() == 1) {
-        resolve(waiting.to());
-      }
-    }
-    if (!forAgent.isEmpty()) {
-      notifyAgent();
-    }
-    settle();
+  /** Sends the waiting messages whose route is known now. */
+  public void flush() {
+    awaited().forEach(to -> flush(to, waiting -> Optional.empty()));
+  }
+
+  private synchronized List<ProcId> awaited() {
+    return List.copyOf(queues.keySet());
   }
 
   /**
-   * Sends the messages of a queue while their route is known. Returns true if none is left. The
-   * routes can differ, because a message that is not serialized can't leave this node.
+   * Sends the messages that wait for a proc, in order, until one must wait on. A message leaves the
+   * queue only after it was sent, so that no later one of its sender can overtake it.
+   *
+   * @param giveUp returns why a message without a route comes back, if it does
    */
-  private boolean flush(Deque<Waiting> queue) {
-    while (!queue.isEmpty()) {
-      Optional<Located> to = locate(queue.element().message());
-      if (to.isEmpty()) {
-        return false;
+  private void flush(ProcId to, Function<Waiting, Optional<FailureCause>> giveUp) {
+    Optional<Waiting> next = first(to);
+    for (int sent = 0; next.isPresent(); sent++) {
+      Waiting waiting = next.get();
+      Optional<Located> route = locate(waiting.message());
+      if (route.isPresent() && sent >= MAX_BATCH && !isClosed()) {
+        commands.tell(new Command.RouteMessages());
+        return;
       }
-      send(queue.remove(), to.get());
+      route = route.or(() -> giveUp.apply(waiting).map(Located::back));
+      if (route.isEmpty()) {
+        return;
+      }
+      route.get().send(router, waiting.message());
+      next = removeFirst(to);
     }
-    return true;
   }
 
-  /** The count falls last, so that no later message of the sender overtakes this one. */
-  private void send(Waiting waiting, Located to) {
-    to.send(router, waiting.message());
-    unsent.computeIfPresent(waiting.to(), (key, count) -> count == 1 ? null : count - 1);
+  private synchronized Optional<Waiting> first(ProcId to) {
+    return Optional.ofNullable(queues.get(to)).map(Deque::element);
   }
 
-  /** Sends all messages whose route is known, and schedules a retry for the others. */
-  private void settle() {
-    queues.values().removeIf(this::flush);
-    if (!queues.isEmpty() && !isRetryScheduled) {
+  /** Returns the next message, and removes the queue if there is none. */
+  private synchronized Optional<Waiting> removeFirst(ProcId to) {
+    requireNonNull(queues.get(to)).remove();
+    queues.computeIfPresent(to, (same, queue) -> queue.isEmpty() ? null : queue);
+    return first(to);
+  }
+
+  private synchronized boolean isClosed() {
+    return isClosed;
+  }
+
+  private synchronized void scheduleRetry() {
+    if (!isRetryScheduled) {
       isRetryScheduled = true;
       system
           .scheduler()
@@ -267,41 +252,43 @@ public final class AddressBook {
     }
   }
 
-  /** Requests missing addresses again, and returns the messages that have waited too long. */
+  /** Returns the messages that have waited too long, and requests the missing addresses again. */
   public void retry() {
-    isRetryScheduled = false;
     long now = AwakeClock.nanos();
     Duration timeout = Duration.ofNanos(links.settings().delivery());
-    queues.forEach(
-        (to, queue) -> {
-          while (!flush(queue) && now - queue.element().since() >= timeout.toNanos()) {
-            send(queue.remove(), Located.back(new TimedOut(timeout)));
-          }
-          if (!queue.isEmpty()) {
-            resolve(to);
-          }
-        });
-    settle();
+    Optional<FailureCause> timedOut = Optional.of(new TimedOut(timeout));
+    for (ProcId to : awaited()) {
+      flush(to, waiting -> timedOut.filter(any -> now - waiting.sinceNanos() >= timeout.toNanos()));
+    }
+    synchronized (this) {
+      isRetryScheduled = false;
+      awaited().forEach(this::resolve);
+      if (!queues.isEmpty()) {
+        scheduleRetry();
+      }
+    }
   }
 
   /**
    * Adds addresses, allows messages to be sent, and sets the control plane that resolves others.
    */
   public void configure(ActorRef<SystemMessage> resolver, Map<ProcId, ProcAddress> known) {
-    controlPlane = resolver;
-    known.forEach((proc, at) -> addresses.putIfAbsent(proc, new Address(at, Optional.empty())));
-    isConfigured = true;
-    settle();
-    queues.keySet().forEach(this::resolve);
+    synchronized (this) {
+      controlPlane = resolver;
+      table.configure(known);
+      isConfigured = true;
+    }
+    flush();
+    awaited().forEach(this::resolve);
   }
 
   /** Asks a new control plane about all procs in use, because it notifies only those that have. */
-  public void resolveAgain() {
-    addresses.keySet().forEach(this::resolve);
+  public synchronized void resolveAgain() {
+    table.procs().forEach(this::resolve);
   }
 
   /** Requests the address of a proc, and notifications of its changes. The agent receives both. */
-  private void resolve(ProcId to) {
+  private synchronized void resolve(ProcId to) {
     if (isConfigured) {
       controlPlane.tell(new SystemMessage.Resolve(setup.start(), to, agent));
     }
@@ -316,103 +303,82 @@ public final class AddressBook {
     } else if (message instanceof Unbind unbind) {
       onUnbind(unbind);
     }
-    settle();
+    flush();
   }
 
-  private void onUpdateAddress(UpdateAddress update) {
-    Incarnation incarnation = update.incarnation();
-    Optional<Address> before = Optional.ofNullable(addresses.get(update.proc()));
-    if (before
-        .flatMap(Address::incarnation)
-        .filter(it -> it.isNewerThan(incarnation))
-        .isPresent()) {
-      return;
-    }
+  /** Tells the links under the lock, so that they know the node before a message is sent to it. */
+  private synchronized void onUpdateAddress(UpdateAddress update) {
+    Optional<AddressTable.Entry> before = table.get(update.proc());
+    long uid = update.incarnation().nodeUid();
     String node = update.address().node();
-    before
-        .filter(known -> known.reference().node().equals(node))
-        .flatMap(Address::incarnation)
-        .filter(known -> known.nodeUid() != incarnation.nodeUid())
-        .ifPresent(known -> links.ended(known.nodeUid())); // another node has replaced it
-    links.known(node, incarnation.nodeUid());
-    addresses.put(update.proc(), new Address(update.address(), Optional.of(incarnation)));
+    if (table.update(update.proc(), update.address(), update.incarnation())) {
+      before
+          .filter(known -> known.address().node().equals(node))
+          .flatMap(AddressTable.Entry::incarnation)
+          .filter(known -> known.nodeUid() != uid)
+          .ifPresent(known -> links.ended(known.nodeUid())); // another node has replaced it
+      links.known(node, uid);
+    }
   }
 
+  /** Returns only the messages that were sent before the answer; later ones get a new request. */
   private void onNoSuchProc(NoSuchProc missing) {
-    addresses.remove(missing.proc());
-    Optional.ofNullable(queues.remove(missing.proc()))
-        .ifPresent(
-            queue -> queue.forEach(waiting -> send(waiting, Located.back(missing.reason()))));
+    long now = AwakeClock.nanos();
+    remove(missing.proc(), Optional.empty());
+    flush(
+        missing.proc(),
+        waiting -> Optional.of(missing.reason()).filter(any -> now - waiting.sinceNanos() >= 0));
+    first(missing.proc()).ifPresent(later -> resolve(missing.proc()));
   }
 
-  /** Removes the addresses of procs that are gone, and closes the links to nodes that are gone. */
+  /** Removes addresses. Returns the one that a lost proc had. */
+  private synchronized Optional<AddressTable.Entry> remove(MeshName name, Optional<ProcLost> loss) {
+    Optional<AddressTable.Entry> lost = loss.map(ProcLost::proc).flatMap(table::get);
+    table.remove(name);
+    return lost;
+  }
+
+  /**
+   * Removes the addresses of procs that are gone, and then closes the links to their nodes. The
+   * listeners of the returned messages therefore do not find an old address again.
+   */
   private void onUnbind(Unbind unbind) {
-    Optional<Address> lost = unbind.loss().map(ProcLost::proc).map(addresses::get);
-    // First, so that the listeners of returned messages do not find the old address again.
-    addresses.keySet().removeIf(unbind.prefix()::contains);
-    lost.ifPresent(address -> closeLink(address, unbind));
+    remove(unbind.prefix(), unbind.loss()).ifPresent(lost -> closeLink(lost, unbind));
     unbind.ended().forEach(links::ended);
     unbind.removed().forEach(links::removed);
   }
 
   /** Closes the link to a lost proc with the cause, if its node ends with it. */
-  private void closeLink(Address address, Unbind unbind) {
-    if (address.incarnation().isEmpty() || !address.reference().hasOwnNode()) {
+  private void closeLink(AddressTable.Entry lost, Unbind unbind) {
+    if (lost.incarnation().isEmpty() || !lost.address().hasOwnNode()) {
       return;
     }
-    long uid = address.incarnation().get().nodeUid();
+    long uid = lost.incarnation().get().nodeUid();
     boolean hasExited = unbind.ended().contains(uid);
     if (hasExited || unbind.removed().contains(uid)) {
-      ProcLost why = unbind.loss().orElseThrow();
-      links.procLost(new NodeLost(address.reference().node(), uid, why, hasExited));
+      links.procLost(
+          new NodeLost(lost.address().node(), uid, unbind.loss().orElseThrow(), hasExited));
     }
   }
 
-  /**
-   * Learns from a returned message, on any thread. The address of a proc that has moved or
-   * terminated is removed. An unreachable proc is reported to the control plane, once per address.
-   */
-  void onReturned(ReturnedMessage message) {
+  /** Learns from a returned message. Reports an unreachable proc to the control plane. */
+  synchronized void onReturned(ReturnedMessage message) {
     ProcId to = message.destination().owner().owner();
-    FailureCause why = message.cause();
-    Address address = addresses.get(to);
-    if (address == null) {
-      return;
-    }
-    boolean isElsewhere =
-        (why instanceof NoSuchName missing && missing.name().contains(to))
-            || why instanceof FailureCause.StaleIncarnation
-            || why instanceof FailureCause.NodeRemoved
-            || why instanceof ProcLost;
-    if (isElsewhere && address.incarnation().isPresent()) { // those from Configure are kept
-      addresses.remove(to, address);
-    }
-    boolean isOutOfReach = why instanceof FailureCause.NodeUnreachable || why instanceof TimedOut;
-    if (isOutOfReach && isConfigured && address.isReported().compareAndSet(false, true)) {
+    if (table.onReturned(to, message.cause()) && isConfigured) {
       controlPlane.tell(new SystemMessage.ReportUnreachable(to));
     }
   }
 
   /** Returns true while messages wait for the addresses of their destinations. */
-  public boolean isBuffering() {
-    return !unsent.isEmpty();
+  public synchronized boolean isBuffering() {
+    return !queues.isEmpty();
   }
 
-  /** Returns all waiting messages when the proc terminates. */
+  /** Returns all waiting and all later messages, when the proc terminates. */
   void close() {
-    isClosed = true;
-    queues.values().forEach(queue -> queue.forEach(this::returnAtClose));
-    queues.clear();
-    returnQueued();
-  }
-
-  private void returnQueued() {
-    for (Waiting waiting = forAgent.poll(); waiting != null; waiting = forAgent.poll()) {
-      returnAtClose(waiting);
+    synchronized (this) {
+      isClosed = true;
     }
-  }
-
-  private void returnAtClose(Waiting waiting) {
-    send(waiting, Located.back(new NoSuchName(setup.proc())));
+    flush();
   }
 }

@@ -161,9 +161,9 @@ class ActorLedgerTest {
       "PA-9, PA-10: a Failed status contains the events of this actor, not those of an earlier "
           + "one")
   void aFailureShowsWithItsEvents() {
-    events.record(new ActorSupervisionEvent(A, new Cause.Failed("old", ""), T0.minusSeconds(1)));
+    events.record(new ActorSupervisionEvent(A, new Cause.Failed("old"), T0.minusSeconds(1)));
     running("a", ACTOR);
-    ActorSupervisionEvent event = new ActorSupervisionEvent(A, new Cause.Failed("boom", ""), T0);
+    ActorSupervisionEvent event = new ActorSupervisionEvent(A, new Cause.Failed("boom"), T0);
     events.record(event);
     ledger.terminated(A, true, "boom", T0);
 

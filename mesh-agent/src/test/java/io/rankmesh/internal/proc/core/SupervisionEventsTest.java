@@ -17,7 +17,7 @@ class SupervisionEventsTest {
   private static final ActorId A = PROC.actor("a", 0);
   private static final ActorId B = PROC.actor("b", 0);
   private static final Cause STOPPED = new Cause.Stopped("it stopped");
-  private static final Cause FAILED = new Cause.Failed("boom", "");
+  private static final Cause FAILED = new Cause.Failed("boom");
 
   private final SupervisionEvents events = new SupervisionEvents();
 

@@ -2,7 +2,6 @@ package io.rankmesh.internal.proc.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.StackTrace;
 import java.io.IOException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
@@ -20,11 +19,10 @@ class UserCodeTest {
 
     var failed = UserCode.failed(outer);
 
-    assertThat(StackTrace.of(failed.error(), failed.stackTrace()))
+    assertThat(failed.thrown())
         .hasToString(
             "java.lang.RuntimeException: step 7, caused by java.io.IOException: disk full"
                 + " at shop.Disk.run(Disk.java:1)");
-    assertThat(failed.stackTrace()).contains("Trainer.java:1").hasSizeLessThan(2_100);
   }
 
   private static Throwable thrownIn(String type, int depth, Throwable failure) {

@@ -32,8 +32,6 @@ import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -432,11 +430,8 @@ public final class Job {
 
   private WorldProblems describe(RuntimeException failure) {
     if (failure instanceof RankException rank && rank.getCause() != null) {
-      StringWriter trace = new StringWriter();
-      rank.getCause().printStackTrace(new PrintWriter(trace));
       ActorId member = ranks.id().proc(rank.rank()).actor(members.name(), 0);
-      StackTrace thrown =
-          StackTrace.of(trace.toString().lines().findFirst().orElse(""), trace.toString());
+      StackTrace thrown = StackTrace.of(rank.getCause());
       return WorldProblems.of(
           RankFailure.ofActor(
               member, thrown, Instant.EPOCH, "", 0)); // the control plane adds the rest

@@ -28,7 +28,7 @@ import io.rankmesh.protocol.host.HostMessage.ProcStarts;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
 import io.rankmesh.protocol.system.SystemMessage.ProcSupervisionState;
-import io.rankmesh.protocol.system.WorldUpdate.Notice;
+import io.rankmesh.protocol.system.SystemMessage.WorldUpdate.Notice;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.ProcStart;
 import io.rankmesh.topology.WorldId.WorldRef;

@@ -288,6 +288,6 @@ class ReportTest {
 
   private static ActorSupervisionEvent failed(String name, String error, long second) {
     return new ActorSupervisionEvent(
-        FIRST.actor(name, 0), new Cause.Failed(error, "at Trainer"), Instant.ofEpochSecond(second));
+        FIRST.actor(name, 0), new Cause.Failed(error), Instant.ofEpochSecond(second));
   }
 }

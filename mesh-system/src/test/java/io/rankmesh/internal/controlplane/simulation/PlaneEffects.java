@@ -8,7 +8,7 @@ import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.protocol.host.HostMessage.FindPortReply;
 import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.system.WorldUpdate;
+import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

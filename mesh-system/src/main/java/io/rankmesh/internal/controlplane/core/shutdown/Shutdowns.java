@@ -23,7 +23,7 @@ import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
 import io.rankmesh.protocol.system.SystemMessage.StopScope;
-import io.rankmesh.protocol.system.WorldUpdate;
+import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;

@@ -111,7 +111,7 @@ public record ProcSlot(
   public RankFailure failure(ActorSupervisionEvent event) {
     StackTrace thrown =
         event.cause() instanceof ActorSupervisionEvent.Cause.Failed failed
-            ? StackTrace.of(failed.error(), failed.stackTrace())
+            ? failed.thrown()
             : new StackTrace(event.cause().toString(), Optional.empty());
     return RankFailure.ofActor(event.actor(), thrown, event.occurredAt(), node(), pid());
   }
