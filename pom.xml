@@ -50,6 +50,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <assembly.attach>false</assembly.attach>
+    <maven.deploy.skip>false</maven.deploy.skip>
 
     <!-- Tests: CONTRIBUTING.md, "Build and test". -->
     <skipTests>false</skipTests>
@@ -514,6 +515,56 @@
                 <phase>verify</phase>
                 <goals>
                   <goal>sign</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Compares the API with that of the previous release, whose built sources scripts/release provides. -->
+      <id>compatibility</id>
+      <activation>
+        <property>
+          <name>previous.version</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <version>0.27.0</version>
+            <configuration>
+              <skip>${maven.deploy.skip}</skip>
+              <oldVersion>
+                <file>
+                  <path>${previous.sources}/${project.artifactId}/target/${project.artifactId}-${previous.version}.jar</path>
+                </file>
+              </oldVersion>
+              <parameter>
+                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                <onlyBinaryIncompatible>true</onlyBinaryIncompatible>
+                <!-- A module may be new. -->
+                <ignoreMissingOldVersion>true</ignoreMissingOldVersion>
+                <!-- The annotation of a package does not reach its classes, so these are listed. -->
+                <excludes>
+                  <exclude>@akka.annotation.ApiMayChange</exclude>
+                  <exclude>@akka.annotation.InternalApi</exclude>
+                  <exclude>io.rankmesh.agent</exclude>
+                  <exclude>io.rankmesh.cli</exclude>
+                  <exclude>io.rankmesh.internal</exclude>
+                  <exclude>io.rankmesh.protocol</exclude>
+                  <exclude>io.rankmesh.system</exclude>
+                </excludes>
+              </parameter>
+            </configuration>
+            <executions>
+              <execution>
+                <phase>verify</phase>
+                <goals>
+                  <goal>cmp</goal>
                 </goals>
               </execution>
             </executions>

@@ -360,11 +360,14 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
   public CompletableFuture<StopReport> stop() {
     Optional<SupervisorHandle> supervisor = shared.supervisor();
     CompletableFuture<StopReport> stopped =
-        new ActorCalls(world, name(), supervisor.flatMap(its -> its.spawner().spawnId()))
+        new ActorCalls(
+                world,
+                name(),
+                supervisor.flatMap(knownSupervisor -> knownSupervisor.spawner().spawnId()))
             .stopReport(slice.baseRanks(), world.settings().stopTimeout());
     supervisor
-        .filter(its -> its.spawner().slice().equals(slice))
-        .ifPresent(its -> its.stopsBy(stopped));
+        .filter(knownSupervisor -> knownSupervisor.spawner().slice().equals(slice))
+        .ifPresent(knownSupervisor -> knownSupervisor.stopsBy(stopped));
     return stopped;
   }
 

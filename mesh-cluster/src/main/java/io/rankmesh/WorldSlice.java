@@ -2,6 +2,7 @@ package io.rankmesh;
 
 import akka.Done;
 import akka.actor.typed.ActorSystem;
+import akka.annotation.InternalApi;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
@@ -71,6 +72,7 @@ public sealed class WorldSlice permits World {
   }
 
   /** Returns the {@linkplain Ownership#lease lease} that actors get here, unless they set one. */
+  @InternalApi
   public Duration defaultLease() {
     return client.controlPlaneClient().actorLease(ref());
   }
@@ -191,6 +193,7 @@ public sealed class WorldSlice permits World {
    *
    * @param failure empty for a success
    */
+  @InternalApi
   public void reportResult(WorldProblems failure) {
     client.controlPlaneClient().reportResult(ref(), failure);
   }

@@ -79,7 +79,7 @@ final class NumberStream {
     return Behaviors.receiveMessage(
         message -> {
           Numbered numbered = message instanceof Asked ask ? ask.numbered() : (Numbered) message;
-          spawn.ports().send(numbered.source(), new Report(numbered.number(), spawn.startNumber()));
+          spawn.ports().send(numbered.source(), new Report(numbered.number(), spawn.incarnation()));
           if (message instanceof Asked ask) {
             ask.replyTo().tell(numbered.number());
           }

@@ -70,7 +70,7 @@ class SuccessiveOwnersTest {
             encodedParams(),
             restartOnFailure(),
             Optional.of("an earlier spawn"));
-    long start = world.client().locations().proc(0).orElseThrow().incarnation().start();
+    long start = world.client().locations().proc(0).orElseThrow().incarnation().number();
 
     CompletableFuture<?> restart = earlier.restart(world.id().proc(0), start);
     assertThatThrownBy(() -> get(restart)).hasMessageContaining("the name is in use");

@@ -138,7 +138,7 @@ final class LiveWorld {
     for (Effect effect : worlds.takeEffects(NOW)) {
       if (effect instanceof Effect.SpawnProcs spawn) {
         for (ProcStart start : spawn.procs().stream().toList()) {
-          starts[start.proc().rank().value()] = start.start();
+          starts[start.proc().rank().value()] = start.incarnation();
         }
       } else if (effect instanceof Effect.Publish publish) {
         subscriber.apply(publish.delta()).changes().forEach(this::heed);

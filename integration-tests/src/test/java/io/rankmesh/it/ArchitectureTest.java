@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.javadsl.TimerScheduler;
+import akka.annotation.InternalApi;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -91,6 +92,7 @@ class ArchitectureTest {
             resideInAnyPackage(
                     "java..",
                     "org.jspecify.annotations",
+                    "akka.annotation",
                     "io.rankmesh.protocol..",
                     "io.rankmesh.internal.protocol",
                     "io.rankmesh.internal.error",
@@ -142,6 +144,8 @@ class ArchitectureTest {
     noClasses()
         .that()
         .resideInAPackage(pure)
+        .and()
+        .doNotHaveSimpleName("package-info")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("akka..", "scala..")
@@ -264,8 +268,8 @@ class ArchitectureTest {
   /** Java 17 has no exhaustive switch over a sealed type. */
   @ParameterizedTest
   @CsvSource({
-    "system.SystemActor, internal.controlplane.Command",
-    "agent.ProcAgent, internal.proc.Command"
+    "system.SystemActor, internal.controlplane.SystemCommand",
+    "agent.ProcAgent, internal.proc.ProcCommand"
   })
   void handlesEveryCommand(String actor, String commands) {
     assertThat(MAIN.get(ROOT + actor).getReferencedClassObjects())
@@ -288,6 +292,27 @@ class ArchitectureTest {
   void describesEveryPackage() {
     assertThat(MAIN.stream().map(JavaClass::getPackageName).distinct())
         .allSatisfy(name -> assertThat(MAIN.contain(name + ".package-info")).as(name).isTrue());
+  }
+
+  @Test
+  void marksEveryInternalPackage() {
+    classes()
+        .that()
+        .resideInAnyPackage(packages("internal..", "cli.."))
+        .and()
+        .haveSimpleName("package-info")
+        .should()
+        .beAnnotatedWith(InternalApi.class)
+        .check(MAIN);
+  }
+
+  @Test
+  void givesEachClassANameOfItsOwn() {
+    assertThat(MAIN.that(not(resideInAnyPackage(packages("examples..", "benchmarks..")))))
+        .filteredOn(JavaClass::isTopLevelClass)
+        .map(JavaClass::getSimpleName)
+        .filteredOn(name -> !name.equals("package-info"))
+        .doesNotHaveDuplicates();
   }
 
   @Test

@@ -13,23 +13,23 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.japi.function.Function;
 import io.rankmesh.admin.Inspection.HostProcs;
 import io.rankmesh.internal.host.ChildSupervisor;
-import io.rankmesh.internal.host.Command;
-import io.rankmesh.internal.host.Command.AgentTerminated;
-import io.rankmesh.internal.host.Command.CheckLease;
-import io.rankmesh.internal.host.Command.ChildExited;
-import io.rankmesh.internal.host.Command.ChildLaunched;
-import io.rankmesh.internal.host.Command.Heartbeat;
-import io.rankmesh.internal.host.Command.JoinTimeout;
-import io.rankmesh.internal.host.Command.KillDue;
-import io.rankmesh.internal.host.Command.NextHeartbeat;
-import io.rankmesh.internal.host.Command.NotifyAgain;
-import io.rankmesh.internal.host.Command.OutputRead;
-import io.rankmesh.internal.host.Command.ProgramReady;
-import io.rankmesh.internal.host.Command.Received;
-import io.rankmesh.internal.host.Command.ShutDown;
-import io.rankmesh.internal.host.Command.StopDue;
-import io.rankmesh.internal.host.Command.StopReplySent;
 import io.rankmesh.internal.host.ControlPlaneBatcher;
+import io.rankmesh.internal.host.HostCommand;
+import io.rankmesh.internal.host.HostCommand.AgentTerminated;
+import io.rankmesh.internal.host.HostCommand.CheckLease;
+import io.rankmesh.internal.host.HostCommand.ChildExited;
+import io.rankmesh.internal.host.HostCommand.ChildLaunched;
+import io.rankmesh.internal.host.HostCommand.Heartbeat;
+import io.rankmesh.internal.host.HostCommand.JoinTimeout;
+import io.rankmesh.internal.host.HostCommand.KillDue;
+import io.rankmesh.internal.host.HostCommand.NextHeartbeat;
+import io.rankmesh.internal.host.HostCommand.NotifyAgain;
+import io.rankmesh.internal.host.HostCommand.OutputRead;
+import io.rankmesh.internal.host.HostCommand.ProgramReady;
+import io.rankmesh.internal.host.HostCommand.Received;
+import io.rankmesh.internal.host.HostCommand.ShutDown;
+import io.rankmesh.internal.host.HostCommand.StopDue;
+import io.rankmesh.internal.host.HostCommand.StopReplySent;
 import io.rankmesh.internal.host.HostSetup;
 import io.rankmesh.internal.host.HostStacks;
 import io.rankmesh.internal.host.HostStops;
@@ -76,7 +76,7 @@ import scala.jdk.javaapi.DurationConverters;
  * that the command was ignored.
  */
 public final class HostAgent {
-  private final ActorContext<Command> context;
+  private final ActorContext<HostCommand> context;
   private final HostSetup setup;
   private final ControlTransport transport;
   private final ChildTable table;
@@ -97,7 +97,8 @@ public final class HostAgent {
   /** The run of the system that this host serves; empty before the first {@code Announce}. */
   private Optional<String> mesh = Optional.empty();
 
-  private HostAgent(ActorContext<Command> context, Timers<Command> timers, HostSetup setup) {
+  private HostAgent(
+      ActorContext<HostCommand> context, Timers<HostCommand> timers, HostSetup setup) {
     context.setLoggerName(HostAgent.class);
     this.context = context;
     this.setup = setup;
@@ -137,7 +138,7 @@ public final class HostAgent {
    * <p>The timeout of the phase belongs to the application. Procs get three quarters of it, which
    * leaves time to kill them and to report their exits.
    */
-  private void stopProcsFirst(CoordinatedShutdown shutdown, ActorRef<Command> self) {
+  private void stopProcsFirst(CoordinatedShutdown shutdown, ActorRef<HostCommand> self) {
     Duration limit =
         DurationConverters.toJava(
                 shutdown.timeout(CoordinatedShutdown.PhaseBeforeClusterShutdown()))
@@ -170,7 +171,7 @@ public final class HostAgent {
 
   /** Creates the behaviour of a host's agent. */
   public static Behavior<HostMessage> create(HostSetup setup) {
-    Behavior<Command> behavior =
+    Behavior<HostCommand> behavior =
         Behaviors.setup(
             context ->
                 Timers.withTimers(timers -> new HostAgent(context, timers, setup).running()));
@@ -178,8 +179,8 @@ public final class HostAgent {
         HostMessage.class, behavior, builder -> builder.match(HostMessage.class, Received::new));
   }
 
-  private Behavior<Command> running() {
-    return Behaviors.receive(Command.class)
+  private Behavior<HostCommand> running() {
+    return Behaviors.receive(HostCommand.class)
         .onMessage(Received.class, then(received -> onReceived(received.message())))
         .onMessage(ChildLaunched.class, then(children::onLaunched))
         .onMessage(ChildExited.class, then(this::onChildExited))
@@ -208,7 +209,7 @@ public final class HostAgent {
     stops.onExited(children.onAgentTerminated(agent.proc()));
   }
 
-  private static <M> Function<M, Behavior<Command>> then(Consumer<M> handler) {
+  private static <M> Function<M, Behavior<HostCommand>> then(Consumer<M> handler) {
     return message -> {
       handler.accept(message);
       return Behaviors.same();
@@ -220,7 +221,7 @@ public final class HostAgent {
     stops.shutDown(shutDown.limit());
   }
 
-  private Behavior<Command> onOutputRead() {
+  private Behavior<HostCommand> onOutputRead() {
     setup.onTerminated().accept(lifecycle.requestedStop().orElseThrow());
     return Behaviors.stopped();
   }
@@ -336,7 +337,7 @@ public final class HostAgent {
   }
 
   private void stopWorld(HostMessage.StopWorld stop) {
-    StoppedWorld world = new StoppedWorld(stop.world(), stop.newestStart());
+    StoppedWorld world = new StoppedWorld(stop.world(), stop.newestIncarnation());
     if (!table.hasSuccessor(world)) {
       ports.onStopped(stop.world());
       output.stopped(stop.world());
@@ -360,7 +361,7 @@ public final class HostAgent {
         new ProcAddress(resolver.toSerializationFormat(context.getSelf())));
   }
 
-  private Behavior<Command> onPostStop() {
+  private Behavior<HostCommand> onPostStop() {
     for (ProcStarts procs : ProcStarts.of(table.procs())) {
       context
           .getLog()

@@ -13,10 +13,10 @@ import akka.japi.function.Function;
 import io.rankmesh.admin.Inspection.ProcSnapshot;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.proc.Command;
-import io.rankmesh.internal.proc.Command.CloseClient;
-import io.rankmesh.internal.proc.Command.NewClient;
 import io.rankmesh.internal.proc.EpochGuard;
+import io.rankmesh.internal.proc.ProcCommand;
+import io.rankmesh.internal.proc.ProcCommand.CloseClient;
+import io.rankmesh.internal.proc.ProcCommand.NewClient;
 import io.rankmesh.internal.proc.ProcMode;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
@@ -73,19 +73,19 @@ import java.util.function.Consumer;
  *   <caption>The messages of the original</caption>
  *   <tr><th>original<th>message<th>handler
  *   <tr><td>{@code MeshAgentMessage::Configure}
- *       <td>{@link Configure}<td>{@link #onConfigure}
+ *       <td>{@link Configure} †<td>{@link #onConfigure}
  *   <tr><td>{@code MeshAgentMessage::Gspawn}
  *       <td>{@link MeshAgentMessage.Gspawn}<td>{@link ActorRequests#onGspawn}
  *   <tr><td>{@code MeshAgentMessage::StopActor}
  *       <td>{@link MeshAgentMessage.StopActor}<td>{@link ActorLifecycle#onStopActor}
  *   <tr><td>{@code MeshAgentMessage::Status}
- *       <td>{@link MeshAgentMessage.Status}<td>{@link #onStatus}
+ *       <td>{@link MeshAgentMessage.Status} †<td>{@link #onStatus}
  *   <tr><td>{@code ActorSupervisionEvent}
  *       <td>{@link ActorSupervisionEvent}<td>{@link #onSupervisionEvent}
  *   <tr><td>{@code resource::CreateOrUpdate}
- *       <td>{@link ResourceMessage.CreateOrUpdate}<td>{@link ActorRequests#onCreateOrUpdate}
+ *       <td>{@link ResourceMessage.CreateOrUpdate} †<td>{@link ActorRequests#onCreateOrUpdate}
  *   <tr><td>{@code resource::Stop}
- *       <td>{@link ResourceMessage.Stop}<td>{@link ActorRequests#onStop}
+ *       <td>{@link ResourceMessage.Stop} †<td>{@link ActorRequests#onStop}
  *   <tr><td>{@code resource::StopAll}
  *       <td>{@link ResourceMessage.StopAll}<td>{@link ProcStop#onStopAll}
  *   <tr><td>{@code resource::GetRankStatus}
@@ -95,20 +95,22 @@ import java.util.function.Consumer;
  *   <tr><td>{@code resource::KeepaliveGetState}
  *       <td>{@link ResourceMessage.KeepaliveGetState}<td>{@link ActorRequests#onKeepaliveGetState}
  *   <tr><td>{@code SelfCheck}
- *       <td>{@link Command.SelfCheck}<td>{@link ActorLifecycle#onSelfCheck}
+ *       <td>{@link ProcCommand.SelfCheck}<td>{@link ActorLifecycle#onSelfCheck}
  *   <tr><td>{@code NewClientInstance}
- *       <td>{@link NewClient}<td>{@link #onNewClient}
+ *       <td>{@link NewClient} †<td>{@link #onNewClient}
  *   <tr><td>{@code GetProc}
  *       <td>none: code in this JVM looks the proc up<td>{@link LocalProcs}
  *   <tr><td>{@code RepublishIntrospect}
- *       <td>none: {@link IntrospectMessage.Query} reads the live state<td>{@link #onQuery}
+ *       <td>none: {@link IntrospectMessage.Query} † reads the live state<td>{@link #onQuery}
  * </table>
  *
- * <p>{@link #onAdded} lists the messages that the port adds.
+ * <p>† The mesh itself does not send this message; only applications and tests do.
+ *
+ * <p>{@link #onExtension} lists the messages that the port adds.
  */
 public final class ProcAgent {
-  private final ActorContext<Command> context;
-  private final Timers<Command> timers;
+  private final ActorContext<ProcCommand> context;
+  private final Timers<ProcCommand> timers;
   private final ActorRef<ProcMessage> self;
   private final ProcSetup setup;
   private final EpochGuard epochs;
@@ -127,8 +129,8 @@ public final class ProcAgent {
   private Epoch newestJoin = new Epoch(0); // of a join request or its reply
 
   private ProcAgent(
-      ActorContext<Command> context,
-      Timers<Command> timers,
+      ActorContext<ProcCommand> context,
+      Timers<ProcCommand> timers,
       ActorRef<ProcMessage> self,
       ProcSetup setup,
       Epoch known,
@@ -190,61 +192,61 @@ public final class ProcAgent {
     return Behaviors.setup(
         outer -> {
           ActorRef<ProcMessage> self = outer.getSelf();
-          Behavior<Command> agent =
+          Behavior<ProcCommand> agent =
               Behaviors.setup(
                   context ->
                       Timers.withTimers(
                           timers ->
                               new ProcAgent(context, timers, self, setup, known, mayRun).start()));
           return Behaviors.transformMessages(
-              ProcMessage.class, agent, cases -> cases.matchAny(Command.Received::new));
+              ProcMessage.class, agent, cases -> cases.matchAny(ProcCommand.Received::new));
         });
   }
 
   /** Interrupts and stops the actors of a proc in this JVM. The agent stops without a report. */
   public static void kill(ActorRef<ProcMessage> agent) {
-    agent.unsafeUpcast().tell(new Command.Kill());
+    agent.unsafeUpcast().tell(new ProcCommand.Kill());
   }
 
   /** Stops a proc because another one in its JVM has terminated, unless it is stopping anyway. */
   public static void stopWithJvm(ActorRef<ProcMessage> agent) {
-    agent.unsafeUpcast().tell(new Command.JvmExits());
+    agent.unsafeUpcast().tell(new ProcCommand.JvmExits());
   }
 
-  private Behavior<Command> start() {
+  private Behavior<ProcCommand> start() {
     LocalProcs.get(context.getSystem()).add(handle);
     if (setup.mode() == ProcMode.JOINING) {
       join(epochs.newest());
     }
-    return Behaviors.receive(Command.class)
-        .onMessage(Command.Received.class, received -> onReceived(received.message()))
+    return Behaviors.receive(ProcCommand.class)
+        .onMessage(ProcCommand.Received.class, received -> onReceived(received.message()))
         .onMessage(
-            Command.JoinReplied.class,
+            ProcCommand.JoinReplied.class,
             replied -> isObeyed(replied.reply()) ? onJoined(replied.reply()) : Behaviors.same())
-        .onMessage(Command.RouteMessages.class, then(route -> messaging.addresses().flush()))
-        .onMessage(Command.RetryAddresses.class, then(retry -> messaging.addresses().retry()))
-        .onMessage(Command.SelfCheck.class, then(timer -> actors.onSelfCheck()))
-        .onMessage(Command.ActorBegan.class, then(actors::onBegan))
-        .onMessage(Command.StartTimeout.class, then(actors::onStartTimeout))
-        .onMessage(Command.MailboxDrained.class, then(drained -> context.stop(drained.ref())))
-        .onMessage(Command.StopTimeout.class, then(actors::onStopTimeout))
-        .onMessage(Command.AbortTimeout.class, then(actors::onAbortTimeout))
-        .onMessage(Command.ReportDue.class, then(timer -> supervisor.report()))
-        .onMessage(Command.ReportAcknowledged.class, then(supervisor::onAcknowledged))
-        .onMessage(Command.SpawnsOverdue.class, then(timer -> messaging.stopAwaitingSpawns()))
-        .onMessage(Command.HandedOver.class, then(stop.handover()::onHandedOver))
-        .onMessage(Command.HandoverTimeout.class, then(timer -> stop.handover().stopActors()))
-        .onMessage(Command.ProcStopTimeout.class, then(stop::onTimeout))
-        .onMessage(Command.SpawnLocally.class, this::onSpawnLocally)
+        .onMessage(ProcCommand.RouteMessages.class, then(route -> messaging.addresses().flush()))
+        .onMessage(ProcCommand.RetryAddresses.class, then(retry -> messaging.addresses().retry()))
+        .onMessage(ProcCommand.SelfCheck.class, then(timer -> actors.onSelfCheck()))
+        .onMessage(ProcCommand.ActorBegan.class, then(actors::onBegan))
+        .onMessage(ProcCommand.StartTimeout.class, then(actors::onStartTimeout))
+        .onMessage(ProcCommand.MailboxDrained.class, then(drained -> context.stop(drained.ref())))
+        .onMessage(ProcCommand.StopTimeout.class, then(actors::onStopTimeout))
+        .onMessage(ProcCommand.AbortTimeout.class, then(actors::onAbortTimeout))
+        .onMessage(ProcCommand.ReportDue.class, then(timer -> supervisor.report()))
+        .onMessage(ProcCommand.ReportAcknowledged.class, then(supervisor::onAcknowledged))
+        .onMessage(ProcCommand.SpawnsOverdue.class, then(timer -> messaging.stopAwaitingSpawns()))
+        .onMessage(ProcCommand.HandedOver.class, then(stop.handover()::onHandedOver))
+        .onMessage(ProcCommand.HandoverTimeout.class, then(timer -> stop.handover().stopActors()))
+        .onMessage(ProcCommand.ProcStopTimeout.class, then(stop::onTimeout))
+        .onMessage(ProcCommand.SpawnLocally.class, this::onSpawnLocally)
         .onMessage(NewClient.class, then(this::onNewClient))
         .onMessage(CloseClient.class, then(this::onCloseClient))
         .onMessage(
-            Command.MessageReturned.class,
+            ProcCommand.MessageReturned.class,
             returned -> onSupervisionEvent(messaging.event(returned.message())))
-        .onMessage(Command.ProcAbortTimeout.class, timer -> stop.end(0))
-        .onMessage(Command.CheckStopped.class, timer -> stop.terminateIfStopped())
-        .onMessage(Command.JvmExits.class, exits -> stop.onJvmExits())
-        .onMessage(Command.Kill.class, kill -> stop.kill())
+        .onMessage(ProcCommand.ProcAbortTimeout.class, timer -> stop.end(0))
+        .onMessage(ProcCommand.CheckStopped.class, timer -> stop.terminateIfStopped())
+        .onMessage(ProcCommand.JvmExits.class, exits -> stop.onJvmExits())
+        .onMessage(ProcCommand.Kill.class, kill -> stop.kill())
         .onSignal(ChildFailed.class, this::onActorTerminated)
         .onSignal(Terminated.class, this::onActorTerminated)
         .onSignal(PostStop.class, signal -> onPostStop())
@@ -252,7 +254,7 @@ public final class ProcAgent {
   }
 
   /** Handles the messages of the original, in its order. */
-  private Behavior<Command> onReceived(ProcMessage message) {
+  private Behavior<ProcCommand> onReceived(ProcMessage message) {
     if (message instanceof Configure request) {
       onConfigure(request);
     } else if (message instanceof MeshAgentMessage.Gspawn request) {
@@ -276,13 +278,13 @@ public final class ProcAgent {
     } else if (message instanceof ResourceMessage.KeepaliveGetState request) {
       requests.onKeepaliveGetState(request);
     } else {
-      return onAdded(message);
+      return onExtension(message);
     }
     return Behaviors.same();
   }
 
   /** Handles the messages of the control plane and the host, and the queries of tools and peers. */
-  private Behavior<Command> onAdded(ProcMessage message) {
+  private Behavior<ProcCommand> onExtension(ProcMessage message) {
     if (message instanceof ProcMessage.Stop request) {
       return stop.onStop(request);
     } else if (message instanceof ProcMessage.HandOver request) {
@@ -310,7 +312,7 @@ public final class ProcAgent {
     return Behaviors.same();
   }
 
-  private static <M> Function<M, Behavior<Command>> then(Consumer<M> handler) {
+  private static <M> Function<M, Behavior<ProcCommand>> then(Consumer<M> handler) {
     return message -> {
       handler.accept(message);
       return Behaviors.same();
@@ -360,7 +362,7 @@ public final class ProcAgent {
    * Starts sending messages and reporting failures after the proc has joined. After a takeover, the
    * new control plane receives all failures again. Routes are kept.
    */
-  private Behavior<Command> onJoined(JoinReply reply) {
+  private Behavior<ProcCommand> onJoined(JoinReply reply) {
     if (reply instanceof JoinReply.Refused refused) {
       if (setup.pid() == ProcessHandle.current().pid()) {
         context.getLog().error("{}", refused.refusal());
@@ -386,7 +388,7 @@ public final class ProcAgent {
   private void awaitSpawns() {
     if (setup.isPlannedRestart()) {
       Duration timeout = Duration.ofNanos(Links.get(context.getSystem()).settings().delivery());
-      timers.startSingleTimer(new Command.SpawnsOverdue(), timeout);
+      timers.startSingleTimer(new ProcCommand.SpawnsOverdue(), timeout);
     }
   }
 
@@ -411,7 +413,7 @@ public final class ProcAgent {
     query.replyTo().tell(introspection.query(query.name(), setup.now()));
   }
 
-  private Behavior<Command> onSpawnLocally(Command.SpawnLocally<?> spawn) {
+  private Behavior<ProcCommand> onSpawnLocally(ProcCommand.SpawnLocally<?> spawn) {
     requests.onSpawnLocally(spawn);
     return Behaviors.same();
   }
@@ -461,14 +463,14 @@ public final class ProcAgent {
         introspection.actors(setup.now()));
   }
 
-  private Behavior<Command> onActorTerminated(Terminated signal) {
+  private Behavior<ProcCommand> onActorTerminated(Terminated signal) {
     return actors.onActorTerminated(signal, this::supervise)
         ? stop.terminateIfStopped()
         : stop.end(1);
   }
 
   /** Handles an event that was not caused by the termination of an actor of this proc. */
-  private Behavior<Command> onSupervisionEvent(ActorSupervisionEvent event) {
+  private Behavior<ProcCommand> onSupervisionEvent(ActorSupervisionEvent event) {
     boolean continues = supervise(event);
     if (event.isError()) {
       ledger.reportedFailed(event.actor(), setup.now());
@@ -484,7 +486,7 @@ public final class ProcAgent {
     return supervisor.on(event, configuration) || event.cause() instanceof Cause.Stopped;
   }
 
-  private Behavior<Command> onPostStop() {
+  private Behavior<ProcCommand> onPostStop() {
     actors.interruptAll();
     messaging.close();
     LocalProcs.get(context.getSystem()).remove(handle);

@@ -5,4 +5,7 @@
  *
  * <p>Not API: applications use {@code Mesh}, and tests use the test kit.
  */
+@ApiMayChange
 package io.rankmesh.agent;
+
+import akka.annotation.ApiMayChange;

@@ -8,7 +8,7 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.internal.view.RankState;
+import io.rankmesh.internal.view.RankCondition;
 import io.rankmesh.internal.view.Words;
 import io.rankmesh.metrics.Metric.Series;
 import io.rankmesh.topology.WorldId;
@@ -62,7 +62,7 @@ final class SnapshotGauges {
     }
     for (PendingRanks pending : world.pending()) {
       add(
-          ranks(name, pending.end().map(Words::constant).orElse(RankState.PENDING.name())),
+          ranks(name, pending.end().map(Words::constant).orElse(RankCondition.PENDING.name())),
           pending.count());
     }
     samples.merge(

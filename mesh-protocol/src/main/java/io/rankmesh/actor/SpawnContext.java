@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param actor the id of the new actor, such as {@code train[3].trainer[0]}
  * @param shape the shape of its world
  * @param members the ranks of the world on which the actor mesh was spawned
- * @param startNumber identifies the incarnation of the actor's rank, and increases with each
+ * @param incarnation identifies the incarnation of the actor's rank, and increases with each
  *     restart of that rank. Use it as a fencing token for external storage.
  * @param ports sends messages by name, and opens ports that receive them
  * @param runtime runs blocking code on threads that belong to the actor
@@ -23,7 +23,7 @@ public record SpawnContext(
     ActorId actor,
     Shape shape,
     Slice members,
-    long startNumber,
+    long incarnation,
     Ports ports,
     ActorRuntime runtime) {
   /** Returns the proc that the actor runs on. */

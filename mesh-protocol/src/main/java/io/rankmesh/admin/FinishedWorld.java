@@ -1,5 +1,6 @@
 package io.rankmesh.admin;
 
+import akka.annotation.ApiMayChange;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
@@ -15,6 +16,7 @@ import java.util.List;
  * @param causes why it has failed or was evicted, the probable cause first; empty otherwise
  * @param finishedAt when its programs had all exited, or else when it was removed
  */
+@ApiMayChange
 public record FinishedWorld(
     String id,
     WorldSnapshot last,

@@ -1,6 +1,7 @@
 package io.rankmesh.admin;
 
 import akka.actor.DeadLetterSuppression;
+import akka.annotation.ApiMayChange;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Status;
 import io.rankmesh.topology.ActorId;
@@ -24,6 +25,7 @@ import java.util.Optional;
  *     hosts are included if all worlds were inspected.
  * @param timeout time that hosts and procs had to reply
  */
+@ApiMayChange
 public record Inspection(
     SystemSnapshot system,
     Map<ProcId, ProcSnapshot> procs,

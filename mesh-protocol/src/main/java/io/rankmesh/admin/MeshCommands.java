@@ -1,5 +1,6 @@
 package io.rankmesh.admin;
 
+import akka.annotation.ApiMayChange;
 import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
  * @param options the options that a command needs to reach the mesh, such as {@code --seed} and its
  *     value
  */
+@ApiMayChange
 public record MeshCommands(List<String> options) {
   /** For commands that need no mesh, or reach it with their defaults. */
   public static final MeshCommands DEFAULTS = new MeshCommands(List.of());

@@ -1,6 +1,7 @@
 package io.rankmesh.admin;
 
 import akka.actor.DeadLetterSuppression;
+import akka.annotation.ApiMayChange;
 import io.rankmesh.actor.MeshSerializable;
 import java.time.Duration;
 import java.util.Collection;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
  * @param unresponsive addresses of nodes that did not reply, sorted
  * @param timeout time that nodes had to reply
  */
+@ApiMayChange
 public record MeshLinks(List<NodeLinks> nodes, List<String> unresponsive, Duration timeout) {
   /** Creates the result of a query to the nodes with the given addresses. */
   public static MeshLinks of(Set<String> asked, Collection<NodeLinks> replies, Duration timeout) {

@@ -79,7 +79,7 @@ public sealed interface ProcHealth {
     @Override
     public String toString() {
       return "is unreachable: its "
-          + host.map(its -> "host " + RankFailure.address(its)).orElse("node")
+          + host.map(text -> "host " + RankFailure.address(text)).orElse("node")
           + " does not respond";
     }
   }
@@ -98,7 +98,7 @@ public sealed interface ProcHealth {
     @Override
     public String toString() {
       return "was on "
-          + host.map(its -> "host " + RankFailure.address(its) + ", which").orElse("a node that")
+          + host.map(text -> "host " + RankFailure.address(text) + ", which").orElse("a node that")
           + " was removed from the cluster";
     }
   }

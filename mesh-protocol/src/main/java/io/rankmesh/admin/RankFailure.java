@@ -1,5 +1,6 @@
 package io.rankmesh.admin;
 
+import akka.annotation.ApiMayChange;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
@@ -25,6 +26,7 @@ import java.util.stream.Collectors;
  * @param node the node of its host; empty if unknown
  * @param pid the process ID; 0 if unknown
  */
+@ApiMayChange
 public record RankFailure(
     ProcId proc,
     Instant at,

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 /**
  * An event in the output of a rank. The events of one stream arrive in order: its {@link Bytes},
- * then its {@link End}. A rank that is restarted has new streams, with a higher start number.
+ * then its {@link End}. A rank that is restarted has new streams, with a higher incarnation number.
  */
 public sealed interface RankOutput {
   ProcId proc();
@@ -24,17 +24,17 @@ public sealed interface RankOutput {
   /**
    * Bytes as the process wrote them. They may end anywhere, also within a line or a character.
    *
-   * @param start the start number of the process
+   * @param incarnation the incarnation number of the process
    * @param offset the position of the first byte in its stream, counted from 0
    * @param bytes never empty; the receiver owns the array
    */
-  record Bytes(ProcId proc, long start, Stream stream, long offset, byte[] bytes)
+  record Bytes(ProcId proc, long incarnation, Stream stream, long offset, byte[] bytes)
       implements RankOutput {
     @Override
     public boolean equals(Object other) {
       return other instanceof Bytes some
           && proc.equals(some.proc)
-          && start == some.start
+          && incarnation == some.incarnation
           && stream == some.stream
           && offset == some.offset
           && Arrays.equals(bytes, some.bytes);
@@ -42,12 +42,12 @@ public sealed interface RankOutput {
 
     @Override
     public int hashCode() {
-      return Objects.hash(proc, start, stream, offset);
+      return Objects.hash(proc, incarnation, stream, offset);
     }
   }
 
   /** No more bytes of this stream follow. */
-  record End(ProcId proc, long start, Stream stream) implements RankOutput {}
+  record End(ProcId proc, long incarnation, Stream stream) implements RankOutput {}
 
   /**
    * Output of the rank is missing, or may be.

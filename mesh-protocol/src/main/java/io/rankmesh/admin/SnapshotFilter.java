@@ -1,5 +1,6 @@
 package io.rankmesh.admin;
 
+import akka.annotation.InternalApi;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldRef;
@@ -43,11 +44,13 @@ public record SnapshotFilter(
   }
 
   /** Returns a filter that selects the same worlds with all their procs. */
+  @InternalApi
   public SnapshotFilter withAllProcs() {
     return new SnapshotFilter(worlds, uid, worldLabels, Labels.none());
   }
 
   /** Returns a world with only the matching procs. */
+  @InternalApi
   public WorldSnapshot selectProcs(WorldSnapshot world) {
     var procs = world.procs().stream().filter(proc -> matchesProc(proc.labels())).toList();
     return world.with(world.hosts(), procs, world.pending()).with(world.problems());
@@ -57,12 +60,14 @@ public record SnapshotFilter(
     return matchesWorld(world.world(), world.uid(), world.labels());
   }
 
+  @InternalApi
   public boolean matchesWorld(WorldId world, WorldUid worldUid, Labels labels) {
     return (worlds.isEmpty() || worlds.contains(world))
         && uid.map(worldUid::equals).orElse(true)
         && worldLabels.matches(labels);
   }
 
+  @InternalApi
   public boolean matchesProc(Labels labels) {
     return procLabels.matches(labels);
   }

@@ -1,6 +1,7 @@
 package io.rankmesh.admin;
 
 import akka.Done;
+import akka.annotation.ApiMayChange;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
  * @param frame the innermost call in the user's own code, such as {@code
  *     shop.Trainer.load(Trainer.java:88)} or {@code load(train.py:88)}
  */
+@ApiMayChange
 public record StackTrace(String error, Optional<String> frame) {
   /** Maximum length of an error in characters, because a world may have many failures. */
   private static final int MAX_ERROR = 300;

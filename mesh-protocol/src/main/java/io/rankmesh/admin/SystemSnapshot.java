@@ -1,6 +1,7 @@
 package io.rankmesh.admin;
 
 import akka.actor.DeadLetterSuppression;
+import akka.annotation.ApiMayChange;
 import io.rankmesh.actor.MeshSerializable;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param ended the matching worlds that this control plane has removed last, oldest first. Only
  *     included in the state of a subscription, and when the filter has a uid.
  */
+@ApiMayChange
 public record SystemSnapshot(
     List<WorldSnapshot> worlds,
     List<String> idleHosts,

@@ -1,5 +1,6 @@
 package io.rankmesh.admin;
 
+import akka.annotation.ApiMayChange;
 import io.rankmesh.admin.RankFailure.FailureGroup;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  * @param abandoned the ranks that are not restarted because they have exceeded the restart limit
  * @param others the causes that are not failures of ranks
  */
+@ApiMayChange
 public record WorldProblems(
     List<Problem> problems,
     int omitted,
@@ -195,7 +197,7 @@ public record WorldProblems(
     /**
      * A rank that is being restarted has not joined.
      *
-     * @param death how its previous start has died, if it has
+     * @param death how its previous incarnation has died, if it has
      * @param activity its phase, such as {@code waiting for a host}
      */
     record NotJoined(ProcId proc, boolean wasStarted, Optional<String> death, String activity)

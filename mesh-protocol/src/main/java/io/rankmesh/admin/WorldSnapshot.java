@@ -1,5 +1,6 @@
 package io.rankmesh.admin;
 
+import akka.annotation.ApiMayChange;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
@@ -32,6 +33,7 @@ import java.util.TreeMap;
  * @param gracePeriod how long each rank may take to stop
  * @param files the SHA-256 digests of the files that were shipped to its procs, by name
  */
+@ApiMayChange
 public record WorldSnapshot(
     WorldId world,
     WorldUid uid,
@@ -163,8 +165,8 @@ public record WorldSnapshot(
    * @param failure the first failed actor with its cause, and the number of other failed actors
    * @param failedActors the last {@value #MAX_FAILED} failed actors, oldest first, each with its
    *     latest failure; long causes are truncated
-   * @param lostStart the newest start number of the rank that was lost, not stopped as planned; 0
-   *     if there is none
+   * @param lostIncarnation the newest incarnation number of the rank that was lost, not stopped as
+   *     planned; 0 if there is none
    * @param host the node of its host, if the proc has a node of its own and the host is known
    */
   public record ProcInfo(
@@ -177,7 +179,7 @@ public record WorldSnapshot(
       ProcHealth health,
       Optional<String> failure,
       List<FailedActor> failedActors,
-      long lostStart,
+      long lostIncarnation,
       Optional<String> host) {
     /** Limits the size of snapshots of large worlds. */
     public static final int MAX_FAILED = 20;
@@ -186,7 +188,7 @@ public record WorldSnapshot(
       failedActors = List.copyOf(failedActors);
     }
 
-    /** Creates a proc whose earlier starts may all have been lost. */
+    /** Creates a proc whose earlier incarnations may all have been lost. */
     public ProcInfo(
         ProcId proc,
         Incarnation incarnation,
@@ -207,7 +209,7 @@ public record WorldSnapshot(
           health,
           failure,
           failedActors,
-          incarnation.start() - 1,
+          incarnation.number() - 1,
           Optional.empty());
     }
 
@@ -223,7 +225,7 @@ public record WorldSnapshot(
           other,
           failure,
           failedActors,
-          lostStart,
+          lostIncarnation,
           host);
     }
   }
@@ -237,16 +239,17 @@ public record WorldSnapshot(
    * @param activity the phase, as text
    * @param end how the ranks have ended, if they have: before they joined, or before they joined
    *     the control plane that has taken over
-   * @param lostStart number of their newest start that was lost, or 0
-   * @param endedStart number of their newest start if it has ended, as planned or not; otherwise 0
+   * @param lostIncarnation number of their newest incarnation that was lost, or 0
+   * @param endedIncarnation number of their newest incarnation if it has ended, as planned or not;
+   *     otherwise 0
    */
   public record PendingRanks(
       ProcId first,
       int count,
       String activity,
       Optional<ProcHealth> end,
-      long lostStart,
-      long endedStart) {
+      long lostIncarnation,
+      long endedIncarnation) {
     /** Creates ranks that have not ended, and were never lost. */
     public PendingRanks(ProcId first, int count, String activity) {
       this(first, count, activity, Optional.empty(), 0, 0);
@@ -261,7 +264,12 @@ public record WorldSnapshot(
     /** Returns other ranks of the same world in this state. */
     public PendingRanks at(int firstRank, int otherCount) {
       return new PendingRanks(
-          first.world().proc(firstRank), otherCount, activity, end, lostStart, endedStart);
+          first.world().proc(firstRank),
+          otherCount,
+          activity,
+          end,
+          lostIncarnation,
+          endedIncarnation);
     }
 
     /** Returns the highest rank. */

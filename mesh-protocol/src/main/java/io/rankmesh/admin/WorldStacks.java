@@ -1,6 +1,7 @@
 package io.rankmesh.admin;
 
 import akka.actor.DeadLetterSuppression;
+import akka.annotation.ApiMayChange;
 import io.rankmesh.actor.ActorRuntime.PeerProgress;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.topology.ActorId;
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param asks the outstanding asks and the most recent completed ones, oldest first
  * @param progress what actors report about their collectives and the peers that they wait for
  */
+@ApiMayChange
 public record WorldStacks(
     WorldId world,
     List<RankActivity> activities,
@@ -124,7 +126,7 @@ public record WorldStacks(
             lockedBy,
             blocksOthers,
             pendingAsk,
-            task.map(its -> new Task(its.name(), its.isCancelled(), details)));
+            task.map(knownTask -> new Task(knownTask.name(), knownTask.isCancelled(), details)));
       }
     }
 
@@ -188,7 +190,8 @@ public record WorldStacks(
 
       /** Returns this program with another state of its stack, if it has one. */
       public Program withState(State state) {
-        Optional<Stack> next = stack.map(its -> new Stack(state, its.frames(), its.place()));
+        Optional<Stack> next =
+            stack.map(knownStack -> new Stack(state, knownStack.frames(), knownStack.place()));
         return new Program(command, activity, isSuspended, lastLine, next, whyNoStack);
       }
 

@@ -1,6 +1,7 @@
 package io.rankmesh.admin;
 
 import akka.actor.DeadLetterSuppression;
+import akka.annotation.ApiMayChange;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.topology.RankSet;
@@ -16,6 +17,7 @@ import java.util.List;
  * @param omitted number of entries that were discarded to bound the size
  * @param series one for each measure that has samples
  */
+@ApiMayChange
 public record WorldTimeline(
     WorldId world, List<TimelineEntry> entries, int omitted, List<Series> series)
     implements MeshSerializable, DeadLetterSuppression {

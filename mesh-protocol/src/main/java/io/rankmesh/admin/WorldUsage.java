@@ -1,5 +1,6 @@
 package io.rankmesh.admin;
 
+import akka.annotation.ApiMayChange;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import java.util.Map;
  *     finished world keeps its last outliers, and its longest straggler if that lasted at least a
  *     tenth of the run.
  */
+@ApiMayChange
 public record WorldUsage(
     WorldId world, Instant at, List<Usage> ranks, List<UsageOutlier> outliers) {
 

@@ -14,4 +14,7 @@
  * control plane, a host and a proc <em>receive</em>, with their replies. {@code routing} and {@code
  * cast} contain envelopes. This package contains no decisions, blocking calls or I/O.
  */
+@ApiMayChange
 package io.rankmesh.protocol;
+
+import akka.annotation.ApiMayChange;

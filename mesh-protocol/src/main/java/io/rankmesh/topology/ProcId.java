@@ -56,14 +56,14 @@ public record ProcId(WorldId world, Rank rank) implements MeshName {
    * Identifies one incarnation of a proc. It distinguishes a restarted proc from its predecessor,
    * even when rank, host and port are the same.
    *
-   * @param start increases with every start of a rank. The control plane assigns it in SpawnProc. A
-   *     proc that joins on its own uses its start time in epoch milliseconds.
+   * @param number increases with every start of a rank. The control plane assigns it in SpawnProc.
+   *     A proc that joins on its own uses its start time in epoch milliseconds.
    * @param nodeUid the unique id that Akka assigned to the proc's actor system
    */
-  public record Incarnation(long start, long nodeUid) {
+  public record Incarnation(long number, long nodeUid) {
     public Incarnation {
-      if (start < 0) {
-        throw new IllegalArgumentException("start must be >= 0, was " + start);
+      if (number < 0) {
+        throw new IllegalArgumentException("start must be >= 0, was " + number);
       }
     }
 
@@ -72,7 +72,7 @@ public record ProcId(WorldId world, Rank rank) implements MeshName {
      * start are not ordered.
      */
     public boolean isNewerThan(Incarnation other) {
-      return start > other.start;
+      return number > other.number;
     }
   }
 
@@ -135,15 +135,16 @@ public record ProcId(WorldId world, Rank rank) implements MeshName {
   /**
    * One proc to start.
    *
-   * @param start the first part of the new incarnation; larger than in any earlier incarnation
+   * @param incarnation the first part of the new incarnation; larger than in any earlier
+   *     incarnation
    */
-  public record ProcStart(ProcId proc, long start) {
+  public record ProcStart(ProcId proc, long incarnation) {
     /**
      * Returns the name of the agent's actor inside a host. The name is unique, even when a rank is
      * restarted.
      */
     public String agentName() {
-      return proc.world() + "-" + proc.rank() + "-" + start;
+      return proc.world() + "-" + proc.rank() + "-" + incarnation;
     }
   }
 }

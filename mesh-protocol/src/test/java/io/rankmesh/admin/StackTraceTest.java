@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -126,16 +124,15 @@ class StackTraceTest {
   }
 
   @Test
-  @DisplayName("PA-14: the frame of a caught exception is that of its innermost cause")
-  void findsTheFrameOfAThrowable() {
-    StringWriter trace = new StringWriter();
-    new IllegalStateException(new UnsupportedOperationException("no"))
-        .printStackTrace(new PrintWriter(trace));
+  @DisplayName("PA-14: an exception has no frame unless one is in the user's code")
+  void findsNoFrameInLibraries() {
+    Throwable thrown = new Error();
+    thrown.setStackTrace(
+        new StackTraceElement[] {
+          new StackTraceElement("java.lang.Integer", "parseInt", "Integer.java", 1)
+        });
 
-    assertThat(summary(trace.toString()).frame().orElse("only frames of the test runner"))
-        .doesNotStartWith("java.");
-    assertThat(summary("java.lang.Error\n\tat java.lang.Integer.parseInt(Integer.java:1)").frame())
-        .isEmpty();
+    assertThat(StackTrace.of(thrown).frame()).isEmpty();
   }
 
   @Test

@@ -1,6 +1,6 @@
 package io.rankmesh.system;
 
-import static io.rankmesh.internal.controlplane.Command.NO_REPLY;
+import static io.rankmesh.internal.controlplane.SystemCommand.NO_REPLY;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -9,24 +9,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.ReceiveBuilder;
 import akka.actor.typed.javadsl.StashBuffer;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.internal.controlplane.Command;
-import io.rankmesh.internal.controlplane.Command.CreatorProbed;
-import io.rankmesh.internal.controlplane.Command.DeadlineExpired;
-import io.rankmesh.internal.controlplane.Command.EventReturned;
-import io.rankmesh.internal.controlplane.Command.Greet;
-import io.rankmesh.internal.controlplane.Command.HostAnnounced;
-import io.rankmesh.internal.controlplane.Command.HostReplied;
-import io.rankmesh.internal.controlplane.Command.HostTimedOut;
-import io.rankmesh.internal.controlplane.Command.Load;
-import io.rankmesh.internal.controlplane.Command.LoadFailed;
-import io.rankmesh.internal.controlplane.Command.Loaded;
-import io.rankmesh.internal.controlplane.Command.MembershipChanged;
-import io.rankmesh.internal.controlplane.Command.ProcStopped;
-import io.rankmesh.internal.controlplane.Command.Received;
-import io.rankmesh.internal.controlplane.Command.RestoreTimeout;
-import io.rankmesh.internal.controlplane.Command.Stored;
-import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
-import io.rankmesh.internal.controlplane.Command.WriteOverdue;
 import io.rankmesh.internal.controlplane.ControlPlaneSetup;
 import io.rankmesh.internal.controlplane.EffectRunner;
 import io.rankmesh.internal.controlplane.Failover;
@@ -34,6 +16,24 @@ import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.internal.controlplane.Reports;
 import io.rankmesh.internal.controlplane.Requests;
 import io.rankmesh.internal.controlplane.Subscriptions;
+import io.rankmesh.internal.controlplane.SystemCommand;
+import io.rankmesh.internal.controlplane.SystemCommand.CreatorProbed;
+import io.rankmesh.internal.controlplane.SystemCommand.DeadlineExpired;
+import io.rankmesh.internal.controlplane.SystemCommand.EventReturned;
+import io.rankmesh.internal.controlplane.SystemCommand.HostAnnounced;
+import io.rankmesh.internal.controlplane.SystemCommand.HostReplied;
+import io.rankmesh.internal.controlplane.SystemCommand.HostTimedOut;
+import io.rankmesh.internal.controlplane.SystemCommand.Load;
+import io.rankmesh.internal.controlplane.SystemCommand.LoadFailed;
+import io.rankmesh.internal.controlplane.SystemCommand.Loaded;
+import io.rankmesh.internal.controlplane.SystemCommand.MembershipChanged;
+import io.rankmesh.internal.controlplane.SystemCommand.PollHost;
+import io.rankmesh.internal.controlplane.SystemCommand.ProcStopped;
+import io.rankmesh.internal.controlplane.SystemCommand.Received;
+import io.rankmesh.internal.controlplane.SystemCommand.RestoreTimeout;
+import io.rankmesh.internal.controlplane.SystemCommand.Stored;
+import io.rankmesh.internal.controlplane.SystemCommand.SubscriptionExpired;
+import io.rankmesh.internal.controlplane.SystemCommand.WriteOverdue;
 import io.rankmesh.internal.controlplane.WorldStore;
 import io.rankmesh.internal.controlplane.core.DurableCommits;
 import io.rankmesh.internal.controlplane.core.Worlds;
@@ -76,7 +76,7 @@ import org.slf4j.LoggerFactory;
  *   <tr><td>{@code ProcSupervisionMessage::Update}
  *       <td>{@link SystemMessage.ReportSupervision}<td>{@link Reports#onReportSupervision}
  *   <tr><td>{@code WorldSupervisionMessage::State}
- *       <td>{@link SystemMessage.QuerySupervision}<td>{@link Requests#onQuerySupervision}
+ *       <td>{@link SystemMessage.QuerySupervision} †<td>{@link Requests#onQuerySupervision}
  *   <tr><td>{@code MaintainWorldHealth}, expired heartbeats
  *       <td>{@link MembershipChanged}<td>{@link Reports#onMember}
  *   <tr><td>{@code MaintainWorldHealth}, eviction
@@ -89,14 +89,17 @@ import org.slf4j.LoggerFactory;
  *       <td>{@link SystemMessage.ReportUnreachable}<td>{@link Reports#onReportUnreachable}
  * </table>
  *
- * <p>{@link Requests#onAdded} and {@link Reports#onAdded} list the messages that the port adds.
+ * <p>† The mesh itself does not send this message; only applications and tests do.
+ *
+ * <p>{@link Requests#onExtension} and {@link Reports#onExtension} list the messages that the port
+ * adds.
  */
 public final class SystemActor {
   private static final Logger LOG = LoggerFactory.getLogger(SystemActor.class);
 
-  private final ActorContext<Command> context;
-  private final Timers<Command> timers;
-  private final StashBuffer<Command> waiting;
+  private final ActorContext<SystemCommand> context;
+  private final Timers<SystemCommand> timers;
+  private final StashBuffer<SystemCommand> waiting;
   private final ControlPlaneSetup setup;
   private final ActorRef<Failover.Poisoned> failover;
   private final WorldStore.StoredState previous;
@@ -109,9 +112,9 @@ public final class SystemActor {
   private boolean isRestoring = true;
 
   private SystemActor(
-      ActorContext<Command> context,
-      Timers<Command> timers,
-      StashBuffer<Command> waiting,
+      ActorContext<SystemCommand> context,
+      Timers<SystemCommand> timers,
+      StashBuffer<SystemCommand> waiting,
       ControlPlaneSetup setup,
       ActorRef<Failover.Poisoned> failover,
       WorldStore.StoredState previous) {
@@ -134,7 +137,7 @@ public final class SystemActor {
     return Failover.create(setup, failover -> epoch(setup, failover));
   }
 
-  private static Behavior<Command> epoch(
+  private static Behavior<SystemCommand> epoch(
       ControlPlaneSetup setup, ActorRef<Failover.Poisoned> failover) {
     return Behaviors.setup(
         context ->
@@ -145,15 +148,15 @@ public final class SystemActor {
                         waiting -> loading(context, timers, waiting, setup, failover))));
   }
 
-  private static Behavior<Command> loading(
-      ActorContext<Command> context,
-      Timers<Command> timers,
-      StashBuffer<Command> waiting,
+  private static Behavior<SystemCommand> loading(
+      ActorContext<SystemCommand> context,
+      Timers<SystemCommand> timers,
+      StashBuffer<SystemCommand> waiting,
       ControlPlaneSetup setup,
       ActorRef<Failover.Poisoned> failover) {
     timers.startSingleTimer(new WriteOverdue(), setup.settings().slowWriteThreshold());
     load(context, setup);
-    return ReceiveBuilder.<Command>create()
+    return ReceiveBuilder.<SystemCommand>create()
         .onMessage(
             Loaded.class,
             loaded ->
@@ -165,7 +168,7 @@ public final class SystemActor {
             received -> {
               if (received.message() instanceof SystemMessage.Call call
                   && !timers.isTimerActive(new WriteOverdue())) {
-                Requests.defer(call);
+                Requests.replyUnavailable(call);
               }
               return stash(waiting, received);
             })
@@ -180,7 +183,8 @@ public final class SystemActor {
         .build();
   }
 
-  private static Behavior<Command> load(ActorContext<Command> context, ControlPlaneSetup setup) {
+  private static Behavior<SystemCommand> load(
+      ActorContext<SystemCommand> context, ControlPlaneSetup setup) {
     context.pipeToSelf(
         setup.store().takeOver(),
         (state, error) -> error == null ? new Loaded(state) : new LoadFailed());
@@ -188,7 +192,8 @@ public final class SystemActor {
   }
 
   /** A message that finds no room is lost, as in any failover. */
-  private static Behavior<Command> stash(StashBuffer<Command> waiting, Received received) {
+  private static Behavior<SystemCommand> stash(
+      StashBuffer<SystemCommand> waiting, Received received) {
     if (!waiting.isFull() && waiting.stash(received).isFull()) {
       LOG.warn(
           "system: {} messages wait for the takeover, and further ones are dropped; raise"
@@ -198,7 +203,7 @@ public final class SystemActor {
     return Behaviors.same();
   }
 
-  private Behavior<Command> start() {
+  private Behavior<SystemCommand> start() {
     context.getLog().info("system: the control plane has started, epoch {}", previous.epoch());
     timers.cancel(new WriteOverdue());
     worlds.restore(previous.worlds(), setup.now());
@@ -213,15 +218,15 @@ public final class SystemActor {
     return running();
   }
 
-  private Behavior<Command> running() {
-    return ReceiveBuilder.<Command>create()
+  private Behavior<SystemCommand> running() {
+    return ReceiveBuilder.<SystemCommand>create()
         .onMessage(Received.class, this::onReceived)
         .onMessage(ProcStopped.class, this::onProcStopped)
         .onMessage(HostReplied.class, m -> handle(() -> reports.onHostReplied(m)))
         .onMessage(HostTimedOut.class, m -> handle(() -> reports.onHostTimedOut(m)))
         .onMessage(DeadlineExpired.class, this::onDeadlineExpired)
         .onMessage(MembershipChanged.class, m -> handle(() -> reports.onMember(m.event())))
-        .onMessage(Greet.class, m -> handle(() -> reports.onGreet(m)))
+        .onMessage(PollHost.class, m -> handle(() -> reports.onPollHost(m)))
         .onMessage(HostAnnounced.class, m -> handle(() -> reports.onHost(m.announcement())))
         .onMessage(SubscriptionExpired.class, m -> handle(() -> requests.onSubscriptionExpired(m)))
         .onMessage(CreatorProbed.class, m -> handle(() -> requests.onCreatorProbed(m)))
@@ -232,7 +237,7 @@ public final class SystemActor {
         .build();
   }
 
-  private Behavior<Command> onReceived(Received received) {
+  private Behavior<SystemCommand> onReceived(Received received) {
     try {
       if (!(received.message() instanceof SystemMessage.Request request)) {
         return commit(dispatch(received.message()));
@@ -240,11 +245,11 @@ public final class SystemActor {
       if (isRestoring) {
         return stash(waiting, received);
       }
-      if (commits.isOverdue() && requests.showsOnlyStored(request)) {
+      if (commits.isOverdue() && requests.readsOnlyCommitted(request)) {
         commits.bypass(dispatch(request), setup.now());
         return Behaviors.same();
       }
-      return commits.isOverdue() && requests.putOff(request)
+      return commits.isOverdue() && requests.defer(request)
           ? Behaviors.same()
           : commitRequest(dispatch(request));
     } catch (RuntimeException e) {
@@ -273,12 +278,12 @@ public final class SystemActor {
     } else if (message instanceof SystemMessage.ReportUnreachable report) {
       return reports.onReportUnreachable(report);
     } else if (message instanceof SystemMessage.Request request) {
-      return requests.onAdded(request);
+      return requests.onExtension(request);
     }
-    return reports.onAdded(message);
+    return reports.onExtension(message);
   }
 
-  private Behavior<Command> onProcStopped(ProcStopped stopped) {
+  private Behavior<SystemCommand> onProcStopped(ProcStopped stopped) {
     worlds.procStopped(stopped.result());
     return commit(NO_REPLY);
   }
@@ -286,7 +291,7 @@ public final class SystemActor {
   /**
    * Evicts a world that has stayed unhealthy, takes the next step of a stop, or retries a command.
    */
-  private Behavior<Command> onDeadlineExpired(DeadlineExpired expired) {
+  private Behavior<SystemCommand> onDeadlineExpired(DeadlineExpired expired) {
     commits.expired(expired.start(), setup.now());
     return commit(NO_REPLY);
   }
@@ -299,17 +304,17 @@ public final class SystemActor {
   }
 
   /** Handles an input that has no reply. */
-  private Behavior<Command> handle(Runnable input) {
+  private Behavior<SystemCommand> handle(Runnable input) {
     input.run();
     return commit(NO_REPLY);
   }
 
-  private Behavior<Command> commit(Runnable reply) {
+  private Behavior<SystemCommand> commit(Runnable reply) {
     commits.submit(reply, setup.now());
     return next();
   }
 
-  private Behavior<Command> commitRequest(Runnable reply) {
+  private Behavior<SystemCommand> commitRequest(Runnable reply) {
     commits.submitRequest(reply, setup.now());
     return next();
   }
@@ -325,7 +330,7 @@ public final class SystemActor {
    * Stops handling messages on failure, because another control plane has probably taken over. The
    * usual reason is that the cluster has removed this node, and the node has not noticed yet.
    */
-  private Behavior<Command> onStored(Stored stored) {
+  private Behavior<SystemCommand> onStored(Stored stored) {
     if (stored.error().isPresent()) {
       String error = stored.error().get().toString();
       context
@@ -342,7 +347,7 @@ public final class SystemActor {
   /**
    * Returns the behaviour after an input, and handles delayed requests if they can now be served.
    */
-  private Behavior<Command> next() {
+  private Behavior<SystemCommand> next() {
     if (isRestoring && worlds.isRestored()) {
       isRestoring = false;
       context.getLog().info("system: the control plane is ready");

@@ -4,4 +4,7 @@
  *
  * <p>Not API: applications use {@code Mesh}, and tests use the test kit.
  */
+@ApiMayChange
 package io.rankmesh.system;
+
+import akka.annotation.ApiMayChange;

@@ -4,6 +4,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import akka.annotation.ApiMayChange;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.ActorType;
@@ -53,6 +54,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>Methods block for at most the kit's timeout, and then throw {@link AssertionError}. Not
  * thread-safe.
  */
+@ApiMayChange
 public final class TestProcAgent {
   /** The incarnation of the proc, for messages such as {@link ProcMessage.Stop}. */
   public static final Incarnation INCARNATION = new Incarnation(7, 42);

@@ -5,6 +5,7 @@ import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
+import akka.annotation.ApiMayChange;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
@@ -60,6 +61,7 @@ import java.util.function.Consumer;
  * <p>Methods block for at most the kit's timeout, and then throw {@link AssertionError}. Those that
  * name a host throw {@link IllegalArgumentException} if it is not a member. Not thread-safe.
  */
+@ApiMayChange
 public final class TestSystemActor {
   private final ActorTestKit kit;
   private final Lockstep lockstep;
@@ -141,9 +143,9 @@ public final class TestSystemActor {
     Incarnation incarnation = new Incarnation(now().toEpochMilli(), ++lastNodeUid);
     HostNode node = new HostNode(host, incarnation, Optional.empty(), addressOf(agent));
     String version = kit.system().settings().config().getString("mesh.release");
-    TestProbe<HostMessage> greeted = kit.createTestProbe(HostMessage.class);
-    membership.publish(new MembershipEvent.HostUp(node.clusterNode(), addressOf(greeted), version));
-    greeted
+    TestProbe<HostMessage> polled = kit.createTestProbe(HostMessage.class);
+    membership.publish(new MembershipEvent.HostUp(node.clusterNode(), addressOf(polled), version));
+    polled
         .expectMessageClass(HostMessage.Announce.class)
         .replyTo()
         .tell(new HostMessage.Announcement(node, List.of()));
@@ -224,7 +226,7 @@ public final class TestSystemActor {
     ref.tell(
         new SystemMessage.Join(
             proc.proc(),
-            new Incarnation(proc.start(), node.uid()),
+            new Incarnation(proc.incarnation(), node.uid()),
             node.address(),
             node,
             ProcessHandle.current().pid(),

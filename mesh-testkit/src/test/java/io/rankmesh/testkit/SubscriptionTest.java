@@ -62,7 +62,7 @@ class SubscriptionTest {
     ProcInfo proc = plane.snapshot().worlds().get(1).procs().get(0);
     subscriber.expectMessage(
         new WorldEvent.ProcJoined(
-            TRAIN.proc(0), life(plane.start()), "n", 100, proc.address(), Optional.empty()));
+            TRAIN.proc(0), life(plane.incarnation()), "n", 100, proc.address(), Optional.empty()));
     subscriber.expectMessage(new WorldEvent.Live(TRAIN));
   }
 

@@ -80,7 +80,7 @@ class SystemActorTest {
         .containsExactly(
             new WorldSnapshot.ProcInfo(
                 PROC,
-                life(plane.start()),
+                life(plane.incarnation()),
                 "n",
                 100,
                 addressOf(agent),
@@ -147,8 +147,8 @@ class SystemActorTest {
   void hostReportsAreShown() {
     plane.host("h");
     plane.create(TRAIN, 2);
-    plane.system.tell(new HostReport.ProcStarted(PROC, plane.start(), "h", 4711));
-    plane.system.tell(new HostReport.ProcExited(TRAIN.proc(1), plane.start(), exit(3)));
+    plane.system.tell(new HostReport.ProcStarted(PROC, plane.incarnation(), "h", 4711));
+    plane.system.tell(new HostReport.ProcExited(TRAIN.proc(1), plane.incarnation(), exit(3)));
 
     assertThat(plane.snapshot().worlds().get(0).pending())
         .extracting(WorldSnapshot.PendingRanks::activity)
@@ -163,7 +163,7 @@ class SystemActorTest {
     plane.host("h");
     plane.create(TRAIN, 1);
     TestProbe<Ack> host = KIT.createTestProbe(Ack.class);
-    var report = new HostReport.ProcExited(PROC, plane.start(), exit(3));
+    var report = new HostReport.ProcExited(PROC, plane.incarnation(), exit(3));
 
     plane.system.tell(new HostReport.AckRequested(report, host.ref()));
 
@@ -179,7 +179,7 @@ class SystemActorTest {
     plane.host("h");
     plane.create(TRAIN, 1);
     plane.proc(PROC, "n");
-    plane.system.tell(new HostReport.ProcExited(PROC, plane.start(), exit(1)));
+    plane.system.tell(new HostReport.ProcExited(PROC, plane.incarnation(), exit(1)));
 
     assertThat(plane.snapshot().worlds().get(0).status()).isInstanceOf(WorldStatus.Unhealthy.class);
     assertThat(plane.downed).containsExactly("n");
@@ -192,7 +192,7 @@ class SystemActorTest {
     plane.create(TRAIN, 1);
     host.expectMessageClass(HostMessage.SpawnProc.class);
     plane.proc(PROC, "bad-node");
-    plane.system.tell(new HostReport.ProcExited(PROC, plane.start(), exit(1)));
+    plane.system.tell(new HostReport.ProcExited(PROC, plane.incarnation(), exit(1)));
 
     assertThat(plane.snapshot().worlds().get(0).procs())
         .singleElement()
@@ -221,7 +221,7 @@ class SystemActorTest {
         new SystemMessage.ReportSupervision(
             new ProcSupervisionState(
                 proc,
-                life(plane.start()),
+                life(plane.incarnation()),
                 new ProcAddress("a"),
                 new ProcHealth.Alive(),
                 List.of(failed)),
@@ -291,12 +291,14 @@ class SystemActorTest {
     TestProbe<ProcMessage> answered = KIT.createTestProbe(ProcMessage.class);
     plane.system.tell(
         new SystemMessage.Resolve(new ProcStart(PROC, Long.MAX_VALUE), other, answered.ref()));
-    answered.expectMessage(new UpdateAddress(EPOCH, other, life(plane.start()), addressOf(before)));
+    answered.expectMessage(
+        new UpdateAddress(EPOCH, other, life(plane.incarnation()), addressOf(before)));
 
     plane.timePasses(Duration.ofSeconds(1));
     TestProbe<ProcMessage> next = plane.proc(other, "n2");
     asker.expectMessage(new Unbind(EPOCH, other, Set.of(), Set.of(), Optional.empty()));
-    asker.expectMessage(new UpdateAddress(EPOCH, other, life(plane.start()), addressOf(next)));
+    asker.expectMessage(
+        new UpdateAddress(EPOCH, other, life(plane.incarnation()), addressOf(next)));
     plane.expectNoMessage(answered);
   }
 

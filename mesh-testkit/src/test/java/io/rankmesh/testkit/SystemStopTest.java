@@ -83,7 +83,7 @@ class SystemStopTest {
 
     ProcMessage.Stop toProc = agent.expectMessageClass(ProcMessage.Stop.class);
     assertThat(toProc.epoch()).isEqualTo(EPOCH);
-    assertThat(toProc.incarnation()).isEqualTo(life(plane.start()));
+    assertThat(toProc.incarnation()).isEqualTo(life(plane.incarnation()));
     assertThat(toProc.timeout()).isEqualTo(PROC_TIMEOUT);
     HostMessage.StopWorld toHost = host.expectMessageClass(HostMessage.StopWorld.class);
     assertThat(toHost.epoch()).isEqualTo(EPOCH);

@@ -86,7 +86,7 @@ class TakeoverTest {
     var waiting = next.askSnapshot(SnapshotFilter.all());
     next.expectNoMessage(waiting);
     next.present("h", "n");
-    next.isGreeted("h", host);
+    next.isPolled("h", host);
     HostMessage.SpawnProc repeated = host.expectMessageClass(HostMessage.SpawnProc.class);
     next.expectNoMessage(waiting);
     next.proc(PROC, "n");
@@ -113,7 +113,7 @@ class TakeoverTest {
     next.expectNoMessage(caller);
 
     TestProbe<HostMessage> host = KIT.createTestProbe(HostMessage.class);
-    next.isGreeted("h", host);
+    next.isPolled("h", host);
     host.expectMessageClass(HostMessage.Stop.class);
   }
 
@@ -128,7 +128,7 @@ class TakeoverTest {
     first.snapshot();
 
     TestPlane next = new TestPlane(KIT, first);
-    next.isGreeted("h", host);
+    next.isPolled("h", host);
     var waiting = next.askSnapshot(SnapshotFilter.all());
     next.expectNoMessage(waiting);
     next.timePasses(TestPlane.RESTORE_TIME);
@@ -164,7 +164,8 @@ class TakeoverTest {
     TestPlane plane = new TestPlane(KIT);
     plane.host("h");
     plane.create(TRAIN, 1);
-    var poison = new HostReport.ProcExited(PROC, plane.start(), new ProcExit(null, List.of()));
+    var poison =
+        new HostReport.ProcExited(PROC, plane.incarnation(), new ProcExit(null, List.of()));
 
     for (int repetition = 0; repetition < 4; repetition++) {
       TestProbe<Ack> ask = KIT.createTestProbe();

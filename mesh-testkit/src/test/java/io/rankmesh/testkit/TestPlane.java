@@ -57,7 +57,7 @@ final class TestPlane {
   static final WorldId TRAIN = new WorldId("train");
   static final Epoch EPOCH = new Epoch(1);
   static final Duration GRACE = Duration.ofSeconds(8);
-  static final Duration GREETING_INTERVAL = Duration.ofMillis(200);
+  static final Duration ANNOUNCE_INTERVAL = Duration.ofMillis(200);
   static final Duration EVICTION = Duration.ofSeconds(30);
   static final Duration SPAWN_ANSWER = Duration.ofSeconds(2);
   static final Duration LEASE = Duration.ofSeconds(20);
@@ -138,7 +138,7 @@ final class TestPlane {
   HostMessage.Announcement announcement(
       String node, Optional<HostId> dedicated, TestProbe<HostMessage> agent) {
     return new HostMessage.Announcement(
-        new HostNode(node, life(start()), dedicated, addressOf(agent.ref())), List.of());
+        new HostNode(node, life(incarnation()), dedicated, addressOf(agent.ref())), List.of());
   }
 
   private ProcAddress addressOf(ActorRef<?> agent) {
@@ -162,11 +162,11 @@ final class TestPlane {
   }
 
   /** Adds a host that is up and announces itself. */
-  void isGreeted(String node, TestProbe<HostMessage> agent) {
-    TestProbe<HostMessage> greeted = kit.createTestProbe(HostMessage.class);
-    hostUp(node, greeted);
-    HostMessage.Announce greeting = greeted.expectMessageClass(HostMessage.Announce.class);
-    greeting.replyTo().tell(announcement(node, Optional.empty(), agent));
+  void isPolled(String node, TestProbe<HostMessage> agent) {
+    TestProbe<HostMessage> polled = kit.createTestProbe(HostMessage.class);
+    hostUp(node, polled);
+    HostMessage.Announce poll = polled.expectMessageClass(HostMessage.Announce.class);
+    poll.replyTo().tell(announcement(node, Optional.empty(), agent));
   }
 
   /** Sets the nodes of the cluster. */
@@ -291,9 +291,9 @@ final class TestPlane {
       ActorRef<JoinReply> replyTo) {
     return new SystemMessage.Join(
         proc,
-        life(start()),
+        life(incarnation()),
         node,
-        new ClusterNode(node, life(start()).nodeUid()),
+        new ClusterNode(node, life(incarnation()).nodeUid()),
         100,
         Labels.of("kind", "gpu"),
         lifecycle,
@@ -301,8 +301,11 @@ final class TestPlane {
         replyTo);
   }
 
-  /** Returns the start number of the next proc, which is constant while the clock stands still. */
-  long start() {
+  /**
+   * Returns the incarnation number of the next proc, which is constant while the clock stands
+   * still.
+   */
+  long incarnation() {
     return fixture.now().toEpochMilli();
   }
 

@@ -32,7 +32,7 @@ public final class RunProcesses {
     }
 
     private long start() {
-      return Long.parseLong(environment.get(ProcEnvironment.START));
+      return Long.parseLong(environment.get(ProcEnvironment.INCARNATION));
     }
   }
 

@@ -81,7 +81,8 @@ class ScheduleGeneratorTest {
     assertThat(
             LongStream.range(0, 100)
                 .mapToObj(seed -> ScheduleGenerator.single(seed, LENGTH, RANKS)))
-        .filteredOn(its -> its.steps().stream().anyMatch(ScheduleGeneratorTest::cutsOffMostHosts))
+        .filteredOn(
+            schedule -> schedule.steps().stream().anyMatch(ScheduleGeneratorTest::cutsOffMostHosts))
         .hasSizeGreaterThan(50);
   }
 
@@ -176,7 +177,10 @@ class ScheduleGeneratorTest {
   }
 
   private static void assertMostSchedulesHave(Predicate<Step> wanted) {
-    assertThat(schedules().stream().filter(its -> its.steps().stream().anyMatch(wanted)).count())
+    assertThat(
+            schedules().stream()
+                .filter(schedule -> schedule.steps().stream().anyMatch(wanted))
+                .count())
         .isGreaterThan(100);
   }
 

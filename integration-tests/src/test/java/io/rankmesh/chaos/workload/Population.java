@@ -147,7 +147,7 @@ final class Population {
                 log.add(
                     new Fact.Known(
                         proc.proc().toString(),
-                        proc.incarnation().start(),
+                        proc.incarnation().number(),
                         proc.incarnation().nodeUid(),
                         isAlive(proc))));
     return snapshot.isPresent();

@@ -82,13 +82,13 @@ final class Recorder {
   }
 
   /**
-   * Returns the start number from the environment of a process, or from the name of the agent in a
-   * host's JVM.
+   * Returns the incarnation number from the environment of a process, or from the name of the agent
+   * in a host's JVM.
    */
   private long startOf(ActorContext<Message> context) {
-    String startNumber = System.getenv(ProcEnvironment.START);
-    if (startNumber != null) {
-      return Long.parseLong(startNumber);
+    String incarnation = System.getenv(ProcEnvironment.INCARNATION);
+    if (incarnation != null) {
+      return Long.parseLong(incarnation);
     }
     String prefix = where.proc().world() + "-" + where.rank() + "-";
     for (String element : context.getSelf().path().getElements()) {

@@ -32,7 +32,7 @@ final class RecorderProgram {
               FactLog.DIRECTORY,
               ProcEnvironment.PROC_ID,
               ProcEnvironment.RANK,
-              ProcEnvironment.START,
+              ProcEnvironment.INCARNATION,
               ProcEnvironment.HOST_UID);
 
   private RecorderProgram() {}

@@ -34,7 +34,7 @@ record StaleHandles(Mesh mesh) implements Activity {
   record Visit() implements MeshSerializable {}
 
   /**
-   * @param forbiddenStart the lowest start number on which this spawn must not arrive
+   * @param forbiddenStart the lowest incarnation number on which this spawn must not arrive
    */
   record Params(long forbiddenStart) implements MeshSerializable {}
 
@@ -52,7 +52,7 @@ record StaleHandles(Mesh mesh) implements Activity {
     World successor = mesh.createWorld(spec).join();
     try {
       successor.spawn(WITNESS, TYPE, new Params(Long.MAX_VALUE)).join();
-      use(stale, successor.procs().get(0).incarnation().start());
+      use(stale, successor.procs().get(0).incarnation().number());
     } finally {
       successor.stop().join();
     }
@@ -74,7 +74,7 @@ record StaleHandles(Mesh mesh) implements Activity {
   }
 
   private static Behavior<Visit> witness(SpawnContext where, Params params) {
-    if (where.startNumber() >= params.forbiddenStart()) {
+    if (where.incarnation() >= params.forbiddenStart()) {
       record(where.proc().world(), "spawn", true);
     }
     return Behaviors.receiveMessage(

@@ -13,7 +13,7 @@ public final class WorkloadTypes implements ActorTypeProvider {
   public List<ActorType<?, ?>> actorTypes() {
     String proc = System.getenv(ProcEnvironment.PROC_ID);
     if (proc != null && System.getenv(FactLog.DIRECTORY) != null) {
-      long start = Long.parseLong(System.getenv(ProcEnvironment.START));
+      long start = Long.parseLong(System.getenv(ProcEnvironment.INCARNATION));
       FactLog.ofThisProcess().add(new Fact.ProcessStarted(proc, start));
     }
     return List.of(Recorder.TYPE);

@@ -32,7 +32,7 @@ class PartitionsIT {
   /** Appends its fencing token to a file until it is killed. */
   private static final String WRITER =
       "trap '' TERM; while :; do echo $%s >>\"$1\"; sleep 0.1; done"
-          .formatted(ProcEnvironment.START);
+          .formatted(ProcEnvironment.INCARNATION);
 
   private static final int SOME_WRITES = 10;
 

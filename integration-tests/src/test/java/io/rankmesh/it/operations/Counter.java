@@ -50,7 +50,7 @@ public final class Counter {
     proc = where.proc().toString();
     self = InstanceId.of(proc);
     log = FactLog.open(Path.of(params.directory()));
-    log.add(new Fact.Started(self, proc, where.startNumber(), ProcessHandle.current().pid()));
+    log.add(new Fact.Started(self, proc, where.incarnation(), ProcessHandle.current().pid()));
   }
 
   /** Copies the classes of this actor to a new directory, for hosts without them. */

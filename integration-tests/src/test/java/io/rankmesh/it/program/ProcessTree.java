@@ -52,7 +52,7 @@ final class ProcessTree implements AutoCloseable {
   /** Returns the running processes, without guards and their commands. */
   List<ProcessHandle> runningWithoutGuards() {
     return running().stream()
-        .filter(process -> environment(process).filter(its -> !its.contains(GUARD)).isPresent())
+        .filter(process -> environment(process).filter(text -> !text.contains(GUARD)).isPresent())
         .toList();
   }
 
@@ -69,7 +69,7 @@ final class ProcessTree implements AutoCloseable {
   }
 
   private boolean isMarked(ProcessHandle process) {
-    return environment(process).filter(its -> its.contains(MARK + "=" + id)).isPresent();
+    return environment(process).filter(text -> text.contains(MARK + "=" + id)).isPresent();
   }
 
   /** Reads only once, because a process may exit or run another program between two reads. */

@@ -6,4 +6,7 @@
  * io.rankmesh.internal.code.CodeAgent} downloads them from other nodes and serves them. {@link
  * io.rankmesh.internal.code.ApplicationClassPath} is the code that a host already has.
  */
+@InternalApi
 package io.rankmesh.internal.code;
+
+import akka.annotation.InternalApi;

@@ -18,8 +18,8 @@ import io.rankmesh.internal.code.CodePolicy;
 import io.rankmesh.internal.code.CodeSettings;
 import io.rankmesh.internal.code.ProgramFiles;
 import io.rankmesh.internal.error.Throwables;
-import io.rankmesh.internal.host.Command.ChildExited;
-import io.rankmesh.internal.host.Command.ChildLaunched;
+import io.rankmesh.internal.host.HostCommand.ChildExited;
+import io.rankmesh.internal.host.HostCommand.ChildLaunched;
 import io.rankmesh.internal.host.RunningChild.LocalChild;
 import io.rankmesh.internal.host.RunningChild.ProcessChild;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
@@ -79,7 +79,7 @@ final class ChildLauncher {
       new ProcExit(
           new Outcome.Abandoned(), List.of("one of its actors does not release its thread"));
 
-  private final ActorContext<Command> context;
+  private final ActorContext<HostCommand> context;
   private final HostSetup setup;
   private final ActorRef<SystemMessage> controlPlane;
   private final ProcLauncher processes;
@@ -96,7 +96,7 @@ final class ChildLauncher {
    * @param controlPlane the {@link ControlPlaneBatcher}
    */
   ChildLauncher(
-      ActorContext<Command> context,
+      ActorContext<HostCommand> context,
       HostSetup setup,
       ActorRef<SystemMessage> controlPlane,
       LeasedProcs leased,
@@ -128,7 +128,7 @@ final class ChildLauncher {
    */
   LocalChild startLocal(Launch launch, Epoch epoch) {
     ProcStart proc = launch.proc();
-    ActorRef<Command> host = context.getSelf();
+    ActorRef<HostCommand> host = context.getSelf();
     host.tell(new ChildLaunched(proc, setup.pid(), Optional.empty()));
     ActorRef<ProcMessage> agent =
         startAgent(
@@ -153,12 +153,12 @@ final class ChildLauncher {
    */
   private ActorRef<ProcMessage> startAgent(
       ProcStart proc, long pid, boolean isPlannedRestart, Epoch epoch, IntConsumer onTerminated) {
-    ActorRef<Command> host = context.getSelf();
+    ActorRef<HostCommand> host = context.getSelf();
     ProcSetup procSetup =
         new ProcSetup(
             proc.proc(),
             setup.procSettings().mode(),
-            new Incarnation(proc.start(), setup.incarnation().nodeUid()),
+            new Incarnation(proc.incarnation(), setup.incarnation().nodeUid()),
             setup.node(),
             host(),
             pid,
@@ -178,7 +178,7 @@ final class ChildLauncher {
             ProcAgent.create(procSetup, epoch, mayRun),
             proc.agentName(),
             ProcSettings.AGENT_DISPATCHER);
-    context.watchWith(agent, new Command.AgentTerminated(proc));
+    context.watchWith(agent, new HostCommand.AgentTerminated(proc));
     return agent;
   }
 
@@ -261,7 +261,7 @@ final class ChildLauncher {
   }
 
   private void warn(ProcStart proc, String warning) {
-    controlPlane.tell(new ProcWarning(proc.proc(), proc.start(), warning));
+    controlPlane.tell(new ProcWarning(proc.proc(), proc.incarnation(), warning));
   }
 
   /**
@@ -289,7 +289,7 @@ final class ChildLauncher {
 
   private void reportWaiting(ProcStart proc) {
     String text = "is waiting for other procs on its host to start";
-    controlPlane.tell(new ProcLoading(proc.proc(), proc.start(), text));
+    controlPlane.tell(new ProcLoading(proc.proc(), proc.incarnation(), text));
   }
 
   /** Releases the start permit of a proc that has joined or exited. */
@@ -328,7 +328,7 @@ final class ChildLauncher {
     }
     ProcStart proc = launch.proc();
     Consumer<String> progress =
-        text -> controlPlane.tell(new ProcLoading(proc.proc(), proc.start(), text));
+        text -> controlPlane.tell(new ProcLoading(proc.proc(), proc.incarnation(), text));
     CompletableFuture<List<Path>> jars = new CompletableFuture<>();
     setup.code().tell(new CodeAgent.Load(proc, wanted, progress, jars));
     return jars;
@@ -358,7 +358,9 @@ final class ChildLauncher {
         Optional<ProgramEnvironment> group =
             launch
                 .group()
-                .map(its -> new ProgramEnvironment(proc.rank(), launch.shape(), localRank, its));
+                .map(
+                    knownGroup ->
+                        new ProgramEnvironment(proc.rank(), launch.shape(), localRank, knownGroup));
         return programs.launch(
             proc, program, directory, group, identity(launch, localRank), output, term);
       }
@@ -413,7 +415,7 @@ final class ChildLauncher {
   private Map<String, String> identity(Launch launch, int localRank) {
     return new ProcEnvironment(
             launch.proc().proc(),
-            launch.proc().start(),
+            launch.proc().incarnation(),
             host(),
             launch.shape(),
             localRank,

@@ -7,10 +7,10 @@ import io.rankmesh.admin.Inspection.ChildState;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
-import io.rankmesh.internal.host.Command.ChildExited;
-import io.rankmesh.internal.host.Command.ChildLaunched;
-import io.rankmesh.internal.host.Command.JoinTimeout;
-import io.rankmesh.internal.host.Command.ProgramReady;
+import io.rankmesh.internal.host.HostCommand.ChildExited;
+import io.rankmesh.internal.host.HostCommand.ChildLaunched;
+import io.rankmesh.internal.host.HostCommand.JoinTimeout;
+import io.rankmesh.internal.host.HostCommand.ProgramReady;
 import io.rankmesh.internal.host.RunningChild.LocalChild;
 import io.rankmesh.internal.host.RunningChild.ProcessChild;
 import io.rankmesh.internal.host.RunningChild.WaitingChild;
@@ -65,8 +65,8 @@ public final class ChildSupervisor {
   /** Clean exits of this and higher ranks are logged at DEBUG, to keep the log short. */
   private static final int LOGGED = 100;
 
-  private final ActorContext<Command> context;
-  private final Timers<Command> timers;
+  private final ActorContext<HostCommand> context;
+  private final Timers<HostCommand> timers;
   private final HostSetup setup;
   private final ChildTable table;
   private final HostLifecycle lifecycle;
@@ -84,8 +84,8 @@ public final class ChildSupervisor {
    * @param controlPlane the {@link ControlPlaneBatcher}
    */
   public ChildSupervisor(
-      ActorContext<Command> context,
-      Timers<Command> timers,
+      ActorContext<HostCommand> context,
+      Timers<HostCommand> timers,
       HostSetup setup,
       ChildTable table,
       HostLifecycle lifecycle,
@@ -197,9 +197,9 @@ public final class ChildSupervisor {
     stopper.kill(proc);
   }
 
-  /** Stops a proc, which a newer start replaces as soon as it has exited. */
+  /** Stops a proc, which a newer incarnation replaces as soon as it has exited. */
   private void replace(ProcStart older) {
-    context.getLog().info("proc {}: start {} is replaced", older.proc(), older.start());
+    context.getLog().info("proc {}: start {} is replaced", older.proc(), older.incarnation());
     stopper.stop(older, "a newer start replaces it");
   }
 
@@ -362,7 +362,7 @@ public final class ChildSupervisor {
    */
   public void stopLocal(StopProcs stop) {
     for (ProcStart proc : stop.procs().stream().toList()) {
-      Incarnation meant = new Incarnation(proc.start(), setup.incarnation().nodeUid());
+      Incarnation meant = new Incarnation(proc.incarnation(), setup.incarnation().nodeUid());
       ProcMessage request =
           new ProcMessage.Stop(
               stop.epoch(), meant, stop.timeout(), stop.reason(), controlPlane.narrow());
@@ -379,7 +379,7 @@ public final class ChildSupervisor {
   }
 
   private void reportStart(ProcStart proc, long pid) {
-    controlPlane.tell(new ProcStarted(proc.proc(), proc.start(), setup.node(), pid));
+    controlPlane.tell(new ProcStarted(proc.proc(), proc.incarnation(), setup.node(), pid));
   }
 
   /** Reports the procs of a JVM in one message, so that they are also restarted together. */
@@ -394,7 +394,7 @@ public final class ChildSupervisor {
     ProcStart first = procs.stream().findFirst().orElseThrow();
     controlPlane.tell(
         procs.size() == 1
-            ? new ProcExited(first.proc(), first.start(), exit)
+            ? new ProcExited(first.proc(), first.incarnation(), exit)
             : new ProcsExited(procs, exit));
   }
 

@@ -126,12 +126,12 @@ public final class ControlPlaneBatcher {
   }
 
   private Behavior<Object> onProcExited(HostReport.ProcExited exited) {
-    forget(exited.proc(), exited.start());
+    forget(exited.proc(), exited.incarnation());
     return collect(exited);
   }
 
   private Behavior<Object> onProcsExited(HostReport.ProcsExited exited) {
-    exited.procs().stream().forEach(proc -> forget(proc.proc(), proc.start()));
+    exited.procs().stream().forEach(proc -> forget(proc.proc(), proc.incarnation()));
     send();
     sendUntilAcknowledged(exited);
     return Behaviors.same();
@@ -264,12 +264,12 @@ public final class ControlPlaneBatcher {
 
   /** Forwards a reply to the proc. Drops duplicates and replies to any start but the latest. */
   private void sendReply(ProcStart proc, JoinReply reply) {
-    forget(proc.proc(), proc.start()).ifPresent(join -> join.replyTo().tell(reply));
+    forget(proc.proc(), proc.incarnation()).ifPresent(join -> join.replyTo().tell(reply));
   }
 
-  private Optional<Join> forget(ProcId proc, long start) {
+  private Optional<Join> forget(ProcId proc, long incarnation) {
     Optional<Join> join =
-        Optional.ofNullable(joining.get(proc)).filter(j -> j.incarnation().start() == start);
+        Optional.ofNullable(joining.get(proc)).filter(j -> j.incarnation().number() == incarnation);
     join.ifPresent(j -> joining.remove(proc));
     return join;
   }

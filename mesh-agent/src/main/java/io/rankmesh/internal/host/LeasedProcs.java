@@ -6,7 +6,7 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.agent.HostAgent;
-import io.rankmesh.internal.host.Command.CheckLease;
+import io.rankmesh.internal.host.HostCommand.CheckLease;
 import io.rankmesh.internal.process.LeaseTerm;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.system.HostReport.ProcLoading;
@@ -46,7 +46,7 @@ final class LeasedProcs {
   /** Reports for thousands of waiting LOCAL procs would overflow the queue of the connection. */
   private static final int MAX_REPORTED = 100;
 
-  private final Timers<Command> timers;
+  private final Timers<HostCommand> timers;
   private final HostSetup setup;
   private final ActorRef<SystemMessage> controlPlane;
   private final Consumer<ProcStart> kill;
@@ -59,7 +59,7 @@ final class LeasedProcs {
    * @param kill kills a proc whose term has expired
    */
   LeasedProcs(
-      Timers<Command> timers,
+      Timers<HostCommand> timers,
       HostSetup setup,
       ActorRef<SystemMessage> controlPlane,
       Consumer<ProcStart> kill) {
@@ -97,7 +97,7 @@ final class LeasedProcs {
       LOG.info("proc {} {}, which requires contact with the cluster", proc.proc(), text);
     }
     if (waiting.size() < MAX_REPORTED) {
-      controlPlane.tell(new ProcLoading(proc.proc(), proc.start(), text));
+      controlPlane.tell(new ProcLoading(proc.proc(), proc.incarnation(), text));
     }
     waiting.put(proc, admission);
   }

@@ -103,7 +103,8 @@ final class MessageBatch {
   }
 
   private List<SystemMessage> combineStarts(List<ProcStarted> started) {
-    return ProcStarts.of(started.stream().map(s -> new ProcStart(s.proc(), s.start())).toList())
+    return ProcStarts.of(
+            started.stream().map(s -> new ProcStart(s.proc(), s.incarnation())).toList())
         .stream()
         .<SystemMessage>map(procs -> new ProcsStarted(procs, setup.node(), setup.pid()))
         .toList();
@@ -114,7 +115,7 @@ final class MessageBatch {
     joins.forEach(
         join ->
             uids.put(
-                new ProcStart(join.proc(), join.incarnation().start()),
+                new ProcStart(join.proc(), join.incarnation().number()),
                 ActorUids.of(join.agent().path())));
     return ProcStarts.of(uids.keySet()).stream()
         .<SystemMessage>map(
@@ -137,7 +138,7 @@ final class MessageBatch {
     List<ProcStopResult> others = new ArrayList<>();
     for (ProcStopResult result : stopped) {
       if (isPlain(result)) {
-        plain.add(new ProcStart(result.proc(), result.incarnation().start()));
+        plain.add(new ProcStart(result.proc(), result.incarnation().number()));
       } else {
         others.add(result);
       }
@@ -145,8 +146,8 @@ final class MessageBatch {
     List<SystemMessage> messages = new ArrayList<>();
     if (!others.isEmpty()) {
       WorldId world = others.get(0).proc().world();
-      long start = others.get(0).incarnation().start();
-      messages.add(stopped(new ProcStarts(world, RankSet.none(), start), others));
+      long incarnation = others.get(0).incarnation().number();
+      messages.add(stopped(new ProcStarts(world, RankSet.none(), incarnation), others));
     }
     ProcStarts.of(plain).forEach(procs -> messages.add(stopped(procs, List.of())));
     return messages;
@@ -177,7 +178,7 @@ final class MessageBatch {
     List<SystemMessage> messages = new ArrayList<>();
     for (List<ProcExited> reports : alike.values()) {
       ProcExit exit = reports.get(0).exit();
-      ProcStarts.of(reports.stream().map(r -> new ProcStart(r.proc(), r.start())).toList())
+      ProcStarts.of(reports.stream().map(r -> new ProcStart(r.proc(), r.incarnation())).toList())
           .forEach(procs -> messages.add(new ProcsExited(procs, exit)));
     }
     return messages;

@@ -27,7 +27,9 @@ public final class RendezvousPorts implements AutoCloseable {
 
   private final Map<ProcStart, PortReservation> used = new HashMap<>();
 
-  /** Ports are used in turn, so that the ranks of an earlier start don't reach a new rank 0. */
+  /**
+   * Ports are used in turn, so that the ranks of an earlier incarnation don't reach a new rank 0.
+   */
   private Optional<Integer> latest = Optional.empty();
 
   public RendezvousPorts(String node, PortRange range) {
@@ -65,7 +67,7 @@ public final class RendezvousPorts implements AutoCloseable {
     }
     int port = spawn.group().get().rendezvous().port();
     if (offered.containsKey(world) && offered.get(world).port() == port) {
-      ProcStart first = new ProcStart(world.proc(0), spawn.procs().start());
+      ProcStart first = new ProcStart(world.proc(0), spawn.procs().incarnation());
       onExited(first);
       used.put(first, offered.remove(world));
     }

@@ -9,4 +9,7 @@
  * the control plane through {@link io.rankmesh.internal.host.ControlPlaneBatcher}, which only
  * combines them.
  */
+@InternalApi
 package io.rankmesh.internal.host;
+
+import akka.annotation.InternalApi;

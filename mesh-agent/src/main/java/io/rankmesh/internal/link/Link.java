@@ -303,7 +303,7 @@ public final class Link {
     private Behavior<Command> flush(long now) {
       long sentBefore = sender.sentBytes();
       for (Frame frame = sender.frame(now); frame != null; frame = sender.frame(now)) {
-        boolean mayBeFirst = frame.number() == 1 || frame.parcels().isEmpty();
+        boolean mayBeFirst = frame.number() == 1 || frame.chunks().isEmpty();
         endpoint.tell(new FrameMessage(frame, mayBeFirst ? self : ""));
       }
       links.sentBytes.add(sender.sentBytes() - sentBefore);

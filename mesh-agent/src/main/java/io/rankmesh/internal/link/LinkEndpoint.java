@@ -58,7 +58,7 @@ final class LinkEndpoint {
   sealed interface Command
       permits FrameMessage, PeerExited, Flush, Exit, LingerTimeout, Wake, Tick, Forget {}
 
-  /** The process of that node has exited, or its link has said goodbye. */
+  /** The process of that node has exited, or its link has sent its FIN. */
   record PeerExited(long uid) implements Command {}
 
   /** Sends all delayed acks, because this node is about to terminate. */
@@ -161,7 +161,7 @@ final class LinkEndpoint {
 
   private Behavior<Command> onFrame(FrameMessage message) {
     Frame frame = message.frame();
-    if (frame.isGoodbye()) {
+    if (frame.isFin()) {
       return frame.to() == links.uid()
           ? onPeerExited(new PeerExited(frame.from()))
           : Behaviors.same();
@@ -229,7 +229,7 @@ final class LinkEndpoint {
   }
 
   private void completeExit() {
-    if (exit.isPresent() && busy.stream().noneMatch(peer -> peer.receiver.awaitsGoodbye())) {
+    if (exit.isPresent() && busy.stream().noneMatch(peer -> peer.receiver.awaitsFin())) {
       exit.get().done().complete(Done.getInstance());
     }
   }

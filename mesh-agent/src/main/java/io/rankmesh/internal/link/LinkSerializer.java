@@ -13,18 +13,18 @@ import io.rankmesh.actor.FailureCause.StaleIncarnation;
 import io.rankmesh.actor.FailureCause.TooLarge;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
 import io.rankmesh.internal.link.LinkMessage.FrameMessage;
+import io.rankmesh.internal.link.core.Chunk;
+import io.rankmesh.internal.link.core.Chunk.Announcement;
+import io.rankmesh.internal.link.core.Chunk.Fragment;
+import io.rankmesh.internal.link.core.Chunk.Head;
+import io.rankmesh.internal.link.core.Chunk.Name;
+import io.rankmesh.internal.link.core.Chunk.PayloadType;
+import io.rankmesh.internal.link.core.Chunk.Whole;
 import io.rankmesh.internal.link.core.Frame;
 import io.rankmesh.internal.link.core.LinkAck;
 import io.rankmesh.internal.link.core.LinkAck.LeaseState;
 import io.rankmesh.internal.link.core.LinkAck.Progress;
 import io.rankmesh.internal.link.core.LinkAck.Reject;
-import io.rankmesh.internal.link.core.Parcel;
-import io.rankmesh.internal.link.core.Parcel.Announcement;
-import io.rankmesh.internal.link.core.Parcel.Fragment;
-import io.rankmesh.internal.link.core.Parcel.Head;
-import io.rankmesh.internal.link.core.Parcel.Name;
-import io.rankmesh.internal.link.core.Parcel.PayloadType;
-import io.rankmesh.internal.link.core.Parcel.Whole;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
 import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
@@ -60,7 +60,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
   private static final String ACK = "A3";
   private static final int FIRST_SIZE = 64 * 1024;
 
-  // Kinds of parcels, and flags of their heads. Both share one byte.
+  // Kinds of chunks, and flags of their heads. Both share one byte.
   private static final int WHOLE = 0;
   private static final int ANNOUNCEMENT = 1;
   private static final int FRAGMENT = 2;
@@ -158,26 +158,26 @@ public final class LinkSerializer extends SerializerWithStringManifest
     out.number(frame.round());
     out.octet(frame.ackRequested() ? 1 : 0);
     out.text(message.ackTo());
-    out.list(frame.parcels(), parcel -> write(parcel, out));
+    out.list(frame.chunks(), chunk -> write(chunk, out));
   }
 
-  private static void write(Parcel parcel, WireBuffer out) {
-    if (parcel instanceof Whole whole) {
+  private static void write(Chunk chunk, WireBuffer out) {
+    if (chunk instanceof Whole whole) {
       boolean hasAttachments = !whole.attachments().isEmpty();
       write(whole.head(), WHOLE + (hasAttachments ? HAS_ATTACHMENTS : 0), out);
       out.bytes(whole.bytes());
       if (hasAttachments) {
         out.list(whole.attachments(), out::bytes);
       }
-    } else if (parcel instanceof Announcement announcement) {
+    } else if (chunk instanceof Announcement announcement) {
       write(announcement.head(), ANNOUNCEMENT, out);
       out.number(announcement.size());
       out.number(announcement.arrays());
-    } else if (parcel instanceof Name name) {
+    } else if (chunk instanceof Name name) {
       out.octet(NAME);
       out.number(name.destination());
       write(name.target(), out);
-    } else if (parcel instanceof Fragment fragment) {
+    } else if (chunk instanceof Fragment fragment) {
       out.octet(FRAGMENT);
       out.number(fragment.message());
       out.number(fragment.arrayLength());
@@ -240,12 +240,12 @@ public final class LinkSerializer extends SerializerWithStringManifest
     long round = in.number();
     boolean ackRequested = in.octet() != 0;
     String ackTo = in.text();
-    List<Parcel> parcels = in.list(() -> readParcel(in));
+    List<Chunk> chunks = in.list(() -> readChunk(in));
     return new FrameMessage(
-        new Frame(from, to, epoch, echo, ackNumber, number, round, ackRequested, parcels), ackTo);
+        new Frame(from, to, epoch, echo, ackNumber, number, round, ackRequested, chunks), ackTo);
   }
 
-  private static Parcel readParcel(WireBuffer in) {
+  private static Chunk readChunk(WireBuffer in) {
     int flags = in.octet();
     return switch (flags & KIND) {
       case WHOLE ->
@@ -377,7 +377,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
       out.number(expired.lease().toMillis());
     } else if (reason instanceof StaleIncarnation stale) {
       out.octet(STALE_INCARNATION);
-      out.number(stale.current().start());
+      out.number(stale.current().number());
       out.fixed(stale.current().nodeUid());
     } else if (reason instanceof CannotDeserialize bytes) {
       out.octet(CANNOT_DESERIALIZE);

@@ -151,34 +151,34 @@ public final class Links implements Extension {
   }
 
   /** Records the planned stop of a proc, for the senders that still address it when it is gone. */
-  public void handOver(ProcId proc, long start) {
-    handedOver.put(proc, start);
+  public void handOver(ProcId proc, long incarnation) {
+    handedOver.put(proc, incarnation);
     system
         .scheduler()
         .scheduleOnce(
-            FORGET_AFTER, () -> handedOver.remove(proc, start), system.executionContext());
+            FORGET_AFTER, () -> handedOver.remove(proc, incarnation), system.executionContext());
   }
 
   /**
    * Returns why a port is not on this node.
    *
-   * @param start the intended incarnation of its proc, or {@link Target#ANY_INCARNATION}
+   * @param incarnation the intended incarnation of its proc, or {@link Target#ANY_INCARNATION}
    */
-  private FailureCause missing(PortId port, long start) {
+  private FailureCause missing(PortId port, long incarnation) {
     ProcId id = port.owner().owner();
     LinkedProc proc = procs.get(id);
-    if (proc != null && isIncarnation(proc, start)) {
+    if (proc != null && isIncarnation(proc, incarnation)) {
       return proc.missing(port);
     }
     Long stopped = handedOver.get(id);
-    if (stopped != null && start != Target.ANY_INCARNATION && start <= stopped) {
+    if (stopped != null && incarnation != Target.ANY_INCARNATION && incarnation <= stopped) {
       return new ProcHealth.Restarting().loss(id);
     }
     return proc == null ? new NoSuchName(id) : new StaleIncarnation(proc.incarnation());
   }
 
-  private static boolean isIncarnation(LinkedProc proc, long start) {
-    return start == Target.ANY_INCARNATION || start == proc.incarnation().start();
+  private static boolean isIncarnation(LinkedProc proc, long incarnation) {
+    return incarnation == Target.ANY_INCARNATION || incarnation == proc.incarnation().number();
   }
 
   /** Returns the proc if it runs on this node, otherwise null. */
@@ -290,7 +290,7 @@ public final class Links implements Extension {
       flushed
           .thenCompose(done -> beforeClose.get())
           .thenCompose(done -> drain(settings.patience()))
-          .thenRun(() -> sayGoodbye(why));
+          .thenRun(() -> sendFin(why));
       AwakeClock.after(Duration.ofNanos(settings.delivery()))
           .thenRun(() -> closed.complete(Done.getInstance()));
     }
@@ -306,7 +306,7 @@ public final class Links implements Extension {
   }
 
   /** Only a planned change promises certain outcomes, so other exits wait less for dead nodes. */
-  private void sayGoodbye(FailureCause why) {
+  private void sendFin(FailureCause why) {
     links
         .values()
         .forEach(

@@ -7,4 +7,7 @@
  * {@code LinkEndpoint}, {@code InboundPort.read}. Each message is handled once or returned. The
  * package sees procs only as {@link io.rankmesh.internal.link.LinkedProc}.
  */
+@InternalApi
 package io.rankmesh.internal.link;
+
+import akka.annotation.InternalApi;

@@ -14,7 +14,7 @@ public final class MailboxPort extends Port {
   private final ActorRef<Object> receiver;
   private final boolean isGuarded;
   private final LinkedProc proc;
-  private final Requests.OfPort requests;
+  private final OpenRequests.OfPort requests;
   private volatile boolean isClosed;
 
   /**

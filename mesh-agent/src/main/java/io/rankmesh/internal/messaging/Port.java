@@ -81,7 +81,7 @@ public abstract class Port implements InboundPort {
   public abstract static class Arrival extends Delivery implements DeadLetterSuppression {
     private final MessageEnvelope envelope;
     private @Nullable Object content;
-    Requests.@Nullable Request request; // null unless the envelope has a reply address
+    OpenRequests.@Nullable Request request; // null unless the envelope has a reply address
 
     private Arrival(MessageEnvelope envelope) {
       this.envelope = envelope;

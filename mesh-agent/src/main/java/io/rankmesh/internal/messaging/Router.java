@@ -30,13 +30,13 @@ public final class Router implements Extension {
   final Links links;
   final PayloadCodec codec;
   private final Function<Payload, Object> reader;
-  private final Requests requests;
+  private final OpenRequests requests;
 
   private Router(ActorSystem<?> system) {
     this.links = Links.get(system);
     this.codec = new PayloadCodec(system);
     this.reader = payload -> codec.decode(payload, Object.class);
-    this.requests = new Requests(this, ReplyRefs.get(system));
+    this.requests = new OpenRequests(this, ReplyRefs.get(system));
   }
 
   public static Router get(ActorSystem<?> system) {
@@ -48,7 +48,7 @@ public final class Router implements Extension {
   }
 
   /** Returns the requests that actors on this node have received. */
-  public Requests requests() {
+  public OpenRequests requests() {
     return requests;
   }
 

@@ -13,4 +13,7 @@
  * <p>Senders find the routes themselves: a client in its world's placement, and a proc in its
  * address book.
  */
+@InternalApi
 package io.rankmesh.internal.messaging;
+
+import akka.annotation.InternalApi;

@@ -63,6 +63,6 @@ public record ProcSetup(
 
   /** Returns this start of the proc. */
   public ProcStart start() {
-    return new ProcStart(proc, incarnation.start());
+    return new ProcStart(proc, incarnation.number());
   }
 }

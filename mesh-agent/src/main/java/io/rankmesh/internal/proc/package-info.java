@@ -6,4 +6,7 @@
  * messaging} routes messages by name, and {@code inspection} reads stacks. {@code core} contains
  * the decisions, without Akka.
  */
+@InternalApi
 package io.rankmesh.internal.proc;
+
+import akka.annotation.InternalApi;

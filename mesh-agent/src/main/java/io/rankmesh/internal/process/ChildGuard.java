@@ -65,7 +65,7 @@ final class ChildGuard implements AutoCloseable {
   }
 
   synchronized boolean isRunning() {
-    return !closed && guard.filter(its -> its.process().isAlive()).isPresent();
+    return !closed && guard.filter(knownGuard -> knownGuard.process().isAlive()).isPresent();
   }
 
   /**
@@ -88,7 +88,7 @@ final class ChildGuard implements AutoCloseable {
   /** Removes a child that could not be forked, or has exited with all its descendants. */
   synchronized void forget(String mark) {
     requireNonNull(children.remove(mark))
-        .ifPresent(child -> guard.ifPresent(its -> its.remove(child.pid())));
+        .ifPresent(child -> guard.ifPresent(knownGuard -> knownGuard.remove(child.pid())));
     if (children.isEmpty()) {
       guard.ifPresent(GuardProcess::dismiss);
       replaceBy(Optional.empty());
@@ -122,7 +122,7 @@ final class ChildGuard implements AutoCloseable {
 
   /** Returns the guard's process, if one is running. */
   synchronized Optional<ProcessHandle> process() {
-    return guard.map(its -> its.process().toHandle());
+    return guard.map(knownGuard -> knownGuard.process().toHandle());
   }
 
   private void start() throws IOException {

@@ -6,4 +6,7 @@
  * the exit of its host by EOF on its standard input. This package does not depend on Akka. The
  * host's agent decides which procs run and how to handle failures.
  */
+@InternalApi
 package io.rankmesh.internal.process;
+
+import akka.annotation.InternalApi;

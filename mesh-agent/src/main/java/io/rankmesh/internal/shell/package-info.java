@@ -3,4 +3,7 @@
  * arguments, environment and limits. Unpacks nested jars for the class path of a JVM. Hosts and the
  * command line share this package. It does not depend on Akka.
  */
+@InternalApi
 package io.rankmesh.internal.shell;
+
+import akka.annotation.InternalApi;

@@ -61,7 +61,7 @@ public final class ActorWaits {
     stacks.activities().stream() // a busy thread outweighs the other threads of its actor
         .sorted(Comparator.comparing(ActorWaits::isBusy))
         .forEach(this::applyState);
-    debtors.forEach((actor, its) -> awaited.merge(actor, its, ActorWaits::union));
+    debtors.forEach((actor, set) -> awaited.merge(actor, set, ActorWaits::union));
   }
 
   private static boolean isBusy(RankActivity one) {
@@ -89,8 +89,8 @@ public final class ActorWaits {
   private void waitForLock(ActorId actor, Optional<ActorId> holder) {
     clear(actor);
     holder
-        .filter(its -> its.world().equals(world) && !its.equals(actor))
-        .ifPresent(its -> add(actor, its));
+        .filter(knownActor -> knownActor.world().equals(world) && !knownActor.equals(actor))
+        .ifPresent(knownActor -> add(actor, knownActor));
   }
 
   private void add(ActorId caller, ActorId debtor) {
@@ -98,7 +98,7 @@ public final class ActorWaits {
   }
 
   private void replyToItself(ActorId actor) {
-    debtors.computeIfPresent(actor, (same, its) -> its.remove(actor) && its.isEmpty() ? null : its);
+    debtors.computeIfPresent(actor, (same, set) -> set.remove(actor) && set.isEmpty() ? null : set);
   }
 
   static Set<ActorId> union(Set<ActorId> some, Set<ActorId> others) {
@@ -177,8 +177,8 @@ public final class ActorWaits {
     Map<Set<ActorId>, List<ActorId>> others = byAwaited(awaited.keySet().stream(), awaited);
     List<Set<ActorId>> reached;
     do {
-      reached = others.keySet().stream().filter(its -> overlap(its, holders)).toList();
-      reached.forEach(its -> holders.addAll(others.remove(its)));
+      reached = others.keySet().stream().filter(set -> overlap(set, holders)).toList();
+      reached.forEach(set -> holders.addAll(others.remove(set)));
     } while (!reached.isEmpty());
     peers.actors(one).forEach(holders::remove);
     return new TreeSet<>(holders);
@@ -197,8 +197,8 @@ public final class ActorWaits {
     Map<Set<ActorId>, List<ActorId>> waits = byAwaited(stuck.stream(), awaited);
     List<Set<ActorId>> outside;
     do { // removing actors that only wait for others outside the set leaves the cycles
-      outside = waits.keySet().stream().filter(its -> !overlap(its, stuck)).toList();
-      outside.forEach(its -> requireNonNull(waits.remove(its)).forEach(stuck::remove));
+      outside = waits.keySet().stream().filter(set -> !overlap(set, stuck)).toList();
+      outside.forEach(set -> requireNonNull(waits.remove(set)).forEach(stuck::remove));
     } while (!outside.isEmpty());
     Set<ActorId> path = new LinkedHashSet<>();
     Optional<ActorId> next = stuck.stream().min(Comparator.naturalOrder());

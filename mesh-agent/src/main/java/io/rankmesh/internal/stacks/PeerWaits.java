@@ -65,7 +65,7 @@ public final class PeerWaits {
     }
     Map<Round, Set<ActorId>> rounds = new HashMap<>();
     calls.entrySet().stream()
-        .flatMap(its -> its.getValue().stream().map(wait -> Map.entry(its.getKey(), wait)))
+        .flatMap(entry -> entry.getValue().stream().map(wait -> Map.entry(entry.getKey(), wait)))
         .filter(wait -> wait.getValue().age().compareTo(ActorWaits.LONG) >= 0)
         .sorted(Map.Entry.comparingByValue(Comparator.comparing(PeerWait::age).reversed()))
         .forEach(wait -> add(wait.getKey(), wait.getValue(), rounds));
@@ -174,7 +174,7 @@ public final class PeerWaits {
 
   private Stream<PeerWait> calls(Activity activity, Stream<ActorId> actors) {
     return activity instanceof Activity.Actor actor && actor.state() == Activity.State.WAITING
-        ? actors.flatMap(its -> calls.getOrDefault(its, List.of()).stream())
+        ? actors.flatMap(knownActor -> calls.getOrDefault(knownActor, List.of()).stream())
         : Stream.of();
   }
 

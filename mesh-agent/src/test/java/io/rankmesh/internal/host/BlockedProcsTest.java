@@ -109,8 +109,10 @@ class BlockedProcsTest {
     Join second = host.joins.receiveMessage();
     host.blockedActors.release();
     host.exits.expectTerminated(proc.agent());
-    assertThat(host.procs()).extracting(start -> start.start()).containsExactly(TestHost.START + 1);
-    assertThat(second.incarnation().start()).isEqualTo(TestHost.START + 1);
+    assertThat(host.procs())
+        .extracting(start -> start.incarnation())
+        .containsExactly(TestHost.START + 1);
+    assertThat(second.incarnation().number()).isEqualTo(TestHost.START + 1);
     host.exits.expectNoMessage(Duration.ZERO);
   }
 

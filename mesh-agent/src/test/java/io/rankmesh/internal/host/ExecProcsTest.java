@@ -52,7 +52,7 @@ class ExecProcsTest extends HostTest {
         .isInstanceOfSatisfying(
             NotStarted.class, why -> assertThat(why.error()).contains("/no/such/program"));
     assertThat(report.exit().code()).isEqualTo(127);
-    assertThat(report.start()).isEqualTo(TestHost.START);
+    assertThat(report.incarnation()).isEqualTo(TestHost.START);
     assertThat(host.procs()).isEmpty();
     host.starts.expectNoMessage(Duration.ZERO);
   }
@@ -79,7 +79,7 @@ class ExecProcsTest extends HostTest {
             "MESH_LOCAL_RANK=0",
             "MESH_PROC_ID=train[2]",
             "MESH_RANK=2",
-            "MESH_START=7",
+            "MESH_INCARNATION=7",
             "MESH_WORLD_ID=train",
             "MESH_WORLD_SHAPE=host=2,gpu=4",
             "MESH_WORLD_SIZE=8");

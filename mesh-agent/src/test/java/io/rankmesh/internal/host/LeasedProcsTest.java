@@ -72,7 +72,7 @@ class LeasedProcsTest {
     assertThat(host.list().get(0).pid()).isZero();
 
     setLease(true);
-    assertThat(host.starts.receiveMessage().start()).isEqualTo(TestHost.START + 1);
+    assertThat(host.starts.receiveMessage().incarnation()).isEqualTo(TestHost.START + 1);
   }
 
   @Test
@@ -135,13 +135,13 @@ class LeasedProcsTest {
   }
 
   @Test
-  @DisplayName("HA-16: an actor knows the start number of its rank")
+  @DisplayName("HA-16: an actor knows the incarnation number of its rank")
   void anActorKnowsItsStartNumber() {
     host.spawn(new Environment.Local(), TRAIN, 0);
 
     host.blockedActors.spawn(KIT, host.joins.receiveMessage().agent());
 
-    assertThat(host.blockedActors.context.startNumber()).isEqualTo(TestHost.START);
+    assertThat(host.blockedActors.context.incarnation()).isEqualTo(TestHost.START);
   }
 
   private Outcome nextOutcome() {

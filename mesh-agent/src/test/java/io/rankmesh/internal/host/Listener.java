@@ -49,7 +49,7 @@ final class Listener {
     important.replyTo().tell(new Ack());
     if (important.report() instanceof ProcsExited many) {
       many.procs().stream()
-          .map(proc -> new ProcExited(proc.proc(), proc.start(), many.exit()))
+          .map(proc -> new ProcExited(proc.proc(), proc.incarnation(), many.exit()))
           .forEach(exit -> passOn(withOutput(exit), exits));
       return Behaviors.same();
     }
@@ -58,7 +58,7 @@ final class Listener {
 
   /** Few tests depend on whether the process has printed anything. */
   private static ProcExited withOutput(ProcExited report) {
-    return new ProcExited(report.proc(), report.start(), report.exit().untimed());
+    return new ProcExited(report.proc(), report.incarnation(), report.exit().untimed());
   }
 
   private static <T> Behavior<SystemMessage> passOn(T message, TestProbe<T> probe) {

@@ -289,7 +289,7 @@ class ManyLocalProcsTest {
     } else if (message instanceof SystemMessage.JoinLocal join) {
       assertThat(join.labels()).isEqualTo(TestHost.LABELS);
       join.procs().stream().map(ProcStart::proc).forEach(joined::add);
-      ProcStarts none = new ProcStarts(TestHost.TRAIN, RankSet.none(), join.procs().start());
+      ProcStarts none = new ProcStarts(TestHost.TRAIN, RankSet.none(), join.procs().incarnation());
       join.replyTo()
           .tell(
               new JoinLocalReply(

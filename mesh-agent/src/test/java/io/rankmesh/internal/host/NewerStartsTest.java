@@ -70,7 +70,7 @@ class NewerStartsTest extends HostTest {
 
     spawn(NEXT, TestHost.sleep());
 
-    assertThat(host.starts.receiveMessage().start()).isEqualTo(NEXT);
+    assertThat(host.starts.receiveMessage().incarnation()).isEqualTo(NEXT);
     assertThat(older.isAlive()).isFalse();
     host.exits.expectMessage(TestHost.exited(TRAIN.proc(0), new Signaled(15)));
   }
@@ -89,8 +89,8 @@ class NewerStartsTest extends HostTest {
     release.countDown();
 
     assertThat(endOfTheOlder()).isInstanceOf(Signaled.class);
-    assertThat(host.starts.receiveMessage().start()).isEqualTo(TestHost.START);
-    assertThat(host.starts.receiveMessage().start()).isEqualTo(NEXT + 1);
+    assertThat(host.starts.receiveMessage().incarnation()).isEqualTo(TestHost.START);
+    assertThat(host.starts.receiveMessage().incarnation()).isEqualTo(NEXT + 1);
     assertThat(host.procs()).containsExactly(start(NEXT + 1));
   }
 
@@ -110,7 +110,7 @@ class NewerStartsTest extends HostTest {
     stop.expectMessage(
         TestHost.ended(new ProcTermination(TRAIN.proc(0), outcome, Step.TERMINATED)));
     assertThat(host.procs()).isEmpty();
-    assertThat(host.starts.receiveMessage().start()).isEqualTo(TestHost.START);
+    assertThat(host.starts.receiveMessage().incarnation()).isEqualTo(TestHost.START);
     host.starts.expectNoMessage(Duration.ZERO);
   }
 
@@ -130,7 +130,7 @@ class NewerStartsTest extends HostTest {
     stop.expectMessage(
         TestHost.ended(new ProcTermination(TRAIN.proc(0), outcome, Step.TERMINATED)));
     host.awaitEnd();
-    assertThat(host.starts.receiveMessage().start()).isEqualTo(TestHost.START);
+    assertThat(host.starts.receiveMessage().incarnation()).isEqualTo(TestHost.START);
     host.starts.expectNoMessage(Duration.ZERO);
   }
 
@@ -171,13 +171,13 @@ class NewerStartsTest extends HostTest {
   /** Returns how the older process ended. It was terminated and killed; either signal can win. */
   private Outcome endOfTheOlder() {
     ProcExited report = host.exits.receiveMessage();
-    assertThat(report.start()).isEqualTo(TestHost.START);
+    assertThat(report.incarnation()).isEqualTo(TestHost.START);
     return report.exit().outcome();
   }
 
   private Join nextJoin(long start) {
     Join join = host.joins.receiveMessage();
-    assertThat(join.incarnation().start()).isEqualTo(start);
+    assertThat(join.incarnation().number()).isEqualTo(start);
     return join;
   }
 

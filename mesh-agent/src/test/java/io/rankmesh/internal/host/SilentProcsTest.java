@@ -40,7 +40,7 @@ class SilentProcsTest extends HostTest {
     Duration lostAfter = Duration.ofMillis(100);
     start(lostAfter);
 
-    host.answers.expectMessage(new ProcResponsiveness(PROC.proc(), PROC.start(), false));
+    host.answers.expectMessage(new ProcResponsiveness(PROC.proc(), PROC.incarnation(), false));
     var exit = host.exits.receiveMessage();
     assertThat(exit.proc()).isEqualTo(PROC.proc());
     assertThat(exit.exit().outcome()).isEqualTo(new Outcome.Unresponsive(lostAfter));
@@ -66,12 +66,12 @@ class SilentProcsTest extends HostTest {
   @DisplayName("HA-30: a proc that is stopping may be silent, even if it was unreachable before")
   void aStoppingProcIsNotMonitored() {
     start(TestHost.LONG);
-    host.answers.expectMessage(new ProcResponsiveness(PROC.proc(), PROC.start(), false));
+    host.answers.expectMessage(new ProcResponsiveness(PROC.proc(), PROC.incarnation(), false));
     host.stopWorld(TRAIN, TestHost.LONG);
 
     ProcStart other = TestHost.proc(TestHost.SERVE, 0);
     host.joinedJvm(TestHost.SERVE, kit.system().ignoreRef());
-    ProcResponsiveness silent = new ProcResponsiveness(other.proc(), other.start(), false);
+    ProcResponsiveness silent = new ProcResponsiveness(other.proc(), other.incarnation(), false);
     Waiting.until("a report on the other proc", () -> host.answers.receiveMessage().equals(silent));
 
     assertThat(host.answers.receiveSeveralMessages(3)).containsOnly(silent);
@@ -81,14 +81,14 @@ class SilentProcsTest extends HostTest {
   @DisplayName("a proc that answers again is reachable again")
   void aProcRecovers() {
     start(TestHost.LONG);
-    host.answers.expectMessage(new ProcResponsiveness(PROC.proc(), PROC.start(), false));
+    host.answers.expectMessage(new ProcResponsiveness(PROC.proc(), PROC.incarnation(), false));
 
-    host.agent.<Object>unsafeUpcast().tell(new Command.Heartbeat(PROC));
+    host.agent.<Object>unsafeUpcast().tell(new HostCommand.Heartbeat(PROC));
 
     ProcResponsiveness last = host.answers.receiveMessage();
     while (!last.isResponsive()) { // repeated while the proc is silent
       last = host.answers.receiveMessage();
     }
-    assertThat(last).isEqualTo(new ProcResponsiveness(PROC.proc(), PROC.start(), true));
+    assertThat(last).isEqualTo(new ProcResponsiveness(PROC.proc(), PROC.incarnation(), true));
   }
 }

@@ -140,7 +140,7 @@ class LinkMessageTest {
 
     Frame frame = sender.frame(0);
 
-    assertThat(frame.parcels()).hasSizeGreaterThan(2);
+    assertThat(frame.chunks()).hasSizeGreaterThan(2);
     assertFits(new FrameMessage(frame, ""));
   }
 }

@@ -13,18 +13,18 @@ import io.rankmesh.actor.FailureCause.StaleIncarnation;
 import io.rankmesh.actor.FailureCause.TooLarge;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
 import io.rankmesh.internal.link.LinkMessage.FrameMessage;
+import io.rankmesh.internal.link.core.Chunk;
+import io.rankmesh.internal.link.core.Chunk.Announcement;
+import io.rankmesh.internal.link.core.Chunk.Fragment;
+import io.rankmesh.internal.link.core.Chunk.Head;
+import io.rankmesh.internal.link.core.Chunk.Name;
+import io.rankmesh.internal.link.core.Chunk.PayloadType;
+import io.rankmesh.internal.link.core.Chunk.Whole;
 import io.rankmesh.internal.link.core.Frame;
 import io.rankmesh.internal.link.core.LinkAck;
 import io.rankmesh.internal.link.core.LinkAck.LeaseState;
 import io.rankmesh.internal.link.core.LinkAck.Progress;
 import io.rankmesh.internal.link.core.LinkAck.Reject;
-import io.rankmesh.internal.link.core.Parcel;
-import io.rankmesh.internal.link.core.Parcel.Announcement;
-import io.rankmesh.internal.link.core.Parcel.Fragment;
-import io.rankmesh.internal.link.core.Parcel.Head;
-import io.rankmesh.internal.link.core.Parcel.Name;
-import io.rankmesh.internal.link.core.Parcel.PayloadType;
-import io.rankmesh.internal.link.core.Parcel.Whole;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
 import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
@@ -71,7 +71,7 @@ class LinkSerializerTest {
 
   private final LinkSerializer serializer = new LinkSerializer(null);
 
-  private static Parcel sample(
+  private static Chunk sample(
       int destination, int type, Optional<PayloadType> newType, byte[] bytes) {
 
     return new Whole(
@@ -246,7 +246,7 @@ class LinkSerializerTest {
 
   @Test
   void aFragmentIsCopiedOnlyOutOfABufferThatArteryReuses() throws NotSerializableException {
-    Parcel fragment = new Fragment(1, 50, ByteBuffer.wrap(bytes(50)));
+    Chunk fragment = new Fragment(1, 50, ByteBuffer.wrap(bytes(50)));
     LinkMessage sent =
         new FrameMessage(new Frame(1, 2, 1, 0, 0, 1, 1, false, List.of(fragment)), "");
     String manifest = serializer.manifest(sent);
@@ -258,7 +258,7 @@ class LinkSerializerTest {
     FrameMessage fromArray = (FrameMessage) serializer.fromBinary(ByteBuffer.wrap(wire), manifest);
 
     assertSame(sent, fromPool);
-    assertThat(((Fragment) fromArray.frame().parcels().get(0)).bytes().array()).isSameAs(wire);
+    assertThat(((Fragment) fromArray.frame().chunks().get(0)).bytes().array()).isSameAs(wire);
   }
 
   private static void assertSame(LinkMessage expected, Object actual) {

@@ -10,14 +10,14 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.link.Delivery;
+import io.rankmesh.internal.link.core.Chunk;
+import io.rankmesh.internal.link.core.Chunk.Head;
+import io.rankmesh.internal.link.core.Chunk.PayloadType;
 import io.rankmesh.internal.link.core.Frame;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.internal.link.core.LinkAck;
 import io.rankmesh.internal.link.core.LinkSettings;
-import io.rankmesh.internal.link.core.Parcel;
-import io.rankmesh.internal.link.core.Parcel.Head;
-import io.rankmesh.internal.link.core.Parcel.PayloadType;
 import io.rankmesh.internal.link.core.ReassemblyMemory;
 import io.rankmesh.internal.link.core.Receiver;
 import io.rankmesh.internal.link.core.Target;
@@ -152,15 +152,15 @@ class DeliveryTest {
     receiver.onFrame(frame(Frame.NO_ECHO, Long.MIN_VALUE, List.of()), now);
     LinkAck ack = receiver.poll(now);
     receiver.onFrame(
-        frame(ack.time(), ack.number(), List.of(new Parcel.Name(0, TARGET), hello())), now);
+        frame(ack.time(), ack.number(), List.of(new Chunk.Name(0, TARGET), hello())), now);
     return made[0];
   }
 
-  private static Frame frame(long echo, long heard, List<Parcel> parcels) {
-    return new Frame(SENDER, SELF, 1, echo, heard, 1, 1, false, parcels);
+  private static Frame frame(long echo, long heard, List<Chunk> chunks) {
+    return new Frame(SENDER, SELF, 1, echo, heard, 1, 1, false, chunks);
   }
 
-  private static Parcel hello() {
+  private static Chunk hello() {
     PayloadType type = new PayloadType(0, "");
     Head head =
         new Head(
@@ -170,6 +170,6 @@ class DeliveryTest {
             Optional.of(Router.CLIENT),
             Optional.of(MessageEnvelope.Headers.NONE),
             false);
-    return new Parcel.Whole(head, new byte[0], List.of());
+    return new Chunk.Whole(head, new byte[0], List.of());
   }
 }

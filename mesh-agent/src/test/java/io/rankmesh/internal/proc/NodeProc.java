@@ -112,7 +112,7 @@ final class NodeProc {
 
   /** Expects a request for the address of that proc at the control plane. */
   void expectAsks(NodeProc other) {
-    system.expectMessage(new Resolve(new ProcStart(id, incarnation.start()), other.id, agent));
+    system.expectMessage(new Resolve(new ProcStart(id, incarnation.number()), other.id, agent));
   }
 
   /** Waits until the agent has handled all earlier messages. */

@@ -44,7 +44,7 @@ final class DecodedOutput implements Consumer<RankOutput>, AutoCloseable {
     if (output instanceof RankOutput.Bytes bytes && decoded.contains(bytes.stream())) {
       decoders
           .computeIfAbsent(
-              new RankOutput.End(bytes.proc(), bytes.start(), bytes.stream()), this::decoder)
+              new RankOutput.End(bytes.proc(), bytes.incarnation(), bytes.stream()), this::decoder)
           .accept(bytes.bytes());
       return;
     }
@@ -55,13 +55,15 @@ final class DecodedOutput implements Consumer<RankOutput>, AutoCloseable {
   }
 
   private LineDecoder decoder(RankOutput.End source) {
-    return new LineDecoder(line -> print(source.proc(), source.start(), source.stream(), line));
+    return new LineDecoder(
+        line -> print(source.proc(), source.incarnation(), source.stream(), line));
   }
 
-  private void print(ProcId proc, long start, Stream stream, String line) {
+  private void print(ProcId proc, long incarnation, Stream stream, String line) {
     String text = isJson ? JsonWriter.line(LogLine.of(proc, stream, line)) : Words.printable(line);
     byte[] bytes = (text + "\n").getBytes(UTF_8);
-    printer.accept(new RankOutput.Bytes(proc, start, isJson ? Stream.STDOUT : stream, 0, bytes));
+    printer.accept(
+        new RankOutput.Bytes(proc, incarnation, isJson ? Stream.STDOUT : stream, 0, bytes));
   }
 
   /** Prints the unfinished lines. */

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Turns each line that is not a JSON log event into one, whoever has printed it. */
+/** Wraps lines of plain text in JSON log events, so that all output of a node is JSON. */
 final class JsonLines extends OutputStream {
   /** A line of a proc, as its host prints it. */
   private static final Pattern OF_PROC =

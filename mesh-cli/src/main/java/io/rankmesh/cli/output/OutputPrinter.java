@@ -39,7 +39,7 @@ public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable 
   private final boolean hasPrefixes;
   private final Map<Console, Destination> consoles = new LinkedHashMap<>();
   private final Optional<Destination> files;
-  private final Reports reports = new Reports(this::printReport, MAX_REPORT_DELAY);
+  private final OrderedMessages reports = new OrderedMessages(this::printReport, MAX_REPORT_DELAY);
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private final Set<ProcId> incomplete = ConcurrentHashMap.newKeySet();
   private volatile boolean hasWriteError;
@@ -127,9 +127,9 @@ public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable 
       return;
     }
     if (output instanceof RankOutput.Bytes bytes) {
-      onBytes(new Source(bytes.proc(), bytes.start(), bytes.stream()), bytes.bytes());
+      onBytes(new Source(bytes.proc(), bytes.incarnation(), bytes.stream()), bytes.bytes());
     } else if (output instanceof RankOutput.End end) {
-      onEnd(new Source(end.proc(), end.start(), end.stream()));
+      onEnd(new Source(end.proc(), end.incarnation(), end.stream()));
     } else if (output instanceof RankOutput.Lost lost) {
       onLost(lost);
     } else if (output instanceof RankOutput.InHost inHost) {
@@ -155,9 +155,9 @@ public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable 
   /** Returns the open streams of a rank. The first event of a process opens both of its streams. */
   private Set<Source> openSourcesOf(Source source) {
     Set<Source> open = openSources.computeIfAbsent(source.proc(), first -> new LinkedHashSet<>());
-    if (open.stream().noneMatch(known -> known.start() == source.start())) {
+    if (open.stream().noneMatch(known -> known.incarnation() == source.incarnation())) {
       for (Stream stream : Stream.values()) {
-        open.add(new Source(source.proc(), source.start(), stream));
+        open.add(new Source(source.proc(), source.incarnation(), stream));
       }
       reports.onStarted(source.proc());
     }

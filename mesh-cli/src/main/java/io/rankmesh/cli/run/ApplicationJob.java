@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * streams of this process. It has a session of its own, so that a signal to the process group of
  * the command, such as Ctrl-C, reaches it only once.
  */
-final class ApplicationJob implements Job {
+final class ApplicationJob implements Workload {
   private final Application application;
   private final List<String> driverOptions;
   private final List<String> arguments;

@@ -72,7 +72,7 @@ final class DebugSession {
     if (output instanceof RankOutput.Bytes bytes && isDebugged(bytes.proc())) {
       ProcId proc = bytes.proc();
       Matcher line = LISTENING.matcher(new String(bytes.bytes(), StandardCharsets.ISO_8859_1));
-      if (line.find() && announced.add(new ProcStart(proc, bytes.start()))) {
+      if (line.find() && announced.add(new ProcStart(proc, bytes.incarnation()))) {
         String text = "%s waits for a debugger at %s:%s".formatted(proc, LOOPBACK, line.group(1));
         mesh.snapshot(SnapshotFilter.world(proc.world()))
             .thenApply(

@@ -93,7 +93,7 @@ public final class DemoCommand implements Callable<Integer> {
         JobWorlds.withNewId(ConfigFactory.load().getDuration("mesh.client.grace-period"));
     OutputPrinter printer = output.open();
     printer.hostsShareStreams();
-    Job job =
+    Workload job =
         new ApplicationJob(
             wordCount,
             List.of(),

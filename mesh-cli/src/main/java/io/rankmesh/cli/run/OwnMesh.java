@@ -31,7 +31,7 @@ final class OwnMesh implements RunMesh {
   private final TlsOptions tls;
   private final Consumer<String> messages;
   private final Config client;
-  private final PortReservation port;
+  private final LoopbackPort port;
   private Optional<LocalMesh> started = Optional.empty();
 
   /**
@@ -53,7 +53,7 @@ final class OwnMesh implements RunMesh {
         settings.withFallback(DEFAULTS).withFallback(ConfigFactory.defaultApplication());
     this.tls = tls;
     this.messages = messages;
-    this.port = PortReservation.preferring(port);
+    this.port = LoopbackPort.preferring(port);
     this.client =
         tls.applyTo(ConfigFactory.defaultOverrides().withFallback(settings).withFallback(DEFAULTS))
             .withValue(NodeOptions.HOSTNAME, ConfigValueFactory.fromAnyRef("127.0.0.1"))

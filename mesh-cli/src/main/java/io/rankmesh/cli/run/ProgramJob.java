@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** A program that runs once per rank of one world. */
-final class ProgramJob implements Job {
+final class ProgramJob implements Workload {
   /** The name of a world becomes part of file names and prefixes. */
   private static final int MAX_NAME_LENGTH = 64;
 

@@ -53,7 +53,7 @@ final class Run {
   /** How long a run that ends early waits for stderr to accept its last messages. */
   private static final Duration LAST_MESSAGES = Duration.ofSeconds(1);
 
-  private final Job job;
+  private final Workload job;
   private final JobWorlds worlds;
   private final OutputPrinter printer;
   private final Messages messages;
@@ -74,7 +74,7 @@ final class Run {
   private boolean isOutputMissing;
   private boolean isOver;
 
-  Run(Job job, JobWorlds worlds, OutputPrinter printer) {
+  Run(Workload job, JobWorlds worlds, OutputPrinter printer) {
     this.job = job;
     this.worlds = worlds;
     this.printer = printer;
@@ -283,8 +283,10 @@ final class Run {
     jobExitCode = Optional.of(failure == null ? code : ExitCode.SOFTWARE);
     Optional<String> ofDriver =
         jobExitCode
-            .filter(its -> its != ExitCode.OK && job.driver().isPresent() && stopRequest.isEmpty())
-            .map(its -> "its driver " + ProcExit.Outcome.of(its));
+            .filter(
+                number ->
+                    number != ExitCode.OK && job.driver().isPresent() && stopRequest.isEmpty())
+            .map(number -> "its driver " + ProcExit.Outcome.of(number));
     CompletableFuture<?> stopped =
         worlds
             .stop(mesh())

@@ -208,7 +208,7 @@ public final class RunCommand implements Callable<Integer> {
     properties.putAll(worlds.driverSettings());
     OutputPrinter printer = output.open();
     application.hiddenLibraries().ifPresent(warning -> printer.report("warning: " + warning));
-    Job job =
+    Workload job =
         new ApplicationJob(
             application,
             driverOptions,
@@ -243,7 +243,7 @@ public final class RunCommand implements Callable<Integer> {
     if (ranks.shape().size() == 1) {
       printer.expectOneRank();
     }
-    Job job = new ProgramJob(ranks, failFast, Messages.of(printer));
+    Workload job = new ProgramJob(ranks, failFast, Messages.of(printer));
     return new Run(job, worlds, printer).execute(mesh(settings, printer), timeLimit);
   }
 

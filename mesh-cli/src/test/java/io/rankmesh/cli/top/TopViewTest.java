@@ -51,7 +51,7 @@ class TopViewTest {
       new TopView(
           new OverviewPane(overview("plane", "train"), false),
           ZoneOffset.UTC,
-          (its, command) -> commands.add(command));
+          (top, command) -> commands.add(command));
 
   private static Overview overview(String... worlds) {
     return overview(Map.of(), worlds);

@@ -4,4 +4,7 @@
  * io.rankmesh.internal.ask.ReplySink} processes the replies, and {@link
  * io.rankmesh.internal.ask.FailureDiagnosis} determines why members failed.
  */
+@InternalApi
 package io.rankmesh.internal.ask;
+
+import akka.annotation.InternalApi;

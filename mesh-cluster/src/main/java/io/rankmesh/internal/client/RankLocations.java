@@ -73,12 +73,12 @@ public record RankLocations(CachedWorld world) {
       Optional<ProcInfo> proc = proc(rank);
       if (proc.isPresent() || slice.isPresent()) {
         ProcId id = world.id().proc(rank);
-        long start = proc.map(it -> it.incarnation().start()).orElse(Target.ANY_INCARNATION);
+        long incarnation = proc.map(it -> it.incarnation().number()).orElse(Target.ANY_INCARNATION);
         Route route =
             proc.map(this::route).orElseGet(() -> new Route.Back(new FailureCause.NoSuchName(id)));
         byRoute
             .computeIfAbsent(route, first -> new ArrayList<>())
-            .add(new Target(id.actor(actor, 0).inbox(), start, lane));
+            .add(new Target(id.actor(actor, 0).inbox(), incarnation, lane));
       }
     }
     return new Receivers(world.id(), actor, slice, byRoute);
@@ -106,7 +106,7 @@ public record RankLocations(CachedWorld world) {
     }
     long uid = proc.incarnation().nodeUid();
     Optional<ProcHealth> end =
-        world.rank(proc.proc().rank().value()).endOf(proc.incarnation().start());
+        world.rank(proc.proc().rank().value()).endOf(proc.incarnation().number());
     if (end.isPresent() && !(end.get() instanceof ProcHealth.ConnectionFailure)) {
       return Optional.of(
           new NodeLost(proc.node(), uid, end.get().loss(proc.proc()), end.get().hasExited()));

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * A client's connection to one world. Thread-safe.
  *
  * <p>Its {@link WorldWatch} follows one uid, so it never has a proc of a later world of the same
- * name. Messages address the start numbers in that copy, which no later world reuses.
+ * name. Messages address the incarnation numbers in that copy, which no later world reuses.
  */
 public record WorldClient(WorldWatch watch, Router router) {
   public WorldClient(WorldWatch watch) {

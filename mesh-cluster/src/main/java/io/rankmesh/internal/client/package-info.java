@@ -9,4 +9,7 @@
  * <p>{@link io.rankmesh.internal.client.WorldWaiter} is the one actor that waits for a world. What
  * it waits for is a {@link io.rankmesh.internal.client.Goal}, which is plain Java.
  */
+@InternalApi
 package io.rankmesh.internal.client;
+
+import akka.annotation.InternalApi;

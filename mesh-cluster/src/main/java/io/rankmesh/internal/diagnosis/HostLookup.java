@@ -32,7 +32,7 @@ public record HostLookup(ControlPlaneClient client, ProcId proc) {
   private CompletableFuture<Found> find(SystemSnapshot system) {
     WorldSnapshot world =
         system.worlds().stream()
-            .filter(its -> its.world().equals(proc.world()))
+            .filter(knownWorld -> knownWorld.world().equals(proc.world()))
             .findFirst()
             .orElseThrow(
                 () -> new MeshException("world " + proc.world() + ": there is no such world"));
@@ -53,7 +53,7 @@ public record HostLookup(ControlPlaneClient client, ProcId proc) {
                     .filter(child -> !(isAwaited && child.state().isOver()))
                     .map(child -> new Found(child.proc(), host.node())))
         .filter(found -> found.proc().proc().equals(proc))
-        .max(Comparator.comparingLong(found -> found.proc().start()));
+        .max(Comparator.comparingLong(found -> found.proc().incarnation()));
   }
 
   private List<PendingRanks> pending(WorldSnapshot world) {

@@ -58,9 +58,10 @@ public final class ClusterEntry {
     this.config = config;
     this.settings = DiscoverySettings.from(config);
     this.isForced = isControlPlane && StoreSettings.from(config).isForced();
-    this.store = StoreSettings.from(config).directory().filter(its -> isControlPlane);
+    this.store = StoreSettings.from(config).directory().filter(path -> isControlPlane);
     this.file = store.map(LastMembers::in);
-    this.former = file.filter(its -> !isForced).map(LastMembers::read).orElse(FormerCluster.NONE);
+    this.former =
+        file.filter(members -> !isForced).map(LastMembers::read).orElse(FormerCluster.NONE);
     this.isNew = store.filter(StoreDirectory::exists).isEmpty();
     this.isGuarded = isControlPlane && !isForced && DiscoverySettings.isStandalone(config);
     this.bootstrapper = settings.source().map(source -> Bootstrapper.load());
@@ -143,7 +144,7 @@ public final class ClusterEntry {
    * @param name name of the node in its log, such as {@code host}
    */
   public void start(ActorSystem<?> system, String name) {
-    file.ifPresent(its -> MemberRecorder.start(system, its, former, restart));
+    file.ifPresent(members -> MemberRecorder.start(system, members, former, restart));
     JoinReporter.start(system, name, settings, !former.members().isEmpty());
     boolean mayBeAbandoned =
         isControlPlane

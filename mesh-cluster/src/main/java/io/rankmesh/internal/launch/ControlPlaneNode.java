@@ -88,8 +88,8 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
   void awaitUnconfirmedHosts() {
     unconfirmedHosts =
         recordsAtStart(WorldRecord.Ended.class)
-            .flatMap(world -> world.remains().stream())
-            .flatMap(remains -> remains.hosts().stream())
+            .flatMap(world -> world.unconfirmedStop().stream())
+            .flatMap(stop -> stop.hosts().stream())
             .collect(Collectors.toSet());
   }
 

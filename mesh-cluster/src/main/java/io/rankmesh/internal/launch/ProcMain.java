@@ -7,7 +7,7 @@ import akka.actor.ActorSelection;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.agent.ProcAgent;
-import io.rankmesh.internal.host.Command.Heartbeat;
+import io.rankmesh.internal.host.HostCommand.Heartbeat;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.os.Signals;
 import io.rankmesh.internal.proc.ActorTypes;
@@ -112,7 +112,8 @@ public final class ProcMain {
   private static Runnable heartbeatSender(
       ActorSystem<?> system, ActorRef<HostMessage> hostAgent, ProcEnvironment environment) {
     ActorSelection host = system.classicSystem().actorSelection(hostAgent.path());
-    Heartbeat heartbeat = new Heartbeat(new ProcStart(environment.proc(), environment.start()));
+    Heartbeat heartbeat =
+        new Heartbeat(new ProcStart(environment.proc(), environment.incarnation()));
     return () -> host.tell(heartbeat, akka.actor.ActorRef.noSender());
   }
 

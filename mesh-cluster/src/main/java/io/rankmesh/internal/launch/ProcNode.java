@@ -93,7 +93,7 @@ final class ProcNode {
         new ProcSetup(
             proc,
             settings.mode(),
-            new Incarnation(environment.start(), uid),
+            new Incarnation(environment.incarnation(), uid),
             node,
             config.getBoolean(CLUSTER_MEMBER) ? new ClusterNode(node, uid) : environment.host(),
             ProcessHandle.current().pid(),

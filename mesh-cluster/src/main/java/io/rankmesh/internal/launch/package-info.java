@@ -4,4 +4,7 @@
  *
  * <p>This package connects the components to Akka Cluster. It makes no decisions about worlds.
  */
+@InternalApi
 package io.rankmesh.internal.launch;
+
+import akka.annotation.InternalApi;

@@ -3,4 +3,7 @@
  * node, and the checks that a node must pass to join. Package {@code downing} decides which nodes
  * are removed.
  */
+@InternalApi
 package io.rankmesh.internal.membership;
+
+import akka.annotation.InternalApi;

@@ -151,8 +151,8 @@ final class HostPoll {
     batch.begun().forEach(begun -> inHost.remove(begun.proc()));
     for (RankOutput event : batch.events()) {
       if (event instanceof End end) {
-        open.remove(new ProcStart(end.proc(), end.start()));
-        ended.put(end.proc(), end.start());
+        open.remove(new ProcStart(end.proc(), end.incarnation()));
+        ended.put(end.proc(), end.incarnation());
       } else if (event instanceof RankOutput.InHost) {
         inHost.add(event.proc());
       }
@@ -194,7 +194,7 @@ final class HostPoll {
     unfinished().forEach(proc -> events.add(new Lost(proc, why)));
     for (ProcStart proc : open) {
       for (Stream stream : Stream.values()) {
-        events.add(new End(proc.proc(), proc.start(), stream));
+        events.add(new End(proc.proc(), proc.incarnation(), stream));
       }
     }
     open.clear();

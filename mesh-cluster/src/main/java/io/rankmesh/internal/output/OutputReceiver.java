@@ -312,7 +312,7 @@ final class OutputReceiver {
   /** Even a host that has just replied may turn silent before it mentions its new ranks. */
   private void expectRanks(WorldSnapshot world) {
     Map<ProcId, Long> starts = new HashMap<>();
-    world.procs().forEach(joined -> starts.put(joined.proc(), joined.incarnation().start()));
+    world.procs().forEach(joined -> starts.put(joined.proc(), joined.incarnation().number()));
     for (HostInfo placed : world.hosts()) {
       HostPoll host = hosts.get(placed.node());
       if (host != null && host.state() != State.DONE) {

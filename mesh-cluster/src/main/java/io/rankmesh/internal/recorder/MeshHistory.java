@@ -155,7 +155,7 @@ final class MeshHistory {
     if (recording != null && id.isEmpty()) {
       return reply.apply(recording.history(), recording.shape());
     }
-    String which = id.map(its -> " with id " + its).orElse("");
+    String which = id.map(text -> " with id " + text).orElse("");
     return archive
         .find(world, id)
         .map(entry -> reply.apply(entry.history(), entry.world().last().shape()))

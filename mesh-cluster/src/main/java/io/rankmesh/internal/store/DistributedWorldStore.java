@@ -61,7 +61,8 @@ public final class DistributedWorldStore implements WorldStore {
     this.members = members;
     Optional<StoreDirectory> directory =
         settings.directory().map(path -> DiskStore.open(system, path));
-    List<StoredData> stored = directory.map(its -> DiskStore.load(system, its)).orElse(List.of());
+    List<StoredData> stored =
+        directory.map(knownDirectory -> DiskStore.load(system, knownDirectory)).orElse(List.of());
     List<Bucket> buckets =
         stored.stream().filter(Bucket.class::isInstance).map(Bucket.class::cast).toList();
     buckets.forEach(listener::onBucket);

@@ -80,9 +80,10 @@ final class ReplicaActor implements Replica.Context {
     this.listener = listener;
     this.disk =
         directory
-            .map(its -> DiskStore.create(its, settings.warningInterval()))
+            .map(knownDirectory -> DiskStore.create(knownDirectory, settings.warningInterval()))
             .map(behavior -> context.spawn(behavior, "disk", DISPATCHER));
-    this.place = directory.map(its -> its.path().toString()).orElse("in memory");
+    this.place =
+        directory.map(knownDirectory -> knownDirectory.path().toString()).orElse("in memory");
     this.transport = LinkTransport.get(context.getSystem());
     this.replica = new Replica(members.self(), stored, settings.isForced(), this);
   }
@@ -129,11 +130,11 @@ final class ReplicaActor implements Replica.Context {
   private void onSave(Save save) {
     boolean isCurrent =
         leader
-            .map(its -> its.state().exceptionally(superseded -> null).getNow(null))
+            .map(knownLeader -> knownLeader.state().exceptionally(superseded -> null).getNow(null))
             .filter(state -> state.epoch().equals(save.epoch()))
             .isPresent();
     if (isCurrent) {
-      write(its -> its.save(save.worlds(), save.expired()), save.reply());
+      write(knownLeader -> knownLeader.save(save.worlds(), save.expired()), save.reply());
     } else {
       save.reply().completeExceptionally(new Superseded(save.epoch()));
     }
@@ -181,7 +182,7 @@ final class ReplicaActor implements Replica.Context {
 
   @Override
   public void store(StoredData data) {
-    disk.ifPresent(its -> its.tell(new DiskStore.Store(data)));
+    disk.ifPresent(ref -> ref.tell(new DiskStore.Store(data)));
     if (data instanceof StoredData.Bucket bucket) {
       listener.onBucket(bucket);
     }
@@ -191,7 +192,7 @@ final class ReplicaActor implements Replica.Context {
   public void reply(ClusterNode to, ReplicaMessage.Status status) {
     ActorRef<ReplicaMessage> other = replicaOn(to);
     Runnable send = () -> transport.send(other, status);
-    disk.ifPresentOrElse(its -> its.tell(new DiskStore.WhenWritten(send)), send);
+    disk.ifPresentOrElse(ref -> ref.tell(new DiskStore.WhenWritten(send)), send);
   }
 
   private ActorRef<ReplicaMessage> replicaOn(ClusterNode node) {

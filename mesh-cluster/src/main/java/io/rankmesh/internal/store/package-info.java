@@ -2,4 +2,7 @@
  * Stores the state of the control plane on a majority of its nodes, in memory and optionally on
  * disk.
  */
+@InternalApi
 package io.rankmesh.internal.store;
+
+import akka.annotation.InternalApi;

@@ -141,7 +141,7 @@ public record MemberSpawner(
   }
 
   private static long incarnation(RankLocations locations, int rank) {
-    return locations.proc(rank).map(proc -> proc.incarnation().start()).orElseThrow();
+    return locations.proc(rank).map(proc -> proc.incarnation().number()).orElseThrow();
   }
 
   private Duration lease() {

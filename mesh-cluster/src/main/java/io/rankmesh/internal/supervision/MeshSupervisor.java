@@ -257,7 +257,7 @@ public final class MeshSupervisor {
   /** An exception from a listener does not affect the mesh. */
   private <T> void call(Optional<Consumer<T>> listener, T event) {
     try {
-      listener.ifPresent(its -> its.accept(event));
+      listener.ifPresent(knownListener -> knownListener.accept(event));
     } catch (Throwable e) {
       log.error(
           "{}: a listener threw an exception for {}",

@@ -83,17 +83,17 @@ final class SupervisedRank {
     if (stage == Stage.STARTING) {
       return news;
     }
-    if (rank.proc().filter(proc -> proc.incarnation().start() == incarnation).isPresent()) {
+    if (rank.proc().filter(proc -> proc.incarnation().number() == incarnation).isPresent()) {
       rank.failures().forEach(failed -> news.addAll(failed(failed)));
     }
     // After a planned stop, the next start may be lost before it has joined.
     rank.lastEnd()
-        .filter(end -> end.start() > incarnation && !end.health().isStoppedOnRequest())
+        .filter(end -> end.incarnation() > incarnation && !end.health().isStoppedOnRequest())
         .map(CachedRank.End::health)
         .or(() -> rank.endOf(incarnation))
         .ifPresent(end -> news.addAll(lost(end)));
     if (stage == Stage.WAITING && rank.live().isPresent()) {
-      incarnation = rank.live().get().incarnation().start();
+      incarnation = rank.live().get().incarnation().number();
       stage = Stage.DUE;
     }
     return news;

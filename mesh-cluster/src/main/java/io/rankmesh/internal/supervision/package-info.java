@@ -4,4 +4,7 @@
  * io.rankmesh.internal.supervision.MeshSupervisor} renews their leases and receives their failures,
  * and {@link io.rankmesh.internal.supervision.MeshSupervision} decides what to do about them.
  */
+@InternalApi
 package io.rankmesh.internal.supervision;
+
+import akka.annotation.InternalApi;

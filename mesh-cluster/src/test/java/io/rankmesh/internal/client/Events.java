@@ -48,7 +48,7 @@ public final class Events {
     return joined(rank, 2);
   }
 
-  /** The rank has joined in the incarnation with this start number. */
+  /** The rank has joined in the incarnation with this incarnation number. */
   public static WorldEvent.Change joined(int rank, long start) {
     return new WorldEvent.ProcJoined(
         rank(rank), new Incarnation(start, start), "n", 100, AGENT, Optional.empty());

@@ -69,7 +69,7 @@ public final class WorldScript {
               Events.ALIVE,
               Optional.empty(),
               List.of(),
-              isPlanned ? 0 : joined.incarnation().start() - 1,
+              isPlanned ? 0 : joined.incarnation().number() - 1,
               joined.host()));
     } else if (event instanceof WorldEvent.ProcLost lost) {
       return end(lost.proc(), lost.health());
@@ -115,8 +115,8 @@ public final class WorldScript {
     }
     long start =
         rank.live()
-            .map(live -> live.incarnation().start())
-            .orElse(rank.lastEnd().map(CachedRank.End::start).orElse(0L) + 1);
+            .map(live -> live.incarnation().number())
+            .orElse(rank.lastEnd().map(CachedRank.End::incarnation).orElse(0L) + 1);
     PendingRanks pending =
         health.isStoppedOnRequest()
             ? new PendingRanks(proc, 1, PendingRuns.WAITING, Optional.empty(), 0, start)

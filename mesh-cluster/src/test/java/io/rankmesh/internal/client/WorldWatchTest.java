@@ -109,7 +109,7 @@ class WorldWatchTest {
 
     assertThat(ends).isEqualTo(List.of(lost(1, new ProcHealth.Superseded())));
     assertThat(world.locations().procs())
-        .extracting(proc -> proc.incarnation().start())
+        .extracting(proc -> proc.incarnation().number())
         .containsExactly(1L, 2L);
   }
 

@@ -27,21 +27,21 @@ public record HostView(
     String node,
     boolean lost,
     RankSet ranks,
-    @JsonIgnore List<RankState> rankStates) {
+    @JsonIgnore List<RankCondition> rankStates) {
 
   /** Returns a symbol for each rank. */
   @JsonProperty
   String states() {
-    return rankStates.stream().map(RankState::symbol).collect(Collectors.joining());
+    return rankStates.stream().map(RankCondition::symbol).collect(Collectors.joining());
   }
 
   boolean isHealthy() {
-    return rankStates.stream().allMatch(RankState::isHealthy);
+    return rankStates.stream().allMatch(RankCondition::isHealthy);
   }
 
   /** Returns the hosts of a world, including those that it has lost. */
   static List<HostView> of(WorldSnapshot world) {
-    Map<Integer, RankState> states = RankState.byRank(world);
+    Map<Integer, RankCondition> states = RankCondition.byRank(world);
     List<HostView> hosts = new ArrayList<>();
     world
         .hosts()
@@ -56,13 +56,13 @@ public record HostView(
   }
 
   private static HostView of(
-      Optional<HostId> host, String node, RankSet ranks, Map<Integer, RankState> states) {
+      Optional<HostId> host, String node, RankSet ranks, Map<Integer, RankCondition> states) {
     return new HostView(
         host,
         node,
         host.isEmpty(),
         ranks,
-        ranks.stream().mapToObj(rank -> states.getOrDefault(rank, RankState.PENDING)).toList());
+        ranks.stream().mapToObj(rank -> states.getOrDefault(rank, RankCondition.PENDING)).toList());
   }
 
   /** Returns the unassigned ranks of each lost host, by node. */

@@ -39,7 +39,7 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
                         Optional.of(new KnownWorld(existing.worlds().get(0), Optional.empty())))
                     : mesh.admin()
                         .finishedWorld(name, id)
-                        .thenApply(one -> one.map(its -> new KnownWorld(its.last(), one))));
+                        .thenApply(one -> one.map(world -> new KnownWorld(world.last(), one))));
   }
 
   /** Returns its id if it has finished. */

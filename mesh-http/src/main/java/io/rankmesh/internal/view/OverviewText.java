@@ -92,8 +92,10 @@ public final class OverviewText {
 
   /** Returns the number of ranks in each state, such as {@code 997 of 1000 ranks alive, 3 lost}. */
   private static String rankCounts(WorldSummary world) {
-    RankState normal =
-        world.lastStatus() instanceof WorldStatus.Completed ? RankState.COMPLETED : RankState.ALIVE;
+    RankCondition normal =
+        world.lastStatus() instanceof WorldStatus.Completed
+            ? RankCondition.COMPLETED
+            : RankCondition.ALIVE;
     String others =
         world.ranks().entrySet().stream()
             .filter(entry -> entry.getKey() != normal)
@@ -136,7 +138,7 @@ public final class OverviewText {
   /** Returns the ranks of each state, such as {@code 1 lost (417), 7 alive (416, 418-423)}. */
   private static String states(HostView host) {
     int[] ranks = host.ranks().stream().toArray();
-    Map<RankState, List<Integer>> byState = new EnumMap<>(RankState.class);
+    Map<RankCondition, List<Integer>> byState = new EnumMap<>(RankCondition.class);
     for (int i = 0; i < ranks.length; i++) {
       byState.computeIfAbsent(host.rankStates().get(i), state -> new ArrayList<>()).add(ranks[i]);
     }
@@ -185,7 +187,7 @@ public final class OverviewText {
         .filter(
             ranks -> ranks.first().rank().value() <= rank && rank <= ranks.last().rank().value())
         .findFirst()
-        .map(ranks -> RankState.PENDING.word() + ": " + Words.firstLine(ranks.activity()));
+        .map(ranks -> RankCondition.PENDING.word() + ": " + Words.firstLine(ranks.activity()));
   }
 
   /**

@@ -114,12 +114,12 @@ record ProblemsText(ZoneId zone) {
     problems
         .restarts()
         .map(
-            its ->
+            restarts ->
                 "%s of %s used in %s"
                     .formatted(
-                        its.used(),
-                        Words.count(its.max(), "restart"),
-                        Words.time(Duration.ofMillis(its.windowMs()))))
+                        restarts.used(),
+                        Words.count(restarts.max(), "restart"),
+                        Words.time(Duration.ofMillis(restarts.windowMs()))))
         .ifPresent(parts::add);
     if (!problems.withoutHost().isEmpty()) {
       parts.add("waiting for a host: %s[%s]".formatted(world.name(), problems.withoutHost()));

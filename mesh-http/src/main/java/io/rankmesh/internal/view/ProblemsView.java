@@ -100,7 +100,9 @@ public record ProblemsView(
         problems.omitted(),
         problems
             .restarts()
-            .map(its -> new Restarts(its.used(), its.max(), its.window().toMillis())),
+            .map(
+                restarts ->
+                    new Restarts(restarts.used(), restarts.max(), restarts.window().toMillis())),
         withoutHost,
         problems.keptUntil());
   }
@@ -117,7 +119,7 @@ public record ProblemsView(
     }
     return RankSet.of(
         world.procs().stream()
-            .filter(proc -> RankState.of(proc) == RankState.LOST)
+            .filter(proc -> RankCondition.of(proc) == RankCondition.LOST)
             .map(proc -> proc.proc().rank().value())
             .filter(rank -> world.hosts().stream().noneMatch(host -> host.ranks().contains(rank)))
             .toList());

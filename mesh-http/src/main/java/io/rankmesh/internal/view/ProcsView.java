@@ -115,7 +115,7 @@ public record ProcsView(
                 world,
                 info,
                 Optional.ofNullable(
-                    children.get(new ProcStart(info.proc(), info.incarnation().start()))),
+                    children.get(new ProcStart(info.proc(), info.incarnation().number()))),
                 Optional.ofNullable(inspection.procs().get(info.proc())),
                 values.getOrDefault(info.proc().rank().value(), RankUsage.UNKNOWN),
                 listsActors));
@@ -147,7 +147,7 @@ public record ProcsView(
     Optional<HostProc> reported = child.map(Child::proc);
     List<ActorInfo> actors = agent.map(ProcSnapshot::actors).orElse(List.of());
     Optional<HostInfo> host =
-        world.hosts().stream().filter(its -> its.node().equals(hostNode)).findFirst();
+        world.hosts().stream().filter(knownHost -> knownHost.node().equals(hostNode)).findFirst();
     return new Proc(
         info.proc(),
         world.world(),

@@ -34,7 +34,7 @@ public record RankView(
     Optional<Long> pid,
     Optional<String> node,
     Labels labels,
-    @JsonIgnore RankState state) {
+    @JsonIgnore RankCondition state) {
 
   /** A rank with its latest resource usage. */
   public record WithUsage(@JsonUnwrapped RankView rank, RankUsage usage) {}
@@ -80,7 +80,7 @@ public record RankView(
         Optional.of(proc.pid()),
         Optional.of(proc.node()),
         proc.labels(),
-        RankState.of(proc));
+        RankCondition.of(proc));
   }
 
   private static Stream<RankView> of(PendingRanks pending) {
@@ -91,13 +91,13 @@ public record RankView(
                 new RankView(
                     pending.first().world().proc(rank),
                     rank,
-                    RankState.of(pending).name(),
+                    RankCondition.of(pending).name(),
                     Optional.of(pending.activity()),
                     List.of(),
                     Optional.empty(),
                     Optional.empty(),
                     Labels.none(),
-                    RankState.of(pending)));
+                    RankCondition.of(pending)));
   }
 
   /** Returns why a proc is not alive, without its stderr. */
@@ -105,7 +105,9 @@ public record RankView(
     if (health instanceof ProcHealth.Exited exited) {
       return Optional.of(new ProcExit(exited.exit().outcome(), List.of()).toString());
     }
-    return Optional.of(health).filter(any -> !RankState.of(any).isHealthy()).map(Object::toString);
+    return Optional.of(health)
+        .filter(any -> !RankCondition.of(any).isHealthy())
+        .map(Object::toString);
   }
 
   static List<String> stderr(ProcHealth health) {

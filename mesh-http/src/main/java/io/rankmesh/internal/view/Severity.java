@@ -32,14 +32,15 @@ public enum Severity {
     if (status.isOver()) {
       return status instanceof WorldStatus.Failed ? FAILED : HEALTHY;
     }
-    Set<RankState> states = world.procs().stream().map(RankState::of).collect(Collectors.toSet());
-    if (states.contains(RankState.LOST)) {
+    Set<RankCondition> states =
+        world.procs().stream().map(RankCondition::of).collect(Collectors.toSet());
+    if (states.contains(RankCondition.LOST)) {
       return RANKS_LOST;
     }
-    if (states.contains(RankState.UNREACHABLE)) {
+    if (states.contains(RankCondition.UNREACHABLE)) {
       return RANKS_UNREACHABLE;
     }
-    if (states.contains(RankState.ACTOR_FAILED)) {
+    if (states.contains(RankCondition.ACTOR_FAILED)) {
       return ACTORS_FAILED;
     }
     if (!status.isUp() && world.problems().first().isPresent()) {

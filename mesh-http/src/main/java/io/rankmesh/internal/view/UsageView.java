@@ -72,7 +72,7 @@ public record UsageView(
   public static WorldUsage running(WorldUsage usage, WorldSnapshot world) {
     Set<Integer> ended =
         world.procs().stream()
-            .filter(proc -> RankState.of(proc.health()).hasEnded())
+            .filter(proc -> RankCondition.of(proc.health()).hasEnded())
             .map(proc -> proc.proc().rank().value())
             .collect(Collectors.toSet());
     List<Usage> running = new ArrayList<>();

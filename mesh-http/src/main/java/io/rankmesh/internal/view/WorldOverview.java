@@ -80,13 +80,15 @@ public record WorldOverview(
    * ranks that have not joined as pending.
    */
   private static List<Outlier> outliers(WorldStacks stacks, WorldSnapshot world) {
-    Map<Integer, RankState> states = RankState.byRank(world);
+    Map<Integer, RankCondition> states = RankCondition.byRank(world);
     Set<String> pending =
         world.pending().stream().map(PendingRanks::activity).collect(Collectors.toSet());
     return Outlier.of(stacks).stream()
         .filter(
             outlier ->
-                !outlier.ranks().stream().mapToObj(states::get).allMatch(RankState.LOST::equals))
+                !outlier.ranks().stream()
+                    .mapToObj(states::get)
+                    .allMatch(RankCondition.LOST::equals))
         .filter(outlier -> !pending.contains(outlier.text()))
         .toList();
   }

@@ -36,7 +36,7 @@ public record WorldSummary(
     Shape shape,
     Optional<Integer> size,
     Labels labels,
-    Map<RankState, Integer> ranks,
+    Map<RankCondition, Integer> ranks,
     List<HostView> hosts,
     List<Pending> pending,
     ProblemsView problems,
@@ -110,16 +110,16 @@ public record WorldSummary(
         world.status());
   }
 
-  private static Map<RankState, Integer> counts(
+  private static Map<RankCondition, Integer> counts(
       WorldSnapshot world, Optional<FinishedWorld> finished) {
-    Map<RankState, Integer> counts = new EnumMap<>(RankState.class);
-    world.procs().forEach(proc -> counts.merge(RankState.of(proc), 1, Integer::sum));
+    Map<RankCondition, Integer> counts = new EnumMap<>(RankCondition.class);
+    world.procs().forEach(proc -> counts.merge(RankCondition.of(proc), 1, Integer::sum));
     world
         .pending()
-        .forEach(ranks -> counts.merge(RankState.of(ranks), ranks.count(), Integer::sum));
+        .forEach(ranks -> counts.merge(RankCondition.of(ranks), ranks.count(), Integer::sum));
     if (world.procs().isEmpty()) { // the summary of a finished world has only their exits
       for (FinishedWorld.Exit exit : finished.map(FinishedWorld::exits).orElse(List.of())) {
-        counts.merge(RankState.of(exit.health()), exit.ranks().size(), Integer::sum);
+        counts.merge(RankCondition.of(exit.health()), exit.ranks().size(), Integer::sum);
       }
     }
     return counts;
@@ -127,6 +127,6 @@ public record WorldSummary(
 
   /** Returns the number of ranks that have neither failed nor a failed actor, and have joined. */
   int healthyRanks() {
-    return ranks.keySet().stream().filter(RankState::isHealthy).mapToInt(ranks::get).sum();
+    return ranks.keySet().stream().filter(RankCondition::isHealthy).mapToInt(ranks::get).sum();
   }
 }

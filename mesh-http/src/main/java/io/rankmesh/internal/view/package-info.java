@@ -4,4 +4,7 @@
  * io.rankmesh.internal.view.TextRenderer} for people. Components with {@code @JsonIgnore} serve
  * only the text. Knows nothing of HTTP.
  */
+@InternalApi
 package io.rankmesh.internal.view;
+
+import akka.annotation.InternalApi;

@@ -29,8 +29,8 @@ public record CachedRank(
   /** Limits the memory for a long-lived proc whose actors keep failing. */
   public static final int MAX_FAILURES = 1_000;
 
-  /** How the incarnation with a start number has ended. */
-  public record End(long start, ProcHealth health) {}
+  /** How the incarnation with an incarnation number has ended. */
+  public record End(long incarnation, ProcHealth health) {}
 
   static CachedRank unknown(ProcId id) {
     return new CachedRank(id, Optional.empty(), Optional.empty(), Optional.empty(), List.of());
@@ -38,7 +38,7 @@ public record CachedRank(
 
   /** Returns the incarnation that has joined and not ended. It may be unreachable. */
   public Optional<ProcInfo> live() {
-    return proc.filter(known -> endOf(known.incarnation().start()).isEmpty());
+    return proc.filter(known -> endOf(known.incarnation().number()).isEmpty());
   }
 
   /** Returns how the rank has ended, unless a newer incarnation has joined since. */
@@ -55,30 +55,36 @@ public record CachedRank(
         .isPresent();
   }
 
-  /** Returns how the incarnation with this start number has ended; empty if it may still run. */
-  public Optional<ProcHealth> endOf(long start) {
-    long ended = lastEnd.map(End::start).orElse(-1L);
-    if (ended == start) {
+  /**
+   * Returns how the incarnation with this incarnation number has ended; empty if it may still run.
+   */
+  public Optional<ProcHealth> endOf(long incarnation) {
+    long ended = lastEnd.map(End::incarnation).orElse(-1L);
+    if (ended == incarnation) {
       return lastEnd.map(End::health);
     }
-    if (ended < start && proc.filter(known -> known.incarnation().start() > start).isEmpty()) {
+    if (ended < incarnation
+        && proc.filter(known -> known.incarnation().number() > incarnation).isEmpty()) {
       return Optional.empty();
     }
     long lost =
-        pending.map(PendingRanks::lostStart).orElseGet(() -> proc.orElseThrow().lostStart());
-    return Optional.of(lost < start ? new ProcHealth.Restarting() : new ProcHealth.Superseded());
+        pending
+            .map(PendingRanks::lostIncarnation)
+            .orElseGet(() -> proc.orElseThrow().lostIncarnation());
+    return Optional.of(
+        lost < incarnation ? new ProcHealth.Restarting() : new ProcHealth.Superseded());
   }
 
   /** Returns the rank after the control plane has listed it as joined. */
   CachedRank with(ProcInfo now) {
-    long start = now.incarnation().start();
+    long incarnation = now.incarnation().number();
     // A proc that was given up after a failover may still rejoin.
     Optional<End> end =
         now.health().hasEnded()
             ? lastEnd
-                .filter(known -> known.start() == start)
-                .or(() -> Optional.of(new End(start, now.health())))
-            : lastEnd.filter(known -> known.start() < start);
+                .filter(known -> known.incarnation() == incarnation)
+                .or(() -> Optional.of(new End(incarnation, now.health())))
+            : lastEnd.filter(known -> known.incarnation() < incarnation);
     boolean isSame =
         proc.filter(known -> known.incarnation().equals(now.incarnation())).isPresent();
     List<FailedActor> all = new ArrayList<>(isSame ? failures : List.of());
@@ -100,12 +106,12 @@ public record CachedRank(
    * @param missed the failures that may explain a loss that this subscriber has missed
    */
   CachedRank with(PendingRanks now, WorldProblems missed) {
-    long start = Math.max(now.endedStart(), now.lostStart());
-    long since = live().map(known -> known.incarnation().start()).orElse(start);
+    long incarnation = Math.max(now.endedIncarnation(), now.lostIncarnation());
+    long since = live().map(known -> known.incarnation().number()).orElse(incarnation);
     Optional<End> end = lastEnd;
-    if (start >= since && start > lastEnd.map(End::start).orElse(0L)) {
-      ProcHealth how = now.lostStart() < since ? new ProcHealth.Restarting() : lossIn(missed);
-      end = Optional.of(new End(start, now.end().orElse(how)));
+    if (incarnation >= since && incarnation > lastEnd.map(End::incarnation).orElse(0L)) {
+      ProcHealth how = now.lostIncarnation() < since ? new ProcHealth.Restarting() : lossIn(missed);
+      end = Optional.of(new End(incarnation, now.end().orElse(how)));
     }
     return new CachedRank(id, proc, Optional.of(now.at(id.rank().value(), 1)), end, failures);
   }

@@ -57,7 +57,7 @@ public record WorldDiff(CachedWorld before, CachedWorld after, RankSet ranks) {
         .live()
         .map(ProcInfo::incarnation)
         .filter(old -> !old.equals(after.proc().orElseThrow().incarnation()))
-        .map(old -> after.endOf(old.start()).orElseGet(ProcHealth.Superseded::new));
+        .map(old -> after.endOf(old.number()).orElseGet(ProcHealth.Superseded::new));
   }
 
   private static Optional<ProcHealth> newEnd(CachedRank before, CachedRank after) {

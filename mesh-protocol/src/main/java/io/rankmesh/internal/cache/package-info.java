@@ -6,4 +6,7 @@
  * replaces an immutable {@link io.rankmesh.internal.cache.CachedWorld}, and {@link
  * io.rankmesh.internal.cache.WorldDiff} derives the public events from the two states.
  */
+@InternalApi
 package io.rankmesh.internal.cache;
+
+import akka.annotation.InternalApi;

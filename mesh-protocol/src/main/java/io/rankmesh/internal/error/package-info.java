@@ -1,2 +1,5 @@
 /** Reads the exceptions of futures and libraries. */
+@InternalApi
 package io.rankmesh.internal.error;
+
+import akka.annotation.InternalApi;

@@ -8,15 +8,16 @@ import java.util.Optional;
  *
  * @param hasHost false for a proc that has joined by itself
  * @param movedTo its host rank, unless that is the one that its number determines
- * @param start its newest start; 0 if there is none
- * @param lostStart its newest start that was lost, not stopped as planned; 0 if there is none
- * @param exit how its newest start has ended, in the phases {@code ENDED} and {@code FAILED}
+ * @param incarnation its newest incarnation; 0 if there is none
+ * @param lostIncarnation its newest incarnation that was lost, not stopped as planned; 0 if there
+ *     is none
+ * @param exit how its newest incarnation has ended, in the phases {@code ENDED} and {@code FAILED}
  */
 public record Assignment(
     boolean hasHost,
     Optional<Integer> movedTo,
-    long start,
-    long lostStart,
+    long incarnation,
+    long lostIncarnation,
     Phase phase,
     Optional<ProcHealth> exit) {
   /** The state of the rank, without what hosts and procs report again after a takeover. */
@@ -29,6 +30,7 @@ public record Assignment(
   }
 
   public Assignment withExit(ProcHealth other) {
-    return new Assignment(hasHost, movedTo, start, lostStart, phase, Optional.of(other));
+    return new Assignment(
+        hasHost, movedTo, incarnation, lostIncarnation, phase, Optional.of(other));
   }
 }

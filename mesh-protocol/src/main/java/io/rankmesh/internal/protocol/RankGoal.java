@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The desired state of a rank that must restart. It exists until the new start has joined.
+ * The desired state of a rank that must restart. It exists until the new incarnation has joined.
  *
- * @param minStart a start with a lower number is outdated
+ * @param minIncarnation a start with a lower number is outdated
  * @param hostRank the host that is reserved for the next start, if the rank has to move
- * @param isHandedOver whether the previous start has exited after a planned stop
+ * @param isHandedOver whether the previous incarnation has exited after a planned stop
  */
 public record RankGoal(
-    long minStart, Cause cause, Optional<Integer> hostRank, boolean isHandedOver) {
+    long minIncarnation, Cause cause, Optional<Integer> hostRank, boolean isHandedOver) {
   /** Why a rank restarts. If there are several causes, the last one in this order counts. */
   public enum Cause {
     RESTART,
@@ -21,8 +21,8 @@ public record RankGoal(
     RECOVERY
   }
 
-  public RankGoal(long minStart, Cause cause) {
-    this(minStart, cause, Optional.empty(), false);
+  public RankGoal(long minIncarnation, Cause cause) {
+    this(minIncarnation, cause, Optional.empty(), false);
   }
 
   public boolean isPlanned() {
@@ -30,22 +30,25 @@ public record RankGoal(
   }
 
   /** Returns the goal that one restart reaches together with this one. */
-  public RankGoal raisedTo(long start, Cause other) {
+  public RankGoal raisedTo(long incarnation, Cause other) {
     Cause both = Collections.max(List.of(cause, other));
     return new RankGoal(
-        Math.max(minStart, start), both, hostRank, isHandedOver && both != Cause.RECOVERY);
+        Math.max(minIncarnation, incarnation),
+        both,
+        hostRank,
+        isHandedOver && both != Cause.RECOVERY);
   }
 
   public RankGoal withCause(Cause other) {
-    return new RankGoal(minStart, other, hostRank, isHandedOver);
+    return new RankGoal(minIncarnation, other, hostRank, isHandedOver);
   }
 
   public RankGoal withHostRank(Optional<Integer> other) {
-    return new RankGoal(minStart, cause, other, isHandedOver);
+    return new RankGoal(minIncarnation, cause, other, isHandedOver);
   }
 
-  /** Returns the goal after the planned stop of the previous start. */
+  /** Returns the goal after the planned stop of the previous incarnation. */
   public RankGoal handedOver() {
-    return new RankGoal(minStart, cause, hostRank, true);
+    return new RankGoal(minIncarnation, cause, hostRank, true);
   }
 }

@@ -73,21 +73,21 @@ public sealed interface WorldRecord extends ProtocolMessage {
    * A world that has terminated.
    *
    * @param uid a repeated request to create the world is refused
-   * @param newestStart procs with this start number or an older one belonged to the world and may
-   *     not join
+   * @param newestIncarnation procs with this incarnation number or an older one belonged to the
+   *     world and may not join
    * @param at time at which the world terminated. The record is kept for a limited time, and as
    *     long as it has {@code remains}.
    * @param changes its last changes, whose outcomes a client may still ask for
-   * @param remains present while procs of the world may still be running
+   * @param unconfirmedStop present while procs of the world may still be running
    */
   record Ended(
       RecordVersion version,
       WorldId world,
       WorldUid uid,
-      long newestStart,
+      long newestIncarnation,
       Instant at,
       List<ChangeRecord> changes,
-      Optional<Remains> remains)
+      Optional<UnconfirmedStop> unconfirmedStop)
       implements WorldRecord {}
 
   /**
@@ -98,14 +98,14 @@ public sealed interface WorldRecord extends ProtocolMessage {
    * @param gracePeriod the grace period of the stop
    * @param isHeld whether programs of a lost host are being killed, as in {@link Group}
    */
-  record Remains(List<ClusterNode> hosts, Duration gracePeriod, boolean isHeld) {
-    public Remains without(ClusterNode host) {
-      return new Remains(
+  record UnconfirmedStop(List<ClusterNode> hosts, Duration gracePeriod, boolean isHeld) {
+    public UnconfirmedStop without(ClusterNode host) {
+      return new UnconfirmedStop(
           hosts.stream().filter(other -> !other.equals(host)).toList(), gracePeriod, isHeld);
     }
 
-    public Remains withHold(boolean other) {
-      return new Remains(hosts, gracePeriod, other);
+    public UnconfirmedStop withHold(boolean other) {
+      return new UnconfirmedStop(hosts, gracePeriod, other);
     }
   }
 

@@ -4,4 +4,7 @@
  *
  * <p>Each module has its own settings records and shares this reader.
  */
+@InternalApi
 package io.rankmesh.internal.settings;
+
+import akka.annotation.InternalApi;

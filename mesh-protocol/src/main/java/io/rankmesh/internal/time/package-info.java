@@ -10,4 +10,7 @@
  *   <li>The {@link io.rankmesh.internal.time.WallClock} is for timestamps only.
  * </ul>
  */
+@InternalApi
 package io.rankmesh.internal.time;
+
+import akka.annotation.InternalApi;

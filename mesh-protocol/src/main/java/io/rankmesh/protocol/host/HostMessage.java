@@ -102,9 +102,9 @@ public sealed interface HostMessage extends ProtocolMessage {
    * <p>A repetition never starts a proc twice, even if the proc has exited. The host then reports
    * again that the proc is running, or how it exited.
    *
-   * <p>A newer start of a proc replaces an older one: the host stops the old proc, and starts the
-   * new one when the old one has exited. If a stop arrives before that, the host reports the new
-   * start as not started.
+   * <p>A newer incarnation of a proc replaces an older one: the host stops the old proc, and starts
+   * the new one when the old one has exited. If a stop arrives before that, the host reports the
+   * new start as not started.
    *
    * @param procs the procs to start; refused if their world is the host's own
    * @param uid that of their world
@@ -116,7 +116,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    *     host holds its lease
    * @param gracePeriod how long a proc may take to stop before it is killed
    * @param outputReader the reader for which the host keeps all output of the procs
-   * @param plannedRestarts the ranks whose previous start was stopped on request
+   * @param plannedRestarts the ranks whose previous incarnation was stopped on request
    */
   record SpawnProc(
       Epoch epoch,
@@ -275,13 +275,13 @@ public sealed interface HostMessage extends ProtocolMessage {
    * proc is left. The control plane repeats this message until the host replies; a repetition gets
    * the same kind of reply, but neither repeats a signal nor extends the grace period.
    *
-   * @param newestStart procs with a higher start number belong to a later world of this name, and
-   *     keep running
+   * @param newestIncarnation procs with a higher incarnation number belong to a later world of this
+   *     name, and keep running
    */
   record StopWorld(
       Epoch epoch,
       WorldId world,
-      long newestStart,
+      long newestIncarnation,
       Duration gracePeriod,
       String reason,
       ActorRef<HostStopResult> replyTo)
@@ -372,23 +372,24 @@ public sealed interface HostMessage extends ProtocolMessage {
   }
 
   /**
-   * Any number of procs of one world that are started with the same start number.
+   * Any number of procs of one world that are started with the same incarnation number.
    *
-   * @param start the first part of the new incarnations; larger than in any earlier incarnation
+   * @param incarnation the first part of the new incarnations; larger than in any earlier
+   *     incarnation
    */
-  record ProcStarts(WorldId world, RankSet ranks, long start) {
-    /** Groups procs by world and start number. */
+  record ProcStarts(WorldId world, RankSet ranks, long incarnation) {
+    /** Groups procs by world and incarnation number. */
     public static List<ProcStarts> of(Collection<ProcStart> procs) {
       Map<ProcStarts, List<Integer>> ranks = new LinkedHashMap<>();
       for (ProcStart proc : procs) {
-        var key = new ProcStarts(proc.proc().world(), RankSet.none(), proc.start());
+        var key = new ProcStarts(proc.proc().world(), RankSet.none(), proc.incarnation());
         ranks.computeIfAbsent(key, k -> new ArrayList<>()).add(proc.proc().rank().value());
       }
       return ranks.entrySet().stream()
           .map(
               same ->
                   new ProcStarts(
-                      same.getKey().world, RankSet.of(same.getValue()), same.getKey().start))
+                      same.getKey().world, RankSet.of(same.getValue()), same.getKey().incarnation))
           .toList();
     }
 
@@ -398,7 +399,7 @@ public sealed interface HostMessage extends ProtocolMessage {
 
     /** Returns each proc, in rank order. */
     public Stream<ProcStart> stream() {
-      return ranks.stream().mapToObj(rank -> new ProcStart(world.proc(rank), start));
+      return ranks.stream().mapToObj(rank -> new ProcStart(world.proc(rank), incarnation));
     }
   }
 

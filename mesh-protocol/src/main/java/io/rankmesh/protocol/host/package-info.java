@@ -11,4 +11,7 @@
  *
  * <p>A host is a member of the cluster with the host role. It owns the processes that it starts.
  */
+@ApiMayChange
 package io.rankmesh.protocol.host;
+
+import akka.annotation.ApiMayChange;

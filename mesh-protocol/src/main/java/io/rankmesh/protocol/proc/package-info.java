@@ -13,4 +13,7 @@
  * <p>{@link io.rankmesh.protocol.proc.ProcMessage} is the supertype of all messages that an agent
  * handles.
  */
+@ApiMayChange
 package io.rankmesh.protocol.proc;
+
+import akka.annotation.ApiMayChange;

@@ -9,4 +9,7 @@
  *
  * <p>This package contains only data formats. The router is part of {@code mesh-agent}.
  */
+@ApiMayChange
 package io.rankmesh.protocol.routing;
+
+import akka.annotation.ApiMayChange;

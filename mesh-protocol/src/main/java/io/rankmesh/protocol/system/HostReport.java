@@ -22,27 +22,29 @@ public sealed interface HostReport extends SystemMessage {
    *
    * @param progress what the proc is waiting for, or how much has been loaded
    */
-  record ProcLoading(ProcId proc, long start, String progress) implements HostReport {}
+  record ProcLoading(ProcId proc, long incarnation, String progress) implements HostReport {}
 
   /**
    * The process of a proc is running. The proc has usually not joined yet. The host sends this
    * report again when SpawnProc is repeated; the proc may have joined by then.
    */
-  record ProcStarted(ProcId proc, long start, String hostNode, long pid) implements HostReport {}
+  record ProcStarted(ProcId proc, long incarnation, String hostNode, long pid)
+      implements HostReport {}
 
   /**
    * The process of a proc has exited or could not be started, or the host gave up on it because the
    * proc did not join in time. The host sends this report in {@link AckRequested}, once per start,
    * and again whenever SpawnProc is repeated afterwards.
    */
-  record ProcExited(ProcId proc, long start, ProcExit exit) implements ExitReport {}
+  record ProcExited(ProcId proc, long incarnation, ProcExit exit) implements ExitReport {}
 
   /**
    * The process of a joined proc has stopped responding to its host, or is responding again. The
    * host repeats the first report while the proc is unresponsive, and the second one when SpawnProc
    * is repeated. A proc that stays unresponsive is killed.
    */
-  record ProcResponsiveness(ProcId proc, long start, boolean isResponsive) implements HostReport {}
+  record ProcResponsiveness(ProcId proc, long incarnation, boolean isResponsive)
+      implements HostReport {}
 
   /**
    * A program may not work as its user expects. The host sends this report once. If it is lost,
@@ -50,7 +52,7 @@ public sealed interface HostReport extends SystemMessage {
    *
    * @param warning completes a sentence that begins with the proc
    */
-  record ProcWarning(ProcId proc, long start, String warning) implements HostReport {}
+  record ProcWarning(ProcId proc, long incarnation, String warning) implements HostReport {}
 
   /** Same as {@link ProcStarted}, for many procs inside the host's own process. */
   record ProcsStarted(ProcStarts procs, String hostNode, long pid) implements HostReport {}
@@ -94,7 +96,7 @@ public sealed interface HostReport extends SystemMessage {
     }
 
     private ProcStopResult plain(ProcStart proc) {
-      Incarnation incarnation = new Incarnation(proc.start(), nodeUid);
+      Incarnation incarnation = new Incarnation(proc.incarnation(), nodeUid);
       return ProcStopResult.done(proc.proc(), incarnation, List.of(), List.of(), List.of());
     }
   }

@@ -12,4 +12,7 @@
  * <p>{@link io.rankmesh.protocol.system.SystemMessage} is the supertype of all messages that
  * SystemActor handles.
  */
+@ApiMayChange
 package io.rankmesh.protocol.system;
+
+import akka.annotation.ApiMayChange;

@@ -8,7 +8,7 @@ import akka.util.Timeout;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.cache.WorldCache;
-import io.rankmesh.internal.controlplane.Command.DeadlineExpired;
+import io.rankmesh.internal.controlplane.SystemCommand.DeadlineExpired;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.Epoch;
@@ -35,8 +35,8 @@ public final class EffectRunner {
   /** Events of this rank and higher ones are logged at DEBUG, to keep the log short. */
   private static final int LOGGED = 100;
 
-  private final ActorContext<Command> context;
-  private final Timers<Command> timers;
+  private final ActorContext<SystemCommand> context;
+  private final Timers<SystemCommand> timers;
   private final ControlPlaneSetup setup;
   private final Epoch epoch;
   private final Subscriptions subscriptions;
@@ -45,8 +45,8 @@ public final class EffectRunner {
   private boolean hasTerminated;
 
   public EffectRunner(
-      ActorContext<Command> context,
-      Timers<Command> timers,
+      ActorContext<SystemCommand> context,
+      Timers<SystemCommand> timers,
       ControlPlaneSetup setup,
       Epoch epoch,
       Subscriptions subscriptions) {
@@ -122,7 +122,12 @@ public final class EffectRunner {
           stop,
           reply ->
               new HostMessage.StopWorld(
-                  epoch, stop.world(), stop.newestStart(), stop.gracePeriod(), REASON, reply));
+                  epoch,
+                  stop.world(),
+                  stop.newestIncarnation(),
+                  stop.gracePeriod(),
+                  REASON,
+                  reply));
     } else if (effect instanceof Effect.StopHost stop) {
       this.<HostStopResult>ask(
           stop,
@@ -183,7 +188,7 @@ public final class EffectRunner {
               stop.incarnation(),
               stop.timeout(),
               REASON,
-              context.messageAdapter(ProcStopResult.class, Command.ProcStopped::new)));
+              context.messageAdapter(ProcStopResult.class, SystemCommand.ProcStopped::new)));
     }
   }
 
@@ -194,15 +199,15 @@ public final class EffectRunner {
    */
   private <R extends ProtocolMessage> void ask(
       Effect.HostRequest request, Function<ActorRef<R>, HostMessage> message) {
-    ActorRef<Command> self = context.getSelf();
+    ActorRef<SystemCommand> self = context.getSelf();
     new AskPattern.Askable<>(host(request.host().agent()))
         .<R>ask(message::apply, Timeout.create(timeout(request)), context.getSystem().scheduler())
         .onComplete(
             reply -> {
               self.tell(
                   reply.isSuccess()
-                      ? new Command.HostReplied(request, reply.get())
-                      : new Command.HostTimedOut(request));
+                      ? new SystemCommand.HostReplied(request, reply.get())
+                      : new SystemCommand.HostTimedOut(request));
               return request;
             },
             ExecutionContext.fromExecutor(Runnable::run));

@@ -1,10 +1,10 @@
 package io.rankmesh.internal.controlplane;
 
-import static io.rankmesh.internal.controlplane.Command.NO_REPLY;
+import static io.rankmesh.internal.controlplane.SystemCommand.NO_REPLY;
 
 import akka.actor.typed.javadsl.ActorContext;
-import io.rankmesh.internal.controlplane.Command.Greet;
-import io.rankmesh.internal.controlplane.Command.HostAnnounced;
+import io.rankmesh.internal.controlplane.SystemCommand.HostAnnounced;
+import io.rankmesh.internal.controlplane.SystemCommand.PollHost;
 import io.rankmesh.internal.controlplane.core.Supervision;
 import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -43,19 +43,19 @@ import java.util.TreeMap;
  * during a takeover, because they restore the state.
  */
 public final class Reports {
-  private final ActorContext<Command> context;
-  private final Timers<Command> timers;
+  private final ActorContext<SystemCommand> context;
+  private final Timers<SystemCommand> timers;
   private final ControlPlaneSetup setup;
   private final WorldStore.StoredState term;
   private final Worlds worlds;
   private final EffectRunner effects;
 
   /** The timer message of each host that is a member. */
-  private final Map<ClusterNode, Greet> greetings = new HashMap<>();
+  private final Map<ClusterNode, PollHost> polls = new HashMap<>();
 
   public Reports(
-      ActorContext<Command> context,
-      Timers<Command> timers,
+      ActorContext<SystemCommand> context,
+      Timers<SystemCommand> timers,
       ControlPlaneSetup setup,
       WorldStore.StoredState term,
       Worlds worlds,
@@ -80,7 +80,7 @@ public final class Reports {
   }
 
   /** Handles the reports that the port adds. */
-  public Runnable onAdded(SystemMessage message) {
+  public Runnable onExtension(SystemMessage message) {
     if (message instanceof SystemMessage.JoinLocal join) {
       return onJoinLocal(join);
     } else if (message instanceof SystemMessage.ReportCheckpoint report) {
@@ -94,20 +94,20 @@ public final class Reports {
     Instant now = setup.now();
     Supervision procs = worlds.procs();
     if (report instanceof HostReport.ProcLoading one) {
-      procs.loading(one.proc(), one.start(), one.progress());
+      procs.loading(one.proc(), one.incarnation(), one.progress());
     } else if (report instanceof HostReport.ProcStarted one) {
-      procs.started(one.proc(), one.start(), one.hostNode(), one.pid());
+      procs.started(one.proc(), one.incarnation(), one.hostNode(), one.pid());
     } else if (report instanceof HostReport.ProcsStarted many) {
       many.procs().stream()
-          .forEach(p -> procs.started(p.proc(), p.start(), many.hostNode(), many.pid()));
+          .forEach(p -> procs.started(p.proc(), p.incarnation(), many.hostNode(), many.pid()));
     } else if (report instanceof HostReport.ProcResponsiveness one) {
-      procs.responsiveness(one.proc(), one.start(), one.isResponsive(), now);
+      procs.responsiveness(one.proc(), one.incarnation(), one.isResponsive(), now);
     } else if (report instanceof HostReport.ProcWarning one) {
-      procs.warning(one.proc(), one.start(), one.warning());
+      procs.warning(one.proc(), one.incarnation(), one.warning());
     } else if (report instanceof HostReport.ProcExited one) {
-      procs.exited(one.proc(), one.start(), one.exit(), now);
+      procs.exited(one.proc(), one.incarnation(), one.exit(), now);
     } else if (report instanceof HostReport.ProcsExited many) {
-      many.procs().stream().forEach(p -> procs.exited(p.proc(), p.start(), many.exit(), now));
+      many.procs().stream().forEach(p -> procs.exited(p.proc(), p.incarnation(), many.exit(), now));
     } else if (report instanceof HostReport.AckRequested important) {
       onReport(important.report());
       return () -> important.replyTo().tell(new Ack());
@@ -144,7 +144,7 @@ public final class Reports {
       JoinRequest request =
           new JoinRequest(
               proc.proc(),
-              new Incarnation(proc.start(), join.nodeUid()),
+              new Incarnation(proc.incarnation(), join.nodeUid()),
               join.node(),
               join.pid(),
               join.agent(proc, joined.size() + refused.size()),
@@ -166,10 +166,10 @@ public final class Reports {
   }
 
   private static ProcStarts some(SystemMessage.JoinLocal join, Collection<Integer> ranks) {
-    return new ProcStarts(join.procs().world(), RankSet.of(ranks), join.procs().start());
+    return new ProcStarts(join.procs().world(), RankSet.of(ranks), join.procs().incarnation());
   }
 
-  public void onHostReplied(Command.HostReplied replied) {
+  public void onHostReplied(SystemCommand.HostReplied replied) {
     Effect.HostRequest request = replied.request();
     if (request instanceof Effect.FindPort find) {
       worlds.procs().portReplied(find, (FindPortReply) replied.reply(), setup.now());
@@ -181,7 +181,7 @@ public final class Reports {
     }
   }
 
-  public void onHostTimedOut(Command.HostTimedOut timeout) {
+  public void onHostTimedOut(SystemCommand.HostTimedOut timeout) {
     if (timeout.request() instanceof Effect.StopRequest) {
       context.getLog().warn("system: no reply to {}", timeout.request());
     } else {
@@ -195,9 +195,9 @@ public final class Reports {
     } else if (event instanceof MembershipEvent.HostUp up) {
       worlds.hosts().expect(up.node());
       worlds.hosts().hasVersion(up.node(), up.version());
-      Duration interval = setup.settings().greetingInterval();
-      greetings.put(up.node(), new Greet(up));
-      timers.startTimerWithFixedDelay(up.node(), new Greet(up), Duration.ZERO, interval);
+      Duration interval = setup.settings().announceInterval();
+      polls.put(up.node(), new PollHost(up));
+      timers.startTimerWithFixedDelay(up.node(), new PollHost(up), Duration.ZERO, interval);
     } else if (event instanceof MembershipEvent.Members members) {
       worlds.hosts().present(members.nodes(), setup.now());
     } else if (event instanceof MembershipEvent.NodeUnreachable unreachable) {
@@ -205,7 +205,7 @@ public final class Reports {
     } else if (event instanceof MembershipEvent.NodeReachable reachable) {
       worlds.hosts().reachable(reachable.node(), setup.now());
     } else if (event instanceof MembershipEvent.NodeRemoved removed) {
-      greetings.remove(removed.node());
+      polls.remove(removed.node());
       timers.cancel(removed.node());
       worlds.hosts().removed(removed.node(), setup.now());
     }
@@ -215,9 +215,9 @@ public final class Reports {
    * Repeated as long as the host is a member, so that its procs are compared with the goals after
    * any outage, also one that the failure detector has missed.
    */
-  public void onGreet(Greet greet) {
+  public void onPollHost(PollHost poll) {
     effects
-        .host(greet.host().agent())
+        .host(poll.host().agent())
         .tell(
             new HostMessage.Announce(
                 term.epoch(),
@@ -228,10 +228,10 @@ public final class Reports {
   /** Ignores the announcement of a node that was removed in the meantime. */
   public void onHost(HostMessage.Announcement announcement) {
     HostNode host = announcement.host();
-    Greet greet = greetings.get(host.clusterNode());
-    if (greet != null) {
+    PollHost poll = polls.get(host.clusterNode());
+    if (poll != null) {
       timers.startTimerWithFixedDelay(
-          host.clusterNode(), greet, setup.settings().hostReportInterval());
+          host.clusterNode(), poll, setup.settings().hostReportInterval());
       worlds.hosts().reported(host, announcement.procs(), setup.now());
     }
   }

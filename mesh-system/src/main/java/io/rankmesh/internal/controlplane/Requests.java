@@ -1,6 +1,6 @@
 package io.rankmesh.internal.controlplane;
 
-import static io.rankmesh.internal.controlplane.Command.NO_REPLY;
+import static io.rankmesh.internal.controlplane.SystemCommand.NO_REPLY;
 
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ShutdownReport;
@@ -8,8 +8,8 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.SystemSnapshot.EndedWorld;
 import io.rankmesh.admin.WorldProblems;
-import io.rankmesh.internal.controlplane.Command.CreatorProbed;
-import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
+import io.rankmesh.internal.controlplane.SystemCommand.CreatorProbed;
+import io.rankmesh.internal.controlplane.SystemCommand.SubscriptionExpired;
 import io.rankmesh.internal.controlplane.core.DurableCommits;
 import io.rankmesh.internal.controlplane.core.StoredWorlds;
 import io.rankmesh.internal.controlplane.core.Worlds;
@@ -79,7 +79,7 @@ public final class Requests {
   }
 
   /** Handles the requests that the port adds. */
-  public Runnable onAdded(SystemMessage.Request request) {
+  public Runnable onExtension(SystemMessage.Request request) {
     if (request instanceof SystemMessage.CompareWorld compare) {
       return tell(compare.replyTo(), worlds.compare(compare.request()));
     } else if (request instanceof SystemMessage.ApplyChange apply) {
@@ -104,16 +104,16 @@ public final class Requests {
   }
 
   /**
-   * Puts off a request that its sender repeats, so that nothing piles up behind an overdue write.
+   * Defers a request that its sender repeats, so that nothing piles up behind an overdue write.
    *
    * @return false if the request is sent only once, and must be handled
    */
-  public boolean putOff(SystemMessage.Request request) {
+  public boolean defer(SystemMessage.Request request) {
     if (request instanceof SystemMessage.Subscribe subscribe) {
       subscriptions.renew(subscribe.subscriber());
       subscribe.subscriber().unsafeUpcast().tell(WRITE_WAITS);
     } else if (request instanceof SystemMessage.Call call) {
-      defer(call);
+      replyUnavailable(call);
     } else {
       return request instanceof SystemMessage.Resolve;
     }
@@ -121,7 +121,7 @@ public final class Requests {
   }
 
   /** Returns true for a query that can be answered while a write is overdue. */
-  public boolean showsOnlyStored(SystemMessage.Request request) {
+  public boolean readsOnlyCommitted(SystemMessage.Request request) {
     StoredWorlds stored = commits.stored();
     if (request instanceof SystemMessage.Snapshot) {
       return stored.isKnown();
@@ -141,7 +141,7 @@ public final class Requests {
   }
 
   /** Tells a client that its request waits for the store. */
-  public static void defer(SystemMessage.Call call) {
+  public static void replyUnavailable(SystemMessage.Call call) {
     call.replyTo().unsafeUpcast().tell(WRITE_WAITS);
   }
 

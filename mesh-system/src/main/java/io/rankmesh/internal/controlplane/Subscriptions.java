@@ -3,9 +3,9 @@ package io.rankmesh.internal.controlplane;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.internal.controlplane.Command.CreatorProbed;
-import io.rankmesh.internal.controlplane.Command.EventReturned;
-import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
+import io.rankmesh.internal.controlplane.SystemCommand.CreatorProbed;
+import io.rankmesh.internal.controlplane.SystemCommand.EventReturned;
+import io.rankmesh.internal.controlplane.SystemCommand.SubscriptionExpired;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.protocol.ControlTransport;
 import io.rankmesh.internal.protocol.MeshShutDown;
@@ -37,8 +37,8 @@ import org.slf4j.LoggerFactory;
 public final class Subscriptions {
   private static final Logger LOG = LoggerFactory.getLogger(SystemActor.class);
 
-  private final ActorRef<Command> self;
-  private final Timers<Command> timers;
+  private final ActorRef<SystemCommand> self;
+  private final Timers<SystemCommand> timers;
   private final ControlTransport transport;
   private final Duration lease;
   private final Map<ActorRef<WorldUpdate>, Subscription> subscriptions = new LinkedHashMap<>();
@@ -51,7 +51,8 @@ public final class Subscriptions {
    */
   private record Subscription(SnapshotFilter filter, Version version) {}
 
-  public Subscriptions(ActorRef<Command> self, Timers<Command> timers, ControlPlaneSetup setup) {
+  public Subscriptions(
+      ActorRef<SystemCommand> self, Timers<SystemCommand> timers, ControlPlaneSetup setup) {
     this.self = self;
     this.timers = timers;
     this.transport = setup.transport();

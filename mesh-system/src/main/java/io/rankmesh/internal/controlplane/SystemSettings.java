@@ -9,7 +9,7 @@ import java.time.Duration;
  * The settings of the control plane, from the section {@code mesh.system}.
  *
  * @param limits timeouts and limits for worlds and procs
- * @param greetingInterval interval between requests to a new host to announce itself
+ * @param announceInterval interval between requests to a new host to announce itself
  * @param hostReportInterval interval at which the procs of a host are compared with the goals
  * @param spawnReplyTimeout how long a host may take to reply to a start request before it is resent
  * @param restoreTime how long the control plane waits for procs to rejoin after a failover
@@ -21,7 +21,7 @@ import java.time.Duration;
  */
 public record SystemSettings(
     Limits limits,
-    Duration greetingInterval,
+    Duration announceInterval,
     Duration hostReportInterval,
     Duration spawnReplyTimeout,
     Duration subscriptionLease,
@@ -46,7 +46,7 @@ public record SystemSettings(
             in.integer("max-processes-per-host", 1, 100_000),
             in.positiveDuration("completed-world-retention"),
             in.positiveDurationOrAuto("change-timeout", derivedChangeTimeout(root))),
-        in.positiveDuration("advanced.greeting-interval"),
+        in.positiveDuration("advanced.announce-interval"),
         in.positiveDuration("advanced.host-report-interval"),
         in.positiveDuration("advanced.spawn-retry-interval"),
         in.positiveDuration("subscription-lease"),

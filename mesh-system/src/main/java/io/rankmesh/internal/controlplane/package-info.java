@@ -6,4 +6,7 @@
  * Nothing here depends on Akka Cluster; {@link io.rankmesh.internal.controlplane.Membership} hides
  * it.
  */
+@InternalApi
 package io.rankmesh.internal.controlplane;
+
+import akka.annotation.InternalApi;

@@ -43,7 +43,7 @@ final class Incident {
   /** Adds failures that have ended at {@code end}, and are known only from a snapshot. */
   void restore(long end, List<FailureGroup> groups) {
     failures.restore(groups);
-    groups.forEach(group -> ranks.or(Ranks.bits(group.ranks())));
+    groups.forEach(group -> ranks.or(RankSets.bits(group.ranks())));
     to = Math.max(to, end);
   }
 
@@ -81,7 +81,7 @@ final class Incident {
     List<Entry> entries = new ArrayList<>();
     BitSet others = (BitSet) ranks.clone();
     for (FailureGroup group : groups) {
-      BitSet failed = Ranks.bits(group.ranks());
+      BitSet failed = RankSets.bits(group.ranks());
       String then = isConsequence(group) ? "then " : "";
       long first = time(began, group.first().at());
       long last = time(began, group.last());

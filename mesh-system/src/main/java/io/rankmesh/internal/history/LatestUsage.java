@@ -33,7 +33,7 @@ final class LatestUsage {
     BitSet inSharedJvms = new BitSet();
     for (Usage usage : samples) {
       (usage.isShared() ? shared : own)
-          .computeIfAbsent(Ranks.first(usage.ranks()), rank -> new Source(usage))
+          .computeIfAbsent(RankSets.first(usage.ranks()), rank -> new Source(usage))
           .add(now, usage);
       if (usage.isShared()) {
         usage.ranks().stream().forEach(inSharedJvms::set);
@@ -70,7 +70,7 @@ final class LatestUsage {
         .filter(source -> isOver || source.at == sampledAt || failed.get(source.rank()))
         .map(source -> isOver || source.at == sampledAt ? source.usage : source.sizes())
         .filter(usage -> !usage.values().isEmpty())
-        .sorted(Comparator.comparingInt(usage -> Ranks.first(usage.ranks())))
+        .sorted(Comparator.comparingInt(usage -> RankSets.first(usage.ranks())))
         .toList();
   }
 
@@ -123,7 +123,7 @@ final class LatestUsage {
     }
 
     int rank() {
-      return Ranks.first(usage.ranks());
+      return RankSets.first(usage.ranks());
     }
 
     Usage sizes() {

@@ -69,7 +69,7 @@ final class StragglerDetector {
     for (Usage usage : round) {
       if (usage.values().containsKey(Measure.WAIT)) {
         waits
-            .computeIfAbsent(Ranks.first(usage.ranks()), rank -> new DoubleSummaryStatistics())
+            .computeIfAbsent(RankSets.first(usage.ranks()), rank -> new DoubleSummaryStatistics())
             .accept(usage.values().get(Measure.WAIT));
       }
     }

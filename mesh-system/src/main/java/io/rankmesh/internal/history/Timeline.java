@@ -84,7 +84,7 @@ final class Timeline {
   /** Records a join. Returns false if it was already known. */
   boolean joined(long now, int rank, Incarnation incarnation, String node) {
     Start before = starts.get(rank);
-    if (before != null && before.number == incarnation.start()) {
+    if (before != null && before.number == incarnation.number()) {
       return false;
     }
     running(rank, incarnation, node);
@@ -107,7 +107,7 @@ final class Timeline {
 
   /** Notes a rank that has joined at an unknown time. */
   void running(int rank, Incarnation incarnation, String node) {
-    starts.put(rank, new Start(incarnation.start(), node.intern()));
+    starts.put(rank, new Start(incarnation.number(), node.intern()));
   }
 
   private void lost(long now, Instant at, WorldEvent.ProcLost lost) {
@@ -165,7 +165,7 @@ final class Timeline {
             topic,
             period.from(),
             period.to(),
-            Ranks.bits(ranks),
+            RankSets.bits(ranks),
             period.outlier().text()),
         0);
   }
@@ -177,7 +177,7 @@ final class Timeline {
   }
 
   List<TimelineEntry> entries(Optional<RankSet> ranks, LongFunction<Instant> clock) {
-    Optional<BitSet> slice = ranks.map(Ranks::bits);
+    Optional<BitSet> slice = ranks.map(RankSets::bits);
     return Stream.concat(
             entries.all().stream(), incident.stream().flatMap(open -> open.entries().stream()))
         .flatMap(entry -> entry.in(slice, clock).stream())

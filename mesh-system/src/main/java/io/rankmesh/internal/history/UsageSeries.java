@@ -32,7 +32,7 @@ final class UsageSeries {
   private int widestRow = 1;
 
   void add(long at, List<Usage> samples) {
-    int width = samples.stream().mapToInt(usage -> Ranks.end(usage.ranks())).max().orElse(0);
+    int width = samples.stream().mapToInt(usage -> RankSets.end(usage.ranks())).max().orElse(0);
     widestRow = Math.max(widestRow, width);
     List<Row> added = new ArrayList<>();
     for (Measure measure : Measure.values()) {
@@ -61,12 +61,12 @@ final class UsageSeries {
     for (Usage usage : samples) {
       Double value = usage.values().get(measure);
       if (value != null) {
-        values.add(Ranks.first(usage.ranks()), value);
+        values.add(RankSets.first(usage.ranks()), value);
         if (usage.isShared()) {
           shared.add(usage.ranks());
           usage.ranks().stream().forEach(rank -> byRank[rank] = value.floatValue());
         } else {
-          byRank[Ranks.first(usage.ranks())] = value.floatValue();
+          byRank[RankSets.first(usage.ranks())] = value.floatValue();
         }
       }
     }
@@ -77,7 +77,7 @@ final class UsageSeries {
 
   List<Series> of(Optional<RankSet> ranks, LongFunction<Instant> clock) {
     List<Series> all = new ArrayList<>();
-    Optional<BitSet> slice = ranks.map(Ranks::bits);
+    Optional<BitSet> slice = ranks.map(RankSets::bits);
     for (Measure measure : aggregates.keySet()) {
       Stream<Aggregate> points =
           slice.isEmpty()

@@ -172,7 +172,7 @@ public final class WorldHistory {
 
   /** Adds one sample per rank, unless the ranks share it. */
   private static void split(Usage usage, List<Usage> samples) {
-    if (usage.isShared() || Ranks.end(usage.ranks()) - Ranks.first(usage.ranks()) == 1) {
+    if (usage.isShared() || RankSets.end(usage.ranks()) - RankSets.first(usage.ranks()) == 1) {
       samples.add(usage);
     } else {
       usage.ranks().stream()

@@ -61,9 +61,9 @@ class SystemSettingsTest {
     "advanced.retry-interval, 0s",
     "advanced.max-waiting-requests, 0",
     "max-processes-per-host, 0",
-    "advanced.greeting-interval, 0s",
-    "advanced.greeting-interval, -5s",
-    "advanced.greeting-interval, []"
+    "advanced.announce-interval, 0s",
+    "advanced.announce-interval, -5s",
+    "advanced.announce-interval, []"
   })
   @DisplayName("the error for an invalid value contains its path")
   void aBadValueNamesItsPath(String key, String value) {

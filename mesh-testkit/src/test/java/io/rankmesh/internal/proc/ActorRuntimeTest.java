@@ -87,14 +87,14 @@ class ActorRuntimeTest {
   void startActor() {
     appender.start();
     LOG.addAppender(appender);
-    CompletableFuture<ActorRuntime> its = new CompletableFuture<>();
+    CompletableFuture<ActorRuntime> future = new CompletableFuture<>();
     ActorType<Runnable, Worker.Params> type =
         ActorType.of(
             "runner",
             Runnable.class,
             Worker.Params.class,
             (spawn, params) -> {
-              its.complete(spawn.runtime());
+              future.complete(spawn.runtime());
               return Behaviors.receiveMessage(
                   code -> {
                     code.run();
@@ -103,7 +103,7 @@ class ActorRuntimeTest {
             });
     proc = new TestProc(kit, type);
     proc.fixture.spawnActor(TRAINER.name(), type, new Worker.Params("hello"));
-    runtime = Waiting.get(its);
+    runtime = Waiting.get(future);
   }
 
   @AfterEach

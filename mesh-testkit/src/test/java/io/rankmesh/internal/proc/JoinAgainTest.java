@@ -206,7 +206,7 @@ class JoinAgainTest {
   private void joined(Join join, Epoch epoch) {
     join.replyTo().tell(new JoinReply.Joined(TestProc.ID, epoch));
     ProcReady ready = proc.host.expectMessageClass(ProcReady.class);
-    assertThat(ready.proc()).isEqualTo(new ProcStart(TestProc.ID, TestProc.INCARNATION.start()));
+    assertThat(ready.proc()).isEqualTo(new ProcStart(TestProc.ID, TestProc.INCARNATION.number()));
     assertThat(ready.epoch()).isEqualTo(epoch);
     assertThat(ready.agent()).isEqualTo(proc.agent);
     ready.replyTo().tell(new Ack());

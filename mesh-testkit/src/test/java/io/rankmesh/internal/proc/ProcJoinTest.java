@@ -149,7 +149,7 @@ class ProcJoinTest {
   void notifiesItsHostWhenItHasJoined() {
     nextJoin().replyTo().tell(JOINED);
     ProcReady first = proc.host.expectMessageClass(ProcReady.class);
-    assertThat(first.proc()).isEqualTo(new ProcStart(TestProc.ID, TestProc.INCARNATION.start()));
+    assertThat(first.proc()).isEqualTo(new ProcStart(TestProc.ID, TestProc.INCARNATION.number()));
 
     proc.timePasses(TestProc.SETTINGS.joinInterval());
     proc.host.expectMessage(first);

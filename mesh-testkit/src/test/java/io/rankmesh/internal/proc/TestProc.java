@@ -44,7 +44,7 @@ import java.util.concurrent.CountDownLatch;
 final class TestProc implements AutoCloseable {
   static final ProcId ID = ProcId.parse("train[3]");
   static final Incarnation INCARNATION = TestProcAgent.INCARNATION;
-  static final ProcStart START = new ProcStart(ID, INCARNATION.start());
+  static final ProcStart START = new ProcStart(ID, INCARNATION.number());
   static final Shape SHAPE = Shape.parse("host=2,gpu=4");
   static final Epoch EPOCH = new Epoch(5);
   static final ProcSettings SETTINGS = ProcSettings.from(ConfigFactory.load(config()));

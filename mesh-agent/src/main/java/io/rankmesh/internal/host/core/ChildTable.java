@@ -73,7 +73,7 @@ public final class ChildTable {
 
   /**
    * Registers a proc that can start now. Returns false if the proc is still running, or if this or
-   * a newer start of it has begun before.
+   * a newer incarnation of it has begun before.
    */
   public boolean begin(Launch launch, Instant now) {
     ProcStart proc = launch.proc();
@@ -89,7 +89,7 @@ public final class ChildTable {
   public List<List<Launch>> divide(List<Launch> begun) {
     Map<List<Number>, List<Launch>> jvms = new LinkedHashMap<>();
     for (Launch launch : begun) {
-      List<Number> jvm = List.of(launch.proc().start(), launch.jvm());
+      List<Number> jvm = List.of(launch.proc().incarnation(), launch.jvm());
       jvms.computeIfAbsent(jvm, first -> new ArrayList<>()).add(launch);
     }
     for (List<Launch> launches : jvms.values()) {
@@ -128,11 +128,14 @@ public final class ChildTable {
   }
 
   /**
-   * Returns whether this or a newer start of the proc has begun. That start may have exited since.
+   * Returns whether this or a newer incarnation of the proc has begun. That start may have exited
+   * since.
    */
   boolean hasBegun(ProcStart proc) {
     return history(proc.proc().world()).contains(proc)
-        || find(proc.proc()).filter(child -> child.proc().start() >= proc.start()).isPresent();
+        || find(proc.proc())
+            .filter(child -> child.proc().incarnation() >= proc.incarnation())
+            .isPresent();
   }
 
   /** Returns the start of the proc that has not exited. */
@@ -146,7 +149,7 @@ public final class ChildTable {
         .or(() -> exited.stream().filter(child -> child.proc().equals(proc)).findFirst());
   }
 
-  /** Returns the newest start of the proc; empty if it never began or is no longer kept. */
+  /** Returns the newest incarnation of the proc; empty if it never began or is no longer kept. */
   public Optional<Child> find(ProcId proc) {
     return running(proc)
         .or(() -> exited.stream().filter(child -> child.proc().proc().equals(proc)).findFirst());
@@ -247,7 +250,7 @@ public final class ChildTable {
   }
 
   private void forgetStarts(StoppedWorld world) {
-    if (!history(world.name()).forget(world.newestStart(), children.keySet())) {
+    if (!history(world.name()).forget(world.newestIncarnation(), children.keySet())) {
       histories.remove(world.name());
     }
   }
@@ -256,7 +259,7 @@ public final class ChildTable {
   public boolean hasSuccessor(StoppedWorld world) {
     return histories.containsKey(world.name())
         && history(world.name()).newest.values().stream()
-            .anyMatch(start -> start.number() > world.newestStart());
+            .anyMatch(start -> start.number() > world.newestIncarnation());
   }
 
   private StartHistory history(WorldId world) {
@@ -313,7 +316,7 @@ public final class ChildTable {
   }
 
   /**
-   * The newest start of each proc of one world, including procs whose exit is no longer kept.
+   * The newest incarnation of each proc of one world, including procs whose exit is no longer kept.
    * Prevents a start from beginning twice, and gives each running proc a local rank of its own.
    * Holds two numbers per rank.
    */
@@ -323,15 +326,15 @@ public final class ChildTable {
 
     private record Start(long number, int localRank) {}
 
-    /** Returns whether this or a newer start of the proc has begun. */
+    /** Returns whether this or a newer incarnation of the proc has begun. */
     boolean contains(ProcStart proc) {
       Start start = newest.get(proc.proc());
-      return start != null && start.number() >= proc.start();
+      return start != null && start.number() >= proc.incarnation();
     }
 
     /**
-     * Adds a start and returns its local rank: that of the proc's previous start if it is free,
-     * otherwise the lowest free one.
+     * Adds a start and returns its local rank: that of the proc's previous incarnation if it is
+     * free, otherwise the lowest free one.
      */
     int begin(ProcStart proc) {
       Start previous = newest.get(proc.proc());
@@ -340,7 +343,7 @@ public final class ChildTable {
               ? previous.localRank()
               : usedLocalRanks.nextClearBit(0);
       usedLocalRanks.set(localRank);
-      newest.put(proc.proc(), new Start(proc.start(), localRank));
+      newest.put(proc.proc(), new Start(proc.incarnation(), localRank));
       return localRank;
     }
 
@@ -353,7 +356,8 @@ public final class ChildTable {
     boolean forget(long upTo, Set<ProcId> running) {
       newest
           .entrySet()
-          .removeIf(its -> its.getValue().number() <= upTo && !running.contains(its.getKey()));
+          .removeIf(
+              entry -> entry.getValue().number() <= upTo && !running.contains(entry.getKey()));
       return !newest.isEmpty();
     }
   }

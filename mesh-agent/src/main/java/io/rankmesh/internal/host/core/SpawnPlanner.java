@@ -85,7 +85,7 @@ public final class SpawnPlanner {
    * The actions that a SpawnProc requires.
    *
    * @param start procs to start now
-   * @param replace older starts to terminate, because newer ones wait for them
+   * @param replace older incarnations to terminate, because newer ones wait for them
    * @param running running procs to report again
    * @param exited exited starts to report, possibly again
    */
@@ -118,10 +118,10 @@ public final class SpawnPlanner {
     } else if (next == null) {
       waiting.put(proc.proc(), launch);
       table.running(proc.proc()).ifPresent(older -> plan.replace().add(older.proc()));
-    } else if (next.proc().start() < proc.start()) {
+    } else if (next.proc().incarnation() < proc.incarnation()) {
       waiting.put(proc.proc(), launch);
       plan.exited().add(replaced(next, proc));
-    } else if (next.proc().start() > proc.start()) {
+    } else if (next.proc().incarnation() > proc.incarnation()) {
       plan.exited().add(replaced(launch, next.proc()));
     }
   }
@@ -178,7 +178,7 @@ public final class SpawnPlanner {
   }
 
   private static Exited replaced(Launch launch, ProcStart by) {
-    String why = "start " + by.start() + " has replaced start " + launch.proc().start();
+    String why = "start " + by.incarnation() + " has replaced start " + launch.proc().incarnation();
     return notRunning(launch, new Outcome.NotStarted(why));
   }
 

@@ -6,10 +6,10 @@ import io.rankmesh.topology.WorldId;
 /**
  * A world that the control plane stops.
  *
- * @param newestStart higher start numbers belong to later worlds of the same name
+ * @param newestIncarnation higher incarnation numbers belong to later worlds of the same name
  */
-public record StoppedWorld(WorldId name, long newestStart) {
+public record StoppedWorld(WorldId name, long newestIncarnation) {
   boolean contains(ProcStart proc) {
-    return proc.proc().world().equals(name) && proc.start() <= newestStart;
+    return proc.proc().world().equals(name) && proc.incarnation() <= newestIncarnation;
   }
 }

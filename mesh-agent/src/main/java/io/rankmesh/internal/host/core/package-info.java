@@ -3,4 +3,7 @@
  *
  * <p>This package does not start processes, send signals or block.
  */
+@InternalApi
 package io.rankmesh.internal.host.core;
+
+import akka.annotation.InternalApi;

@@ -76,6 +76,6 @@ final class BatchBuilder {
     parts.forEach(part -> all.writeBytes(((Bytes) part).bytes()));
     Bytes first = (Bytes) parts.get(0);
     return new Bytes(
-        first.proc(), first.start(), first.stream(), first.offset(), all.toByteArray());
+        first.proc(), first.incarnation(), first.stream(), first.offset(), all.toByteArray());
   }
 }

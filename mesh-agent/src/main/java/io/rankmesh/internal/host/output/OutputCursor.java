@@ -71,10 +71,10 @@ final class OutputCursor {
 
   private void add(Chunk chunk, BatchBuilder batch) {
     reportGap(chunk.from().bytes(), chunk.place(), batch);
-    long start = output.proc().start();
+    long incarnation = output.proc().incarnation();
     batch.add(
         chunk.place(),
-        new RankOutput.Bytes(proc, start, chunk.stream(), chunk.offset(), chunk.bytes()));
+        new RankOutput.Bytes(proc, incarnation, chunk.stream(), chunk.offset(), chunk.bytes()));
     position = chunk.next();
   }
 
@@ -83,7 +83,7 @@ final class OutputCursor {
     reportGap(spool().size(), LAST_PLACE, batch);
     spool().whyCut().ifPresent(why -> batch.add(LAST_PLACE, new RankOutput.Lost(proc, why)));
     for (Stream stream : Stream.values()) {
-      batch.add(LAST_PLACE, new RankOutput.End(proc, output.proc().start(), stream));
+      batch.add(LAST_PLACE, new RankOutput.End(proc, output.proc().incarnation(), stream));
     }
     isDone = true;
   }

@@ -177,7 +177,7 @@ final class ReadSession {
         : new Turn(cursor.nextPlace(), cursor);
   }
 
-  /** A start of a rank is read only after its earlier starts. */
+  /** A start of a rank is read only after its earlier incarnations. */
   private List<OutputCursor> ready() {
     Set<ProcId> ranks = new HashSet<>();
     List<OutputCursor> ready = new ArrayList<>();

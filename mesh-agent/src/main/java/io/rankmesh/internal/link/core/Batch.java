@@ -5,7 +5,7 @@ import java.util.List;
 
 /** The content of one frame, which the sender keeps until the frame is acknowledged. */
 final class Batch {
-  final List<Parcel> parcels = new ArrayList<>();
+  final List<Chunk> chunks = new ArrayList<>();
 
   /** The messages whose last byte is in this frame. */
   final List<Outgoing> completed = new ArrayList<>();
@@ -16,13 +16,13 @@ final class Batch {
   long sentAt;
   boolean isRetransmitted;
 
-  void add(Parcel parcel, long payload, long wire) {
-    parcels.add(parcel);
+  void add(Chunk chunk, long payload, long wire) {
+    chunks.add(chunk);
     payloadBytes += payload;
     wireBytes += wire;
   }
 
   boolean isEmpty() {
-    return parcels.isEmpty();
+    return chunks.isEmpty();
   }
 }

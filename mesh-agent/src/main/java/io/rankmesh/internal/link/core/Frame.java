@@ -10,8 +10,8 @@ import java.util.List;
  * @param echo time of the latest {@link LinkAck} received, by the receiver's clock; {@link
  *     #NO_ECHO} if the sender does not want further messages to be delivered
  * @param ackNumber number of that ack
- * @param number counts the frames with parcels in this epoch, from 1; in a frame without parcels,
- *     the number of the next one
+ * @param number counts the frames with chunks in this epoch, from 1; in a frame without chunks, the
+ *     number of the next one
  * @param round counts the retransmissions in this epoch, from 1
  * @param ackRequested whether the receiver should send an ack immediately
  */
@@ -24,19 +24,19 @@ public record Frame(
     long number,
     long round,
     boolean ackRequested,
-    List<Parcel> parcels) {
+    List<Chunk> chunks) {
   /** The echo of a frame that does not renew the lease. */
   public static final long NO_ECHO = Long.MIN_VALUE;
 
   private static final long ALL_ACKS = Long.MAX_VALUE;
 
   /** Returns the frame with which a sender says that it needs no further ack, like TCP's FIN. */
-  static Frame goodbye(long from, long to, long epoch) {
+  static Frame fin(long from, long to, long epoch) {
     return new Frame(from, to, epoch, NO_ECHO, ALL_ACKS, 1, 1, false, List.of());
   }
 
   /** Returns true if the sender exits, or has received the final ack. */
-  public boolean isGoodbye() {
+  public boolean isFin() {
     return ackNumber == ALL_ACKS;
   }
 }

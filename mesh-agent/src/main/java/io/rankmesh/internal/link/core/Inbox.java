@@ -29,7 +29,7 @@ public final class Inbox {
   final Target target;
   final InboundPort port;
   private final int number;
-  private final Lease lease;
+  private final DeliveryLease lease;
   private final Runnable wake;
   private volatile long begun;
   private volatile long awaited; // the sender waits for the messages up to this count
@@ -41,7 +41,7 @@ public final class Inbox {
 
   private boolean active;
 
-  Inbox(int number, Target target, InboundPort port, Lease lease, Runnable wake) {
+  Inbox(int number, Target target, InboundPort port, DeliveryLease lease, Runnable wake) {
     this.target = target;
     this.wake = wake;
     this.number = number;
@@ -152,7 +152,7 @@ public final class Inbox {
 
   /** The destinations of an epoch by number, as the receiver sees them. */
   static final class Inboxes {
-    private final Lease lease;
+    private final DeliveryLease lease;
     private final Runnable wake;
     private final List<Inbox> active = new ArrayList<>();
     private final Map<Integer, Inbox> places = new HashMap<>();
@@ -163,7 +163,7 @@ public final class Inbox {
      *
      * @param wake called on any thread when a message has begun that the sender waits for
      */
-    Inboxes(Lease lease, Runnable wake) {
+    Inboxes(DeliveryLease lease, Runnable wake) {
       this.wake = wake;
       this.lease = lease;
     }

@@ -2,13 +2,13 @@ package io.rankmesh.internal.link.core;
 
 import static java.util.Objects.requireNonNull;
 
+import io.rankmesh.internal.link.core.Chunk.Announcement;
+import io.rankmesh.internal.link.core.Chunk.Fragment;
+import io.rankmesh.internal.link.core.Chunk.Head;
+import io.rankmesh.internal.link.core.Chunk.Name;
+import io.rankmesh.internal.link.core.Chunk.PayloadType;
+import io.rankmesh.internal.link.core.Chunk.Whole;
 import io.rankmesh.internal.link.core.Destinations.Destination;
-import io.rankmesh.internal.link.core.Parcel.Announcement;
-import io.rankmesh.internal.link.core.Parcel.Fragment;
-import io.rankmesh.internal.link.core.Parcel.Head;
-import io.rankmesh.internal.link.core.Parcel.Name;
-import io.rankmesh.internal.link.core.Parcel.PayloadType;
-import io.rankmesh.internal.link.core.Parcel.Whole;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
 import io.rankmesh.protocol.routing.Payload;
@@ -177,15 +177,15 @@ final class Lanes {
   /**
    * Returns the content of the next frame; empty if all lanes are waiting.
    *
-   * @param room size of the frame, which only its first parcel may exceed
+   * @param room size of the frame, which only its first chunk may exceed
    */
   Batch pack(long room) {
     Batch batch = new Batch();
     for (int left = turns.size(); left > 0; left--) {
       Lane lane = turns.element();
-      int before = batch.parcels.size();
+      int before = batch.chunks.size();
       boolean isFull = fill(batch, lane, room);
-      if (isFull && batch.parcels.size() == before) {
+      if (isFull && batch.chunks.size() == before) {
         break; // this lane keeps its turn
       }
       turns.remove();
@@ -196,7 +196,7 @@ final class Lanes {
     return batch;
   }
 
-  /** Adds parcels of a lane. Returns true if the next one does not fit. */
+  /** Adds chunks of a lane. Returns true if the next one does not fit. */
   private boolean fill(Batch batch, Lane lane, long room) {
     while (!lane.awaitsGrant()) {
       long free = room - batch.wireBytes;

@@ -1,8 +1,8 @@
 package io.rankmesh.internal.link.core;
 
-import io.rankmesh.internal.link.core.Parcel.Announcement;
-import io.rankmesh.internal.link.core.Parcel.Fragment;
-import io.rankmesh.internal.link.core.Parcel.PayloadType;
+import io.rankmesh.internal.link.core.Chunk.Announcement;
+import io.rankmesh.internal.link.core.Chunk.Fragment;
+import io.rankmesh.internal.link.core.Chunk.PayloadType;
 import io.rankmesh.protocol.routing.Payload;
 import java.util.ArrayList;
 import java.util.List;

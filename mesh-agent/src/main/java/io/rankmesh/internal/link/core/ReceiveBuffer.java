@@ -5,14 +5,14 @@ import static java.util.Objects.requireNonNull;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.CannotDeserialize;
 import io.rankmesh.actor.FailureCause.TooLarge;
+import io.rankmesh.internal.link.core.Chunk.Announcement;
+import io.rankmesh.internal.link.core.Chunk.Fragment;
+import io.rankmesh.internal.link.core.Chunk.Head;
+import io.rankmesh.internal.link.core.Chunk.Name;
+import io.rankmesh.internal.link.core.Chunk.PayloadType;
+import io.rankmesh.internal.link.core.Chunk.Whole;
 import io.rankmesh.internal.link.core.Inbox.Inboxes;
 import io.rankmesh.internal.link.core.LinkAck.Reject;
-import io.rankmesh.internal.link.core.Parcel.Announcement;
-import io.rankmesh.internal.link.core.Parcel.Fragment;
-import io.rankmesh.internal.link.core.Parcel.Head;
-import io.rankmesh.internal.link.core.Parcel.Name;
-import io.rankmesh.internal.link.core.Parcel.PayloadType;
-import io.rankmesh.internal.link.core.Parcel.Whole;
 import io.rankmesh.internal.link.core.ReassemblyMemory.Reservation;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
@@ -120,17 +120,17 @@ final class ReceiveBuffer {
     return partial.isEmpty() && lanes.isEmpty();
   }
 
-  /** Adds the next parcel, and delivers its message if that is possible now. */
-  void add(Parcel parcel, long now) {
-    if (parcel instanceof Whole whole) {
+  /** Adds the next chunk, and delivers its message if that is possible now. */
+  void add(Chunk chunk, long now) {
+    if (chunk instanceof Whole whole) {
       Incoming message = open(whole.head());
       message.payload = message.type.payload(whole.bytes(), whole.attachments());
       enqueue(message, now);
-    } else if (parcel instanceof Announcement announcement) {
+    } else if (chunk instanceof Announcement announcement) {
       announce(announcement);
-    } else if (parcel instanceof Name name) {
+    } else if (chunk instanceof Name name) {
       inboxes.put(name.destination(), name.target(), node.ports().find(name.target()));
-    } else if (parcel instanceof Fragment fragment) {
+    } else if (chunk instanceof Fragment fragment) {
       Incoming message = partial.get(fragment.message());
       if (message == null || !message.isGranted()) {
         throw new IllegalArgumentException("message " + fragment.message() + " was not granted");

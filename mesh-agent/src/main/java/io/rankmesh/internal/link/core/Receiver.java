@@ -26,13 +26,13 @@ public final class Receiver {
   private long epoch;
   private long accepted;
   private long lostIn;
-  private Lease lease;
+  private DeliveryLease lease;
   private Inboxes inboxes;
   private Rejects rejects;
   private ReceiveBuffer buffer;
   private boolean sealed;
   private Optional<FailureCause> exit = Optional.empty();
-  private boolean awaitsGoodbye;
+  private boolean awaitsFin;
   private long frameAt;
   private long receivedBefore; // in earlier epochs
   private long duplicates;
@@ -41,7 +41,7 @@ public final class Receiver {
   private long ackNumberBefore; // of the last ack in an earlier epoch
   private long ackedAt;
   private boolean isAckDue;
-  private int unacked; // parcels received since the last ack
+  private int unacked; // chunks received since the last ack
   private long unackedSince;
 
   /**
@@ -79,7 +79,7 @@ public final class Receiver {
       return;
     }
     frameAt = now;
-    awaitsGoodbye = exit.isPresent();
+    awaitsFin = exit.isPresent();
     if (frame.epoch() > epoch) {
       close();
       receivedBefore += buffer.envelopes();
@@ -98,9 +98,9 @@ public final class Receiver {
       isAckDue |= frame.round() > lostIn;
       lostIn = Math.max(lostIn, frame.round());
     } else if (frame.number() <= accepted) {
-      duplicates += Parcel.envelopes(frame.parcels());
+      duplicates += Chunk.envelopes(frame.chunks());
       isAckDue = true; // the sender has missed an ack
-    } else if (!frame.parcels().isEmpty()) {
+    } else if (!frame.chunks().isEmpty()) {
       accept(frame, now);
     }
   }
@@ -110,7 +110,7 @@ public final class Receiver {
     accepted = 0;
     lostIn = 0;
     sealed = exit.isPresent();
-    lease = new Lease(limits.lease());
+    lease = new DeliveryLease(limits.lease());
     inboxes = new Inboxes(lease, wake);
     rejects = new Rejects();
     buffer = new ReceiveBuffer(node, inboxes, rejects, wake);
@@ -122,11 +122,11 @@ public final class Receiver {
   private void accept(Frame frame, long now) {
     accepted++;
     lostIn = 0;
-    for (Parcel parcel : frame.parcels()) {
-      buffer.add(parcel, now);
+    for (Chunk chunk : frame.chunks()) {
+      buffer.add(chunk, now);
     }
     unackedSince = unacked == 0 ? now : unackedSince;
-    unacked += frame.parcels().size();
+    unacked += frame.chunks().size();
     isAckDue |= unacked >= limits.ackEvery() || (!buffer.isEmpty() && !lease.holds(now));
   }
 
@@ -152,7 +152,7 @@ public final class Receiver {
         || (unacked > 0 && now - unackedSince >= limits.ackDelay())
         || inboxes.hasNewProgress(now - ackedAt < limits.ackDelay())
         || (now - ackedAt >= keepAlive() && isBusy())
-        || (now - ackedAt >= limits.probeAfter() && awaitsGoodbye);
+        || (now - ackedAt >= limits.probeAfter() && awaitsFin);
   }
 
   private long keepAlive() {
@@ -206,7 +206,7 @@ public final class Receiver {
   /** Returns true while a message waits, or the sender may have missed an outcome. */
   public boolean isBusy() {
     return isAckDue
-        || awaitsGoodbye
+        || awaitsFin
         || unacked > 0
         || !rejects.isEmpty()
         || inboxes.isBusy()
@@ -226,7 +226,7 @@ public final class Receiver {
    * @param why the reason for the messages that have not begun
    */
   public void exit(FailureCause why, long now) {
-    awaitsGoodbye = now - frameAt < 2 * limits.lease(); // a sender that waits renews the lease
+    awaitsFin = now - frameAt < 2 * limits.lease(); // a sender that waits renews the lease
     exit = Optional.of(why);
     close();
 
@@ -235,11 +235,10 @@ public final class Receiver {
 
   /**
    * Returns true after {@link #exit} if the sender may have outcomes that are unknown without the
-   * final ack. The ack is then repeated, until the sender says {@linkplain Frame#isGoodbye
-   * goodbye}.
+   * final ack. The ack is then repeated, until the sender sends its {@linkplain Frame#isFin FIN}.
    */
-  public boolean awaitsGoodbye() {
-    return awaitsGoodbye;
+  public boolean awaitsFin() {
+    return awaitsFin;
   }
 
   /**

@@ -98,7 +98,7 @@ final class SendBuffer {
     if (batch != null) {
       outcomes.frames++;
       outcomes.bytes += batch.payloadBytes;
-      outcomes.resent += batch.isRetransmitted ? Parcel.envelopes(batch.parcels) : 0;
+      outcomes.resent += batch.isRetransmitted ? Chunk.envelopes(batch.chunks) : 0;
     }
     return batch;
   }

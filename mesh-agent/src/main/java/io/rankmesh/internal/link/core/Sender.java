@@ -10,7 +10,7 @@ import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.actor.FailureCause.TimedOut;
 import io.rankmesh.admin.MeshLinks.LinkStats;
 import io.rankmesh.admin.MeshLinks.LinkStats.State;
-import io.rankmesh.internal.link.core.Lease.LeaseEcho;
+import io.rankmesh.internal.link.core.DeliveryLease.LeaseEcho;
 import io.rankmesh.internal.link.core.LinkAck.LeaseState;
 import java.time.Duration;
 import java.util.HashSet;
@@ -60,7 +60,7 @@ public final class Sender {
   private boolean isAcknowledged; // in this epoch
   private boolean mayBeLeased; // whether a frame of this epoch may have given a lease
   private boolean isEchoDue;
-  private long goodbyeTo; // the node to which a goodbye is due, or 0
+  private long finTo; // the node to which a FIN is due, or 0
   private long lastPeer; // for which the link was closed
   private long lastAckAt;
   private long movedAt; // when a message last moved on or got its outcome
@@ -113,10 +113,10 @@ public final class Sender {
 
   /** Returns the next frame to send, or null if nothing is due or an ack is awaited. */
   public @Nullable Frame frame(long now) {
-    if (goodbyeTo != 0) {
-      Frame goodbye = Frame.goodbye(self, goodbyeTo, epoch);
-      goodbyeTo = 0;
-      return goodbye;
+    if (finTo != 0) {
+      Frame fin = Frame.fin(self, finTo, epoch);
+      finTo = 0;
+      return fin;
     }
     Window window = buffer.window();
     long number = window.next();
@@ -128,19 +128,18 @@ public final class Sender {
         movedAt = now;
         probes.restart(now);
       }
-      return frame(number, batch.ackRequested, batch.parcels, now);
+      return frame(number, batch.ackRequested, batch.chunks, now);
     }
     boolean isProbe = awaitsAck(now) && probes.isDue(now);
     return isProbe || isEchoDue ? frame(number, isProbe, List.of(), now) : null;
   }
 
-  private Frame frame(long number, boolean ackRequested, List<Parcel> parcels, long now) {
+  private Frame frame(long number, boolean ackRequested, List<Chunk> chunks, long now) {
     isEchoDue = false;
     long round = buffer.window().round();
     long echoed = echo.next();
     mayBeLeased |= !echo.isSafe(now);
-    return new Frame(
-        self, peer, epoch, echoed, echo.number(), number, round, ackRequested, parcels);
+    return new Frame(self, peer, epoch, echoed, echo.number(), number, round, ackRequested, chunks);
   }
 
   /** Processes an ack from the other node. */
@@ -204,7 +203,7 @@ public final class Sender {
       closeForGood(why, now);
       probes.postpone(now + EXIT_TIME);
     }
-    goodbyeTo = formerPeers.contains(ack.from()) ? ack.from() : 0;
+    finTo = formerPeers.contains(ack.from()) ? ack.from() : 0;
   }
 
   private void onMoved(long now) {
@@ -278,10 +277,10 @@ public final class Sender {
     }
   }
 
-  /** Returns all messages to their senders, and says goodbye, because this node is terminating. */
+  /** Returns all messages to their senders, and sends a FIN, because this node is terminating. */
   public void terminate(FailureCause why, long now) {
     close(State.CLOSED, why, why, message -> false, now);
-    goodbyeTo = peer;
+    finTo = peer;
     probedUntil = now;
   }
 

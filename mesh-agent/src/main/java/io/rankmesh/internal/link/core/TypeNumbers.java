@@ -2,7 +2,7 @@ package io.rankmesh.internal.link.core;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rankmesh.internal.link.core.Parcel.PayloadType;
+import io.rankmesh.internal.link.core.Chunk.PayloadType;
 import java.util.HashMap;
 import java.util.Map;
 

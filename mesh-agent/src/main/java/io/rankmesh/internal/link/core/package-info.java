@@ -40,8 +40,11 @@
  *   <li><b>Epoch.</b> Each reopening of the link increases the epoch. Frames and acks of older
  *       epochs have no effect.
  *   <li><b>Final ack.</b> A node that exits seals all epochs, and repeats its last report until the
- *       sender says goodbye. All other messages to it are then certainly undelivered. So are those
+ *       sender sends a FIN. All other messages to it are then certainly undelivered. So are those
  *       of an epoch in which the sender has given no lease.
  * </ul>
  */
+@InternalApi
 package io.rankmesh.internal.link.core;
+
+import akka.annotation.InternalApi;

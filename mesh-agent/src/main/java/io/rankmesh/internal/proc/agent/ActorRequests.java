@@ -6,7 +6,7 @@ import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.actor.Status;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.proc.ActorTypes;
-import io.rankmesh.internal.proc.Command.SpawnLocally;
+import io.rankmesh.internal.proc.ProcCommand.SpawnLocally;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLeases;
 import io.rankmesh.internal.proc.core.ActorLedger;
@@ -186,7 +186,12 @@ public record ActorRequests(
           Object decoded = decode(unread.getAndSet(null), type);
           SpawnContext context =
               new SpawnContext(
-                  ports.id(), members.base(), members, setup.incarnation().start(), ports, runtime);
+                  ports.id(),
+                  members.base(),
+                  members,
+                  setup.incarnation().number(),
+                  ports,
+                  runtime);
           return type.create(context, decoded);
         });
   }

@@ -5,8 +5,8 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.EpochGuard;
+import io.rankmesh.internal.proc.ProcCommand;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
@@ -28,8 +28,8 @@ import java.util.concurrent.CompletionStage;
  * terminates, even if actors are still running.
  */
 public record ProcStop(
-    ActorContext<Command> context,
-    Timers<Command> timers,
+    ActorContext<ProcCommand> context,
+    Timers<ProcCommand> timers,
     ProcSetup setup,
     ActorLedger ledger,
     ActorLifecycle actors,
@@ -43,7 +43,7 @@ public record ProcStop(
   /** Maximum time to wait for an acknowledgement from the control plane. */
   private static final Duration ACK_TIMEOUT = Duration.ofSeconds(2);
 
-  public Behavior<Command> onStop(ProcMessage.Stop stop) {
+  public Behavior<ProcCommand> onStop(ProcMessage.Stop stop) {
     Optional<String> refusal = refusal(stop);
     if (refusal.isPresent()) {
       context.getLog().warn("{}: Stop is ignored: {}", setup.proc(), refusal.get());
@@ -65,17 +65,17 @@ public record ProcStop(
         : Optional.empty();
   }
 
-  public Behavior<Command> onStopAll(ResourceMessage.StopAll stop) {
+  public Behavior<ProcCommand> onStopAll(ResourceMessage.StopAll stop) {
     return begin(stop.timeout().orElse(setup.settings().stopActorTimeout()), stop.reason());
   }
 
-  public Behavior<Command> onJvmExits() {
+  public Behavior<ProcCommand> onJvmExits() {
     return ledger.isStopping()
         ? Behaviors.same()
         : begin(setup.settings().stopActorTimeout(), "another proc of its JVM has terminated");
   }
 
-  public Behavior<Command> onHandOver(ProcMessage.HandOver request) {
+  public Behavior<ProcCommand> onHandOver(ProcMessage.HandOver request) {
     if (!ledger.isStopping()) {
       handover.begin(request);
       markStopping(request.gracePeriod(), request.reason());
@@ -84,7 +84,7 @@ public record ProcStop(
   }
 
   /** Stops the actors now, even if they are still finishing their mailboxes. */
-  private Behavior<Command> begin(Duration stopTimeout, String reason) {
+  private Behavior<ProcCommand> begin(Duration stopTimeout, String reason) {
     supervisor.stopping();
     if (!ledger.isStopping()) {
       markStopping(stopTimeout, reason);
@@ -96,27 +96,27 @@ public record ProcStop(
   private void markStopping(Duration stopTimeout, String reason) {
     context.getLog().debug("{}: stopping: {}", setup.proc(), reason);
     ledger.stopAll(reason, setup.now());
-    timers.startSingleTimer(new Command.ProcStopTimeout(stopTimeout), stopTimeout);
+    timers.startSingleTimer(new ProcCommand.ProcStopTimeout(stopTimeout), stopTimeout);
   }
 
   /** Interrupts the actors that are still running. */
-  public void onTimeout(Command.ProcStopTimeout timeout) {
+  public void onTimeout(ProcCommand.ProcStopTimeout timeout) {
     actors.abortAll(timeout.after());
-    timers.startSingleTimer(new Command.ProcAbortTimeout(), setup.settings().abortGrace());
+    timers.startSingleTimer(new ProcCommand.ProcAbortTimeout(), setup.settings().abortGrace());
   }
 
-  public Behavior<Command> kill() {
+  public Behavior<ProcCommand> kill() {
     actors.interruptAll();
     actors.abandon();
     return Behaviors.stopped();
   }
 
-  public Behavior<Command> terminateIfStopped() {
+  public Behavior<ProcCommand> terminateIfStopped() {
     if (!ledger.isStopped()) {
       return Behaviors.same();
     }
     if (handover.isSending()) {
-      timers.startSingleTimer(new Command.CheckStopped(), Handover.POLL);
+      timers.startSingleTimer(new ProcCommand.CheckStopped(), Handover.POLL);
       return Behaviors.same();
     }
     return end(0);
@@ -126,7 +126,7 @@ public record ProcStop(
    * Terminates the proc. Actors that are still running die with the process, or stop when they next
    * yield. The exit code is then 1.
    */
-  public Behavior<Command> end(int exitCode) {
+  public Behavior<ProcCommand> end(int exitCode) {
     if (ledger.aborted().isEmpty()) {
       actors.abortAll(Duration.ZERO);
     }
@@ -164,7 +164,7 @@ public record ProcStop(
    */
   private CompletionStage<Ack> confirm(ProcStopResult result) {
     ProcStarts none =
-        new ProcStarts(setup.proc().world(), RankSet.none(), setup.incarnation().start());
+        new ProcStarts(setup.proc().world(), RankSet.none(), setup.incarnation().number());
     return AskPattern.ask(
         setup.controlPlane(),
         replyTo ->

@@ -4,8 +4,8 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.EpochGuard;
+import io.rankmesh.internal.proc.ProcCommand;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.Epoch;
@@ -30,7 +30,7 @@ public final class SystemJoin {
   private final ProcSetup setup;
   private final EpochGuard epochs;
   private final ActorRef<ProcMessage> agent;
-  private final ActorRef<Command> parent;
+  private final ActorRef<ProcCommand> parent;
   private Runnable request; // resent until the reply arrives
   private boolean hasJoined;
 
@@ -42,7 +42,7 @@ public final class SystemJoin {
       ProcSetup setup,
       Epoch atLeast,
       ActorRef<ProcMessage> agent,
-      ActorRef<Command> parent) {
+      ActorRef<ProcCommand> parent) {
     this.context = context;
     this.timers = timers;
     this.setup = setup;
@@ -71,7 +71,7 @@ public final class SystemJoin {
    * @param parent receives the reply
    */
   public static Behavior<Object> create(
-      ProcSetup setup, Epoch atLeast, ActorRef<ProcMessage> agent, ActorRef<Command> parent) {
+      ProcSetup setup, Epoch atLeast, ActorRef<ProcMessage> agent, ActorRef<ProcCommand> parent) {
     return Behaviors.setup(
         context -> {
           context.getSelf().tell(new Ask(setup.settings().joinInterval()));
@@ -104,7 +104,7 @@ public final class SystemJoin {
       context.getLog().warn("{}: a reply to its Join is ignored: {}", setup.proc(), why);
       return Behaviors.same();
     }
-    parent.tell(new Command.JoinReplied(reply));
+    parent.tell(new ProcCommand.JoinReplied(reply));
     if (reply instanceof JoinReply.Refused || setup.host().isEmpty()) {
       return Behaviors.stopped();
     }

@@ -53,8 +53,8 @@ public final class ActorLeases {
     running.forEach(
         (actor, lease) ->
             lease
-                .filter(its -> its.hasExpired(awakeTime))
-                .ifPresent(its -> due.add(new LeaseExpired(actor, its.length()))));
+                .filter(knownLease -> knownLease.hasExpired(awakeTime))
+                .ifPresent(knownLease -> due.add(new LeaseExpired(actor, knownLease.length()))));
     due.forEach(this::onExpired);
     return due;
   }

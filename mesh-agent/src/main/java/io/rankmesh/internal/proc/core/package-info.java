@@ -3,4 +3,7 @@
  *
  * <p>Nothing in this package starts or stops actors, or blocks.
  */
+@InternalApi
 package io.rankmesh.internal.proc.core;
+
+import akka.annotation.InternalApi;

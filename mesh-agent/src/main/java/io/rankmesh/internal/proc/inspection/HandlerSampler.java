@@ -42,9 +42,9 @@ final class HandlerSampler {
                 ? before.isCurrent()
                 : before.source().observe().threadId() == ids[i];
         if (threads[i] != null && isSameActor) {
-          List<String> its = UserCode.frames(threads[i].getStackTrace());
-          if (!its.isEmpty()) {
-            frames.put(before.source(), its);
+          List<String> list = UserCode.frames(threads[i].getStackTrace());
+          if (!list.isEmpty()) {
+            frames.put(before.source(), list);
           }
         }
       }

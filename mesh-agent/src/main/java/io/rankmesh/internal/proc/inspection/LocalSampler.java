@@ -56,7 +56,7 @@ public final class LocalSampler implements AutoCloseable {
               Map<WorldId, List<Usage>> worlds = new HashMap<>();
               procs.stream()
                   .collect(groupingBy(ProcId::world))
-                  .forEach((world, its) -> worlds.put(world, usage(its, shared, cores, waiting)));
+                  .forEach((world, list) -> worlds.put(world, usage(list, shared, cores, waiting)));
               return worlds;
             },
             thread);
@@ -85,7 +85,7 @@ public final class LocalSampler implements AutoCloseable {
       }
     }
     equal.values().removeIf(List::isEmpty);
-    equal.forEach((values, its) -> all.add(new Usage(ranks(its), false, values)));
+    equal.forEach((values, list) -> all.add(new Usage(ranks(list), false, values)));
     return all;
   }
 

@@ -170,8 +170,8 @@ public final class StackReader {
       ActorId id = seen.actor().id();
       List<PeerProgress> reports = seen.actor().runtime().progress();
       reports.forEach(report -> progress.add(new ActorProgress(id, report)));
-      List<SeenTask> its = Objects.requireNonNullElse(tasks.remove(id), List.of());
-      all.addAll(ActorEntries.of(handlers(seen), its.stream().map(this::task).toList(), reports));
+      List<SeenTask> list = Objects.requireNonNullElse(tasks.remove(id), List.of());
+      all.addAll(ActorEntries.of(handlers(seen), list.stream().map(this::task).toList(), reports));
     }
     tasks.values().stream().flatMap(List::stream).map(this::task).forEach(all::add); // no actor
     all.addAll(ranksWithoutActors);

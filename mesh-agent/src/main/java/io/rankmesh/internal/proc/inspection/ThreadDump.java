@@ -47,8 +47,8 @@ final class ThreadDump {
   Optional<ThreadInfo> thread(Observation observed) {
     return observed
         .thread()
-        .filter(its -> observed.isCurrent())
-        .map(its -> threads.get(its.getId()));
+        .filter(thread -> observed.isCurrent())
+        .map(thread -> threads.get(thread.getId()));
   }
 
   /** Returns the stack of an actor; empty if it is idle or has moved on. */

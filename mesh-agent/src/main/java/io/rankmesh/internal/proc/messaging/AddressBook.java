@@ -17,7 +17,7 @@ import io.rankmesh.internal.messaging.MailboxPort;
 import io.rankmesh.internal.messaging.Port;
 import io.rankmesh.internal.messaging.Route;
 import io.rankmesh.internal.messaging.Router;
-import io.rankmesh.internal.proc.Command;
+import io.rankmesh.internal.proc.ProcCommand;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.time.AwakeClock;
@@ -64,7 +64,7 @@ public final class AddressBook {
   private final Links links;
   private final LinkedProc self;
   private final ActorRef<ProcMessage> agent;
-  private final ActorRef<Command> commands;
+  private final ActorRef<ProcCommand> commands;
   private final AddressTable table = new AddressTable();
   private final Map<ProcId, Deque<Waiting>> queues = new LinkedHashMap<>();
   private ActorRef<SystemMessage> controlPlane;
@@ -91,7 +91,7 @@ public final class AddressBook {
       ProcSetup setup,
       LinkedProc self,
       ActorRef<ProcMessage> agent,
-      ActorRef<Command> commands) {
+      ActorRef<ProcCommand> commands) {
     this.system = system;
     this.setup = setup;
     this.router = Router.get(system);
@@ -105,7 +105,7 @@ public final class AddressBook {
   /** Returns the incarnation of a proc on this node, otherwise {@link Target#ANY_INCARNATION}. */
   long localIncarnation(ProcId proc) {
     LinkedProc here = links.local(proc);
-    return here == null ? Target.ANY_INCARNATION : here.incarnation().start();
+    return here == null ? Target.ANY_INCARNATION : here.incarnation().number();
   }
 
   /**
@@ -162,15 +162,16 @@ public final class AddressBook {
     LinkedProc here = links.local(to);
     if (here != null || message.envelope().body().payload().isEmpty()) {
       // If the receiver has gone since the send, its incarnation tells this node why.
-      long start = here == null ? message.target().incarnation() : here.incarnation().start();
-      return Optional.of(new Located(new Route.ToNode(links.self()), start));
+      long incarnation =
+          here == null ? message.target().incarnation() : here.incarnation().number();
+      return Optional.of(new Located(new Route.ToNode(links.self()), incarnation));
     }
     return address(to)
         .map(
             known ->
                 new Located(
                     known.route(),
-                    known.incarnation().map(Incarnation::start).orElse(Target.ANY_INCARNATION)));
+                    known.incarnation().map(Incarnation::number).orElse(Target.ANY_INCARNATION)));
   }
 
   private Located toControlPlane() {
@@ -213,7 +214,7 @@ public final class AddressBook {
       Waiting waiting = next.get();
       Optional<Located> route = locate(waiting.message());
       if (route.isPresent() && sent >= MAX_BATCH && !isClosed()) {
-        commands.tell(new Command.RouteMessages());
+        commands.tell(new ProcCommand.RouteMessages());
         return;
       }
       route = route.or(() -> giveUp.apply(waiting).map(Located::back));
@@ -247,7 +248,7 @@ public final class AddressBook {
           .scheduler()
           .scheduleOnce(
               setup.settings().retryInterval(),
-              () -> commands.tell(new Command.RetryAddresses()),
+              () -> commands.tell(new ProcCommand.RetryAddresses()),
               system.dispatchers().lookup(ProcSettings.AGENT_DISPATCHER));
     }
   }

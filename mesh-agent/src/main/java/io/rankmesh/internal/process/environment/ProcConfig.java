@@ -131,8 +131,8 @@ public final class ProcConfig implements AutoCloseable {
     ConfigObject rest = section;
     for (String key : defaults.keySet()) {
       ConfigValue value = section.get(key);
-      if (value instanceof ConfigObject inner && defaults.get(key) instanceof ConfigObject its) {
-        rest = rest.withValue(key, withoutDefaults(inner, its));
+      if (value instanceof ConfigObject inner && defaults.get(key) instanceof ConfigObject config) {
+        rest = rest.withValue(key, withoutDefaults(inner, config));
       } else if (value != null
           && value.equals(defaults.get(key))
           && "reference.conf".equals(value.origin().resource())) {

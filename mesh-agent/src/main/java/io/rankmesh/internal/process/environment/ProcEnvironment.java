@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 /**
  * The identity of a child and the address of its system, as environment variables.
  *
- * @param start start number from {@code ProcStart}, the first part of the proc's incarnation
+ * @param incarnation incarnation number from {@code ProcStart}, the first part of the proc's
+ *     incarnation
  * @param host the node of the host that starts the child
  * @param shape shape of the proc's world; must be known and contain the proc's rank
  * @param localRank from 0; no other running proc of the world has this local rank on its host
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
  */
 public record ProcEnvironment(
     ProcId proc,
-    long start,
+    long incarnation,
     ClusterNode host,
     Shape shape,
     int localRank,
@@ -58,8 +59,8 @@ public record ProcEnvironment(
    */
   public static final String LOCAL_RANK = "MESH_LOCAL_RANK";
 
-  /** Start number of the rank; increases with every restart, so it is a fencing token. */
-  public static final String START = "MESH_START";
+  /** Incarnation number of the rank; increases with every restart, so it is a fencing token. */
+  public static final String INCARNATION = "MESH_INCARNATION";
 
   /** The ranks in a JVM, separated by commas. The other variables describe the first. */
   public static final String JVM_RANKS = "MESH_JVM_RANKS";
@@ -95,10 +96,11 @@ public record ProcEnvironment(
             "an integer in 0.." + (shape.size() - 1),
             Integer::parseInt,
             rank -> rank >= 0 && rank < shape.size());
-    long start = read(variables, START, "an integer >= 0", Long::parseLong, number -> number >= 0);
+    long incarnation =
+        read(variables, INCARNATION, "an integer >= 0", Long::parseLong, number -> number >= 0);
     boolean isPlanned = Boolean.parseBoolean(variables.get(PLANNED_RESTART));
     ProcEnvironment environment =
-        new ProcEnvironment(proc, start, host, shape, localRank, isPlanned);
+        new ProcEnvironment(proc, incarnation, host, shape, localRank, isPlanned);
     Map<String, String> expected = environment.variables();
     for (String name : List.of(WORLD_ID, RANK, WORLD_SIZE)) { // these are derived from the others
       String value = requireNonNull(expected.get(name));
@@ -159,7 +161,7 @@ public record ProcEnvironment(
     variables.put(WORLD_SHAPE, shape.toString());
     variables.put(RANK, proc.rank().toString());
     variables.put(LOCAL_RANK, Integer.toString(localRank));
-    variables.put(START, Long.toString(start));
+    variables.put(INCARNATION, Long.toString(incarnation));
     if (isPlannedRestart) {
       variables.put(PLANNED_RESTART, "true");
     }

@@ -3,4 +3,7 @@
  * configuration file. The child reads them with the same classes. This package does not depend on
  * Akka.
  */
+@InternalApi
 package io.rankmesh.internal.process.environment;
+
+import akka.annotation.InternalApi;

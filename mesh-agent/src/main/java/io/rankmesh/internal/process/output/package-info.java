@@ -3,4 +3,7 @@
  * Memory and disk space are bounded. This package does not start processes and does not depend on
  * Akka.
  */
+@InternalApi
 package io.rankmesh.internal.process.output;
+
+import akka.annotation.InternalApi;

@@ -1,2 +1,5 @@
 /** Reads the stacks of Python programs through py-spy, if it is installed. Uses no Akka. */
+@InternalApi
 package io.rankmesh.internal.process.python;
+
+import akka.annotation.InternalApi;

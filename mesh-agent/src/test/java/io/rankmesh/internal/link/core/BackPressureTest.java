@@ -43,7 +43,7 @@ class BackPressureTest {
       link.pass(50);
       link.sender.tick(link.now);
       List<Frame> probes = link.frames();
-      assertThat(probes).allMatch(frame -> frame.parcels().isEmpty());
+      assertThat(probes).allMatch(frame -> frame.chunks().isEmpty());
       delayed.addAll(probes);
     }
     assertThat(delayed).hasSizeBetween(10 + 5, 10 + 8);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class InboxTest {
-  private final Lease lease = new Lease(100);
+  private final DeliveryLease lease = new DeliveryLease(100);
   private final TestLink.Box box = new TestLink.Box();
   private final Inbox inbox = new Inbox(7, TestLink.target(7), box, lease, () -> {});
 
@@ -27,7 +27,7 @@ class InboxTest {
     assertThat(inbox.begin(0)).isFalse();
     assertThat(lease.isOver()).isTrue();
 
-    Lease held = new Lease(100);
+    DeliveryLease held = new DeliveryLease(100);
     held.renew(0);
     Inbox other = new Inbox(7, TestLink.target(7), box, held, () -> {});
     assertThat(other.begin(99)).isTrue();
@@ -84,7 +84,7 @@ class InboxTest {
   @DisplayName("RT-5: the reported count is exact when handling begins during the seal")
   void reportsTheExactCountOnASeal() throws InterruptedException {
     for (int round = 0; round < 300; round++) {
-      Lease held = new Lease(100);
+      DeliveryLease held = new DeliveryLease(100);
       held.renew(0);
       Inboxes inboxes = new Inboxes(held, () -> {});
       inboxes.put(0, TestLink.target(0), box);

@@ -2,7 +2,7 @@ package io.rankmesh.internal.link.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.internal.link.core.Lease.LeaseEcho;
+import io.rankmesh.internal.link.core.DeliveryLease.LeaseEcho;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 

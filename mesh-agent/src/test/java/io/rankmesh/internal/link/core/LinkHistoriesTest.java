@@ -82,7 +82,7 @@ class LinkHistoriesTest {
             "StaleIncarnation",
             "NodeRemoved",
             "ProcLost",
-            "goodbyes",
+            "fins",
             "NodeUnreachable",
             "Overflow",
             "TimedOut",
@@ -103,7 +103,7 @@ class LinkHistoriesTest {
   @DisplayName("PA-27: after a planned stop, each message has begun or is certainly undelivered")
   void leavesNoOutcomeUnknownAtAnExit() {
     assertThat(run(SEED, 4 * HISTORIES, History::runUntilExit))
-        .containsKeys("delivered", "ProcLost", "goodbyes");
+        .containsKeys("delivered", "ProcLost", "fins");
   }
 
   @Test

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.actor.FailureCause.CannotDeserialize;
 import io.rankmesh.actor.FailureCause.NoSuchName;
+import io.rankmesh.internal.link.core.Chunk.Head;
+import io.rankmesh.internal.link.core.Chunk.PayloadType;
 import io.rankmesh.internal.link.core.LinkAck.LeaseState;
-import io.rankmesh.internal.link.core.Parcel.Head;
-import io.rankmesh.internal.link.core.Parcel.PayloadType;
 import io.rankmesh.internal.link.core.TestLink.Returned;
 import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
 import java.util.ArrayList;
@@ -16,23 +16,23 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class ReceiverTest {
-  private static final Parcel NAME = new Parcel.Name(0, TestLink.target(1));
+  private static final Chunk NAME = new Chunk.Name(0, TestLink.target(1));
 
   private final TestLink link = new TestLink();
 
-  private Frame frame(long echo, long number, Parcel... messages) {
-    List<Parcel> parcels = new ArrayList<>(List.of(messages));
+  private Frame frame(long echo, long number, Chunk... messages) {
+    List<Chunk> chunks = new ArrayList<>(List.of(messages));
     if (number == 1) {
-      parcels.add(0, NAME);
+      chunks.add(0, NAME);
     }
-    return new Frame(1, TestLink.RECEIVER, 1, echo, 0, number, 1, false, parcels);
+    return new Frame(1, TestLink.RECEIVER, 1, echo, 0, number, 1, false, chunks);
   }
 
-  private Parcel parcel(int number) {
+  private Chunk chunk(int number) {
     Optional<PayloadType> type = Optional.of(new PayloadType(1, "text"));
     Head head =
         new Head(List.of(0), 0, type, Optional.of(TestLink.FROM), Optional.of(Headers.NONE), false);
-    return new Parcel.Whole(head, new byte[] {(byte) number}, List.of());
+    return new Chunk.Whole(head, new byte[] {(byte) number}, List.of());
   }
 
   private LinkAck ack() {
@@ -43,7 +43,7 @@ class ReceiverTest {
   @DisplayName("RT-5: a duplicate frame is dropped and acknowledged immediately")
   void dropsADuplicateFrame() {
     link.box(1);
-    Frame frame = frame(link.now, 1, parcel(1), parcel(2));
+    Frame frame = frame(link.now, 1, chunk(1), chunk(2));
     link.receiver.onFrame(frame, link.now);
     link.pass(20);
     assertThat(ack().accepted()).isEqualTo(1);
@@ -60,8 +60,8 @@ class ReceiverTest {
   @DisplayName("RT-5: no message is accepted after a gap, and the gap is reported")
   void acceptsNothingAfterAGap() {
     link.box(1);
-    link.receiver.onFrame(frame(link.now, 1, parcel(1)), link.now);
-    link.receiver.onFrame(frame(link.now, 3, parcel(3)), link.now);
+    link.receiver.onFrame(frame(link.now, 1, chunk(1)), link.now);
+    link.receiver.onFrame(frame(link.now, 3, chunk(3)), link.now);
 
     LinkAck ack = ack();
     assertThat(ack.lostIn()).isEqualTo(1);
@@ -73,16 +73,16 @@ class ReceiverTest {
   @DisplayName("RT-5: a message that arrives without a valid lease is held until it is renewed")
   void holdsMessagesWithoutALease() {
     link.box(1);
-    link.receiver.onFrame(frame(Frame.NO_ECHO, 1, parcel(1)), link.now);
+    link.receiver.onFrame(frame(Frame.NO_ECHO, 1, chunk(1)), link.now);
     assertThat(ack())
         .extracting(LinkAck::accepted, LinkAck::lease)
         .containsExactly(1L, LeaseState.EXPIRED);
-    link.receiver.onFrame(frame(link.now - 1000 * TestLink.MILLI, 2, parcel(2)), link.now);
+    link.receiver.onFrame(frame(link.now - 1000 * TestLink.MILLI, 2, chunk(2)), link.now);
     link.receiver.onFrame(new Frame(1, 0, 1, link.now, 0, 3, 1, false, List.of()), link.now);
     ack();
     assertThat(link.box(1).messages).isEmpty();
 
-    link.receiver.onFrame(frame(link.now, 3, parcel(3)), link.now);
+    link.receiver.onFrame(frame(link.now, 3, chunk(3)), link.now);
     link.receiver.poll(link.now);
     assertThat(link.box(1).messages).containsExactly(1, 2, 3);
   }
@@ -91,7 +91,7 @@ class ReceiverTest {
   @DisplayName("RT-5: a message that was held without a lease is dropped when its sender exits")
   void dropsUnleasedMessagesOfAnEndedSender() {
     link.box(1);
-    link.receiver.onFrame(frame(Frame.NO_ECHO, 1, parcel(1)), link.now);
+    link.receiver.onFrame(frame(Frame.NO_ECHO, 1, chunk(1)), link.now);
     link.receiver.free(link.now);
     link.receiver.poll(link.now);
 
@@ -103,11 +103,11 @@ class ReceiverTest {
   @DisplayName("RT-5: a higher epoch seals the previous one, and a lower one is ignored")
   void aHigherEpochSealsThePreviousOne() {
     link.box(1);
-    link.receiver.onFrame(frame(link.now, 1, parcel(1)), link.now);
+    link.receiver.onFrame(frame(link.now, 1, chunk(1)), link.now);
     Inbox before = link.box(1).inboxes.get(0);
-    Frame next = new Frame(1, 2, 2, link.now, 0, 1, 1, false, List.of(NAME, parcel(1)));
+    Frame next = new Frame(1, 2, 2, link.now, 0, 1, 1, false, List.of(NAME, chunk(1)));
     link.receiver.onFrame(next, link.now);
-    link.receiver.onFrame(frame(link.now, 2, parcel(2)), link.now);
+    link.receiver.onFrame(frame(link.now, 2, chunk(2)), link.now);
 
     assertThat(before.begin(link.now)).isFalse();
     assertThat(link.box(1).inboxes.get(1).begin(link.now)).isTrue();
@@ -118,7 +118,7 @@ class ReceiverTest {
   @DisplayName("RT-5: an expired lease seals the epoch, which is reported until confirmed")
   void anExpiredLeaseSealsTheEpoch() {
     link.box(1);
-    link.receiver.onFrame(frame(link.now, 1, parcel(1), parcel(2)), link.now);
+    link.receiver.onFrame(frame(link.now, 1, chunk(1), chunk(2)), link.now);
     assertThat(link.box(1).inboxes.get(0).begin(link.now)).isTrue();
     link.pass(1001);
     assertThat(link.box(1).inboxes.get(1).begin(link.now)).isFalse();
@@ -127,7 +127,7 @@ class ReceiverTest {
       LinkAck ack = ack();
       assertThat(ack.lease()).isEqualTo(LeaseState.SEALED);
       assertThat(ack.progress()).containsExactly(new LinkAck.Progress(0, 1, 0, Optional.empty()));
-      link.receiver.onFrame(frame(link.now, 2, parcel(3)), link.now);
+      link.receiver.onFrame(frame(link.now, 2, chunk(3)), link.now);
       link.pass(200);
     }
     assertThat(link.box(1).inboxes.get(1).begin(link.now)).isFalse();
@@ -138,7 +138,7 @@ class ReceiverTest {
   @DisplayName("RT-5: rejects are reported until confirmed")
   void repeatsRejectsUntilConfirmed() {
     link.box(1).rejects = Optional.of(new CannotDeserialize("no"));
-    link.receiver.onFrame(frame(link.now, 1, parcel(1)), link.now);
+    link.receiver.onFrame(frame(link.now, 1, chunk(1)), link.now);
     LinkAck first = ack();
     assertThat(first.rejects())
         .containsExactly(new LinkAck.Reject(0, 1, new CannotDeserialize("no")));
@@ -156,11 +156,11 @@ class ReceiverTest {
   @DisplayName("RT-5: no message is delivered while 1000 rejects are unconfirmed")
   void boundsItsRejects() {
     link.box(1).rejects = Optional.of(new CannotDeserialize("no"));
-    List<Parcel> messages = new ArrayList<>();
+    List<Chunk> messages = new ArrayList<>();
     for (int i = 1; i <= 1200; i++) {
-      messages.add(parcel(i));
+      messages.add(chunk(i));
     }
-    link.receiver.onFrame(frame(link.now, 1, messages.toArray(Parcel[]::new)), link.now);
+    link.receiver.onFrame(frame(link.now, 1, messages.toArray(Chunk[]::new)), link.now);
     LinkAck ack = ack();
     assertThat(ack.rejects()).hasSize(1000);
     assertThat(ack.lease()).isEqualTo(LeaseState.ECHO_DUE);
@@ -239,7 +239,7 @@ class ReceiverTest {
   @DisplayName("RT-5: accepted messages are handled although their sender has ended")
   void handlesMessagesOfAnEndedSender() {
     link.box(1);
-    link.receiver.onFrame(frame(link.now, 1, parcel(1)), link.now);
+    link.receiver.onFrame(frame(link.now, 1, chunk(1)), link.now);
     link.receiver.free(link.now);
     assertThat(link.box(1).inboxes.get(0).begin(link.now + 1000 * link.limits.lease())).isTrue();
   }
@@ -248,7 +248,7 @@ class ReceiverTest {
   @DisplayName("RT-5: the exit of a sender does not revive a lease that has expired")
   void anExpiredLeaseStaysExpired() {
     link.box(1);
-    link.receiver.onFrame(frame(link.now, 1, parcel(1)), link.now);
+    link.receiver.onFrame(frame(link.now, 1, chunk(1)), link.now);
     link.pass(10_000);
 
     assertThat(link.receiver.free(link.now)).isEqualTo(1);

@@ -99,9 +99,9 @@ final class ReceivingNode implements Directory {
 
   private void handle(Frame frame) {
     ledger.step(() -> uid + " gets " + Texts.of(frame));
-    if (frame.isGoodbye()) {
+    if (frame.isFin()) {
       if (frame.to() == uid && links.remove(frame.from()) != null) {
-        ledger.count("goodbyes", 1);
+        ledger.count("fins", 1);
         endIfConfirmed();
       }
       return;
@@ -181,7 +181,7 @@ final class ReceivingNode implements Directory {
   }
 
   private void endIfConfirmed() {
-    if (links.values().stream().noneMatch(link -> link.receiver.awaitsGoodbye())) {
+    if (links.values().stream().noneMatch(link -> link.receiver.awaitsFin())) {
       end();
     }
   }

@@ -75,7 +75,7 @@ class SenderEndsTest {
     link.pass(1000);
     List<Frame> probes = link.frames();
     assertThat(probes).hasSize(1);
-    assertThat(probes.get(0).parcels()).isEmpty();
+    assertThat(probes.get(0).chunks()).isEmpty();
     link.receiver.onFrame(probes.get(0), link.now);
     assertThat(link.receiver.poll(link.now)).isNotNull(); // is lost
     link.pass(1000);
@@ -188,7 +188,7 @@ class SenderEndsTest {
     link.exchange();
 
     link.pass(1000);
-    assertThat(link.frames()).allMatch(Frame::isGoodbye);
+    assertThat(link.frames()).allMatch(Frame::isFin);
     link.pass(2000);
     assertThat(link.frames()).singleElement().matches(Frame::ackRequested);
   }
@@ -248,10 +248,10 @@ class SenderEndsTest {
 
     link.receiver.exit(REMOVED, link.now);
 
-    assertThat(link.receiver.awaitsGoodbye()).isFalse();
+    assertThat(link.receiver.awaitsFin()).isFalse();
     link.hear();
     assertThat(link.returned).containsExactly(new Returned(1, REMOVED));
-    assertThat(link.frames().get(0).isGoodbye()).isTrue();
+    assertThat(link.frames().get(0).isFin()).isTrue();
   }
 
   @Test

@@ -102,9 +102,9 @@ class SenderTest {
     }
 
     List<Frame> first = link.frames();
-    assertThat(first).extracting(f -> f.parcels().size()).containsExactly(2); // with its name
+    assertThat(first).extracting(f -> f.chunks().size()).containsExactly(2); // with its name
     link.arrive(first.get(0));
-    assertThat(link.frames()).hasSize(32).allMatch(f -> f.parcels().size() == 2);
+    assertThat(link.frames()).hasSize(32).allMatch(f -> f.chunks().size() == 2);
     assertThat(link.sender.stats(0, 0).inFlight()).isEqualTo(64);
     assertThat(link.sender.stats(0, 0).queued()).isEqualTo(35);
   }

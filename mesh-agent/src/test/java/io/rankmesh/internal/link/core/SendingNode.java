@@ -171,7 +171,7 @@ final class SendingNode {
     for (Frame f = sender.frame(machine.now()); f != null; f = sender.frame(machine.now())) {
       Frame frame = f;
       ledger.step(() -> uid + " sends " + Texts.of(frame));
-      if (Parcel.envelopes(frame.parcels()) > frame.parcels().size()) {
+      if (Chunk.envelopes(frame.chunks()) > frame.chunks().size()) {
         ledger.count("shared payloads", 1);
       }
       out.accept(frame);

@@ -6,7 +6,7 @@ final class Texts {
 
   static String of(Frame frame) {
     String echo = frame.echo() == Frame.NO_ECHO ? "none" : frame.echo() / 1000 + "";
-    return "frame %d->%d epoch %d echo %s heard %d number %d round %d parcels %d"
+    return "frame %d->%d epoch %d echo %s heard %d number %d round %d chunks %d"
         .formatted(
             frame.from(),
             frame.to(),
@@ -15,7 +15,7 @@ final class Texts {
             frame.ackNumber(),
             frame.number(),
             frame.round(),
-            frame.parcels().size());
+            frame.chunks().size());
   }
 
   static String of(LinkAck ack) {

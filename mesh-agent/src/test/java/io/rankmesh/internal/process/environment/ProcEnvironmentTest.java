@@ -33,7 +33,7 @@ class ProcEnvironmentTest {
             Map.entry("MESH_WORLD_SHAPE", "host=2,gpu=4"),
             Map.entry("MESH_RANK", "5"),
             Map.entry("MESH_LOCAL_RANK", "1"),
-            Map.entry("MESH_START", "1234567890123"));
+            Map.entry("MESH_INCARNATION", "1234567890123"));
   }
 
   @Test
@@ -64,7 +64,7 @@ class ProcEnvironmentTest {
         "MESH_WORLD_SHAPE",
         "MESH_RANK",
         "MESH_LOCAL_RANK",
-        "MESH_START"
+        "MESH_INCARNATION"
       })
   void theErrorNamesAMissingVariable(String name) {
     Map<String, String> variables = new HashMap<>(ENVIRONMENT.variables());
@@ -91,8 +91,8 @@ class ProcEnvironmentTest {
         "MESH_LOCAL_RANK | one | must be an integer in 0..7",
         "MESH_LOCAL_RANK | -1 | must be an integer in 0..7",
         "MESH_LOCAL_RANK | 8 | must be an integer in 0..7",
-        "MESH_START | -1 | must be an integer >= 0",
-        "MESH_START | '' | must be an integer >= 0"
+        "MESH_INCARNATION | -1 | must be an integer >= 0",
+        "MESH_INCARNATION | '' | must be an integer >= 0"
       })
   void theErrorNamesAnInvalidVariable(String name, String value, String expected) {
     Map<String, String> variables = new HashMap<>(ENVIRONMENT.variables());

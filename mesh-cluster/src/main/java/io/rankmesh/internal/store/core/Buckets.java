@@ -50,7 +50,8 @@ final class Buckets {
   /** Returns whether a node with these versions has a bucket that is lacking here. */
   boolean lacksAnyOf(Map<Integer, RecordVersion> versions) {
     Map<Integer, RecordVersion> own = versions();
-    return versions.entrySet().stream().anyMatch(its -> isNewer(its.getKey(), its.getValue(), own));
+    return versions.entrySet().stream()
+        .anyMatch(entry -> isNewer(entry.getKey(), entry.getValue(), own));
   }
 
   private static boolean isNewer(

@@ -113,7 +113,7 @@ public final class Leader {
 
   private static boolean hasExpired(WorldRecord record, Instant expired) {
     return record instanceof WorldRecord.Ended ended
-        && ended.remains().isEmpty()
+        && ended.unconfirmedStop().isEmpty()
         && ended.at().isBefore(expired);
   }
 

@@ -222,7 +222,7 @@ public final class Replica {
       }
     }
     if (!isRefused) {
-      leader.ifPresent(its -> its.onStatus(status));
+      leader.ifPresent(knownLeader -> knownLeader.onStatus(status));
     }
   }
 

@@ -234,8 +234,8 @@ class ReplicaTest {
   @Test
   @DisplayName("SA-17, SA-26: a stop reaches all nodes, and the next start knows unconfirmed hosts")
   void aStoppedMeshStartsAgain() {
-    WorldRecord.Remains remains =
-        new WorldRecord.Remains(List.of(new ClusterNode("host", 1)), Duration.ZERO, false);
+    WorldRecord.UnconfirmedStop remains =
+        new WorldRecord.UnconfirmedStop(List.of(new ClusterNode("host", 1)), Duration.ZERO, false);
     WorldRecord unconfirmed =
         new WorldRecord.Ended(
             world("old", 1).version(),

@@ -157,8 +157,8 @@ public final class CodeServer implements Extension {
     }
     List<StateKey> nested = new ArrayList<>();
     Class<?> owner = key.initializer.getClass().getNestHost();
-    ShellVariables its = new ShellVariables(owner.getClassLoader());
-    byte[] bytes = serialize(key.initializer, its, nested);
+    ShellVariables variables = new ShellVariables(owner.getClassLoader());
+    byte[] bytes = serialize(key.initializer, variables, nested);
     nested.remove(key); // it would keep itself reachable
     long shellCode =
         ShellClasses.isOfShell(owner.getName())
@@ -167,7 +167,8 @@ public final class CodeServer implements Extension {
             : 0;
     initializers.putIfAbsent(
         key.id,
-        new Initializer(new WeakReference<>(key), bytes, shellCode, nested, its.values(codec)));
+        new Initializer(
+            new WeakReference<>(key), bytes, shellCode, nested, variables.values(codec)));
   }
 
   private List<String> takeUnreachableKeys() {
@@ -202,7 +203,7 @@ public final class CodeServer implements Extension {
     for (Prepared other : running.values()) {
       for (ShellVariables.Value own : function.variables()) {
         if (other.variables().stream()
-            .anyMatch(its -> its.name().equals(own.name()) && !its.equals(own))) {
+            .anyMatch(value -> value.name().equals(own.name()) && !value.equals(own))) {
           throw new IllegalStateException(
               "a call that uses another value of the JShell variable %s is still running; wait for it, cancel its future, end it with restart() of its world, or pass the value as a parameter of a method that makes the call"
                   .formatted(own.name()));

@@ -75,7 +75,9 @@ final class DriverClassLoader extends ClassLoader {
     own.reachableFrom(List.of(name)); // remembers them as this JVM will have loaded them
     List<String> different =
         expected.keySet().stream()
-            .filter(type -> own.of(type).filter(its -> !its.equals(expected.get(type))).isPresent())
+            .filter(
+                type ->
+                    own.of(type).filter(number -> !number.equals(expected.get(type))).isPresent())
             .sorted()
             .limit(5)
             .toList();

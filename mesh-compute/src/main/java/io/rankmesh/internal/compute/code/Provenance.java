@@ -88,7 +88,9 @@ final class Provenance {
           id ->
               initializers
                   .apply(key)
-                  .map(its -> new Object[] {contents(its.bytes()), its.shellCode()})
+                  .map(
+                      initializer ->
+                          new Object[] {contents(initializer.bytes()), initializer.shellCode()})
                   .orElse(new Object[] {id}));
     } else if (value instanceof SerializedLambda lambda) {
       String owner = lambda.getImplClass().replace('/', '.');

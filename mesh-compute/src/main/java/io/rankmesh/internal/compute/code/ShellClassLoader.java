@@ -45,9 +45,9 @@ final class ShellClassLoader extends ClassLoader {
 
   /** Returns whether a class is an earlier version of one of this shell. May block. */
   boolean isOutdated(Class<?> type) throws ClassNotFoundException {
-    return type.getClassLoader() instanceof Snippet its
-        && its.isOfSameShell(this)
-        && !its.equals(snippet(its.name));
+    return type.getClassLoader() instanceof Snippet snippet
+        && snippet.isOfSameShell(this)
+        && !snippet.equals(snippet(snippet.name));
   }
 
   /** A rank in the shell's own JVM must not use its classes, because they hold its variables. */

@@ -12,7 +12,8 @@ public record StaticField(Class<?> owner, String name) implements Serializable {
   /** Returns the class whose static initializer this thread is running, if any. */
   public static Optional<Class<?>> classBeingInitialized() {
     return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
-        .walk(frames -> frames.filter(its -> its.getMethodName().equals("<clinit>")).findFirst())
+        .walk(
+            frames -> frames.filter(frame -> frame.getMethodName().equals("<clinit>")).findFirst())
         .map(StackWalker.StackFrame::getDeclaringClass);
   }
 

@@ -335,15 +335,15 @@ public final class Endpoint {
   private void onSignal(Content content) {
     byte[] bytes = new byte[content.body().remaining()];
     content.body().get(bytes);
-    Signal signal = codec.deserialize(bytes, Signal.class);
+    PeerMessage signal = codec.deserialize(bytes, PeerMessage.class);
     change(() -> matching.onSignal(content.stream().source(), signal));
   }
 
-  private void signal(int rank, Signal signal) {
+  private void signal(int rank, PeerMessage signal) {
     executor.execute(() -> sendSignal(rank, signal));
   }
 
-  private void sendSignal(int rank, Signal signal) {
+  private void sendSignal(int rank, PeerMessage signal) {
     Stream stream = new Stream(self.rank().value(), "", Packet.SIGNAL);
     Body body = Body.of(ByteBuffer.wrap(codec.serialize(signal)));
     peers.send(

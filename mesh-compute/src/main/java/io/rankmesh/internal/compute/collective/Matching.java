@@ -3,8 +3,8 @@ package io.rankmesh.internal.compute.collective;
 import io.rankmesh.internal.compute.collective.Packet.Content;
 import io.rankmesh.internal.compute.collective.Packet.Sequence;
 import io.rankmesh.internal.compute.collective.Packet.Stream;
+import io.rankmesh.internal.compute.collective.PeerMessage.Chain;
 import io.rankmesh.internal.compute.collective.Peers.Loss;
-import io.rankmesh.internal.compute.collective.Signal.Chain;
 import io.rankmesh.topology.ProcId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +43,7 @@ public final class Matching {
 
   private final ProcId self;
   private final boolean isSingleThreaded;
-  private final BiConsumer<Integer, Signal> signals;
+  private final BiConsumer<Integer, PeerMessage> signals;
   private final Mailbox mailbox = new Mailbox();
   private final Map<Integer, Peer> peers = new LinkedHashMap<>();
   private final List<Wait> waits = new ArrayList<>();
@@ -77,7 +77,7 @@ public final class Matching {
    * @param isSingleThreaded whether a rank that waits can't send, so that a cycle is a deadlock
    * @param signals sends a signal to a rank
    */
-  Matching(ProcId self, boolean isSingleThreaded, BiConsumer<Integer, Signal> signals) {
+  Matching(ProcId self, boolean isSingleThreaded, BiConsumer<Integer, PeerMessage> signals) {
     this.self = self;
     this.isSingleThreaded = isSingleThreaded;
     this.signals = signals;
@@ -90,9 +90,9 @@ public final class Matching {
   /** Tells a peer if it would wait for this rank in vain. */
   private void notifyIfEnded(int rank) {
     if (fault.isPresent()) {
-      signals.accept(rank, new Signal.Failed(fault.get()));
+      signals.accept(rank, new PeerMessage.Failed(fault.get()));
     } else if (hasLeft) {
-      signals.accept(rank, new Signal.Left());
+      signals.accept(rank, new PeerMessage.Left());
     }
   }
 
@@ -150,23 +150,23 @@ public final class Matching {
       peer.creditDue += content.body().remaining() + OVERHEAD_BYTES;
       if (peer.creditDue >= PORTION_BYTES) {
         peer.sent++;
-        signals.accept(stream.source(), new Signal.Credit(peer.creditDue));
+        signals.accept(stream.source(), new PeerMessage.Credit(peer.creditDue));
         peer.creditDue = 0;
       }
     }
     return content;
   }
 
-  void onSignal(int source, Signal signal) {
+  void onSignal(int source, PeerMessage signal) {
     Peer peer = peer(source);
-    if (signal instanceof Signal.Credit credit) {
+    if (signal instanceof PeerMessage.Credit credit) {
       peer.received++;
       peer.bufferedBytes -= credit.bytes();
-    } else if (signal instanceof Signal.Left) {
+    } else if (signal instanceof PeerMessage.Left) {
       peer.hasLeft = true;
-    } else if (signal instanceof Signal.Failed failed) {
+    } else if (signal instanceof PeerMessage.Failed failed) {
       fail(failed.fault());
-    } else if (signal instanceof Signal.Probe probe) {
+    } else if (signal instanceof PeerMessage.Probe probe) {
       notifyIfEnded(source);
       probe.chain().filter(chain -> probe.received() == peer.sent).ifPresent(this::chase);
     }
@@ -219,19 +219,19 @@ public final class Matching {
   private void sendProbe(int rank, Optional<Chain> chain) {
     Peer peer = peer(rank);
     peer.isProbed = true;
-    signals.accept(rank, new Signal.Probe(peer.received, chain));
+    signals.accept(rank, new PeerMessage.Probe(peer.received, chain));
   }
 
   /**
    * Records the outcome of a signal. A peer that is gone is a fault only if it is awaited. One that
    * has missed a {@code Left} or {@code Failed} gets it again when it probes.
    */
-  void onOutcome(int rank, Signal signal, Optional<Loss> returned) {
+  void onOutcome(int rank, PeerMessage signal, Optional<Loss> returned) {
     Peer peer = peer(rank);
-    if (signal instanceof Signal.Probe) {
+    if (signal instanceof PeerMessage.Probe) {
       peer.isProbed = false;
       peer.loss = peer.loss.or(() -> returned);
-    } else if (signal instanceof Signal.Credit) {
+    } else if (signal instanceof PeerMessage.Credit) {
       returned.filter(why -> !why.isOrderly()).map(Loss::fault).ifPresent(this::fail);
     }
   }

@@ -17,7 +17,7 @@ public record Packet(byte[] bytes, Optional<Body> shared) {
   /** The tag of the messages of collectives. Those of users are not negative. */
   public static final int COLLECTIVE = -1;
 
-  /** The tag of a serialized {@link Signal}. */
+  /** The tag of a serialized {@link PeerMessage}. */
   static final int SIGNAL = -2;
 
   /**

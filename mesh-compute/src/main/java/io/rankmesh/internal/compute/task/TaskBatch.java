@@ -65,7 +65,9 @@ final class TaskBatch {
     return finished == end;
   }
 
-  /** Makes the current item the last, and returns what has happened since the previous call. */
+  /**
+   * Ends the batch after the item that is running. Returns the results that were not reported yet.
+   */
   synchronized Report cut() {
     end = Math.min(end, finished + 1);
     Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);

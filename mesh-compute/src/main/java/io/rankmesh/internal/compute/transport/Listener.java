@@ -143,7 +143,10 @@ final class Listener {
     pending.remove(socket);
   }
 
-  /** The sender reports the failure of a connection, because it knows what was lost. */
+  /**
+   * Serves one accepted connection. Its failure is reported by the sender, which knows what was
+   * lost.
+   */
   private void serve(Wire wire) {
     try {
       if (node.hasTls()) {

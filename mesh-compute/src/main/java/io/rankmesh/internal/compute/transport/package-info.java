@@ -10,4 +10,7 @@
  * reply:   number of frames handled (long), length or error (int), response to the last frame
  * </pre>
  */
+@InternalApi
 package io.rankmesh.internal.compute.transport;
+
+import akka.annotation.InternalApi;

@@ -99,7 +99,7 @@ class MatchingTest {
 
   private static void returnProbe(Matching own, int rank, boolean isFailure) {
     var why = new Peers.Loss(Fault.lost(new WorldId("w").proc(rank), "it has ended"), !isFailure);
-    own.onOutcome(rank, new Signal.Probe(0, Optional.empty()), Optional.of(why));
+    own.onOutcome(rank, new PeerMessage.Probe(0, Optional.empty()), Optional.of(why));
   }
 
   @Test
@@ -135,7 +135,7 @@ class MatchingTest {
   void failsIfCreditIsLost() {
     var why = new Peers.Loss(Fault.lost(new WorldId("w").proc(1), "it was killed"), false);
 
-    ranks.get(0).onOutcome(1, new Signal.Credit(1), Optional.of(why));
+    ranks.get(0).onOutcome(1, new PeerMessage.Credit(1), Optional.of(why));
 
     assertThat(ranks.get(0).fault().orElseThrow().isLoss()).isTrue();
   }

@@ -46,7 +46,7 @@ public record HostEvents(
   public Set<ClusterNode> nodes() {
     return Stream.concat(
             state.hosts().all().stream().map(HostNode::clusterNode),
-            state.remains().values().stream().flatMap(remains -> remains.hosts().stream()))
+            state.unconfirmedStops().values().stream().flatMap(remains -> remains.hosts().stream()))
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
@@ -148,9 +148,9 @@ public record HostEvents(
     state.hosts().reachable(node, true); // forgets the node
     supervision.nodeReported(node, new ProcHealth.Expired(), now);
     routing.detachedLost(node);
-    for (WorldId world : state.remainsOn(node)) {
+    for (WorldId world : state.unconfirmedStopsOn(node)) {
       hold(world, true);
-      state.remains(world, state.remainsOf(world).without(node));
+      state.unconfirmedStop(world, state.unconfirmedStop(world).without(node));
     }
     shutdowns.nodeGone(node);
   }
@@ -178,9 +178,9 @@ public record HostEvents(
    * then, neither of their world nor of the next one with its name.
    */
   void hold(WorldId id, boolean isHeld) {
-    Optional.ofNullable(state.remains().get(id))
+    Optional.ofNullable(state.unconfirmedStops().get(id))
         .ifPresentOrElse(
-            remains -> state.remains(id, remains.withHold(isHeld)),
+            remains -> state.unconfirmedStop(id, remains.withHold(isHeld)),
             () -> state.world(id).ifPresent(world -> world.group(world.group().withHold(isHeld))));
     if (isHeld) {
       state.emit(new Effect.StartDeadline(new Deadline.ProgramsKilled(id), PROGRAMS_KILLED_WITHIN));

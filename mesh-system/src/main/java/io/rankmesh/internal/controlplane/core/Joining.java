@@ -57,7 +57,10 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
     Optional<ProcSlot> slot =
         world
             .slot(proc)
-            .filter(its -> its.hasProcess() && its.start() == request.incarnation().start());
+            .filter(
+                knownSlot ->
+                    knownSlot.hasProcess()
+                        && knownSlot.incarnation() == request.incarnation().number());
     if (slot.isEmpty()) {
       world.ranks().adopt(request);
     } else if (slot.get().state() instanceof Stopping) {
@@ -112,9 +115,9 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
    * proc may join so that the stop request can be resent to it.
    */
   private boolean awaitsStopRequest(JoinRequest request) {
-    long start = request.incarnation().start();
+    long incarnation = request.incarnation().number();
     return state.shutdown(request.proc().world()).filter(WorldShutdown::isRestored).isPresent()
-        && state.slot(request.proc()).filter(slot -> slot.start() == start).isPresent();
+        && state.slot(request.proc()).filter(slot -> slot.incarnation() == incarnation).isPresent();
   }
 
   /** Checks a detached proc, whose name must differ from those of managed procs. */
@@ -128,11 +131,11 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
 
   private Optional<Refusal> refusalOfManaged(JoinRequest request) {
     ProcId proc = request.proc();
-    long start = request.incarnation().start();
+    long incarnation = request.incarnation().number();
     if (proc.world().equals(WorldId.USER)) {
       return refuse(proc, "procs of world user are detached", "join with lifecycle DETACHED");
     }
-    if (state.isOfStoppedWorld(new ProcStart(proc, start))) {
+    if (state.isOfStoppedWorld(new ProcStart(proc, incarnation))) {
       return refuse(proc, "the world it was started for has stopped", STOP_IT);
     }
     Optional<WorldState> world = state.world(proc.world());
@@ -140,10 +143,11 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
       return refuse(proc, "its rank is outside the world's shape " + world.get().shape(), STOP_IT);
     }
     Optional<ProcSlot> slot = state.slot(proc);
-    if (isOlder(request) || slot.filter(s -> start < s.start()).isPresent()) {
+    if (isOlder(request) || slot.filter(s -> incarnation < s.incarnation()).isPresent()) {
       return replaced(proc);
     }
-    return slot.filter(s -> start == s.start() && !s.hasProcess() && s.joined().isEmpty())
+    return slot.filter(
+            s -> incarnation == s.incarnation() && !s.hasProcess() && s.joined().isEmpty())
         .flatMap(
             ended ->
                 ended.state() instanceof Pending
@@ -159,7 +163,7 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
   }
 
   private static Optional<Refusal> replaced(ProcId proc) {
-    return refuse(proc, "a newer start has replaced it", STOP_IT);
+    return refuse(proc, "a newer incarnation has replaced it", STOP_IT);
   }
 
   private static Optional<Refusal> refuse(ProcId proc, String reason, String next) {

@@ -46,8 +46,8 @@ import java.util.Set;
 public record Supervision(
     MeshState state, Joining joining, Launcher launcher, Shutdowns shutdowns, Routing routing) {
   /** Handles a report that a host is loading the code of a proc. Progress defers an eviction. */
-  public void loading(ProcId proc, long start, String progress) {
-    Optional<ProcSlot> slot = slot(proc, start).filter(ProcSlot::awaitsProcess);
+  public void loading(ProcId proc, long incarnation, String progress) {
+    Optional<ProcSlot> slot = slot(proc, incarnation).filter(ProcSlot::awaitsProcess);
     if (slot.isPresent()) {
       WorldState world = worldOf(slot.get());
       world.ranks().transition(slot.get(), new Starting(progress, Optional.empty()));
@@ -58,8 +58,8 @@ public record Supervision(
   }
 
   /** Publishes a host's warning about a program. */
-  public void warning(ProcId proc, long start, String warning) {
-    slot(proc, start)
+  public void warning(ProcId proc, long incarnation, String warning) {
+    slot(proc, incarnation)
         .ifPresent(
             slot -> worldOf(slot).publish(new Notice(new WorldEvent.ProcWarning(proc, warning))));
   }
@@ -97,15 +97,15 @@ public record Supervision(
   }
 
   /** Records that a host has started the process of a proc. */
-  public void started(ProcId proc, long start, String hostNode, long pid) {
-    slot(proc, start)
+  public void started(ProcId proc, long incarnation, String hostNode, long pid) {
+    slot(proc, incarnation)
         .filter(ProcSlot::awaitsProcess)
         .ifPresent(slot -> worldOf(slot).ranks().transition(slot, Starting.as(pid, hostNode)));
   }
 
   /** A proc counts as unreachable while its process is unresponsive or its host is unreachable. */
-  public void responsiveness(ProcId proc, long start, boolean isResponsive, Instant now) {
-    Optional<JoinRequest> joined = slot(proc, start).flatMap(ProcSlot::joined);
+  public void responsiveness(ProcId proc, long incarnation, boolean isResponsive, Instant now) {
+    Optional<JoinRequest> joined = slot(proc, incarnation).flatMap(ProcSlot::joined);
     if (joined.isPresent()) {
       boolean isReachable = isResponsive && !state.hosts().isUnreachable(joined.get().member());
       ProcHealth health = isReachable ? new ProcHealth.Alive() : new ProcHealth.Unreachable();
@@ -124,16 +124,18 @@ public record Supervision(
   }
 
   /**
-   * Handles the exit of a process. The exit of an older start is a repeated report. A program that
-   * exits before its agent could join is joined first, so that it is reported like any other.
+   * Handles the exit of a process. The exit of an older incarnation is a repeated report. A program
+   * that exits before its agent could join is joined first, so that it is reported like any other.
    */
-  public void exited(ProcId proc, long start, ProcExit exit, Instant now) {
+  public void exited(ProcId proc, long incarnation, ProcExit exit, Instant now) {
     boolean isProgram = state.world(proc.world()).filter(WorldState::runsPrograms).isPresent();
     if (isProgram) {
-      slot(proc, start).flatMap(ProcSlot::lateJoin).ifPresent(join -> joining.join(join, now));
+      slot(proc, incarnation)
+          .flatMap(ProcSlot::lateJoin)
+          .ifPresent(join -> joining.join(join, now));
     }
     ProcExit explained =
-        slot(proc, start)
+        slot(proc, incarnation)
             .filter(slot -> slot.state().isActive() && !worldOf(slot).isStopping())
             .filter(slot -> !isProgram || exit.at().isEmpty())
             .flatMap(ProcSlot::host)
@@ -144,8 +146,8 @@ public record Supervision(
         isProgram && explained.isClean()
             ? new ProcHealth.Completed()
             : new ProcHealth.Exited(explained);
-    ended(slot(proc, start).stream().toList(), health, now);
-    shutdowns.procExited(proc, start, exit);
+    ended(slot(proc, incarnation).stream().toList(), health, now);
+    shutdowns.procExited(proc, incarnation, exit);
   }
 
   /** Starts the programs that have waited for a port on the first host, or fails them. */
@@ -172,8 +174,8 @@ public record Supervision(
         new ProcExit(new ProcExit.Outcome.NotStarted(refusal.toString()), List.of()));
   }
 
-  private Optional<ProcSlot> slot(ProcId proc, long start) {
-    return state.slot(proc).filter(slot -> slot.start() == start);
+  private Optional<ProcSlot> slot(ProcId proc, long incarnation) {
+    return state.slot(proc).filter(slot -> slot.incarnation() == incarnation);
   }
 
   /**
@@ -347,7 +349,8 @@ public record Supervision(
       shutdowns.stopEverything();
     }
     state.world(proc.world()).ifPresent(state::wake);
-    Optional<ProcSlot> slot = state.slot(proc).filter(its -> its.isRunningAs(after.incarnation()));
+    Optional<ProcSlot> slot =
+        state.slot(proc).filter(knownSlot -> knownSlot.isRunningAs(after.incarnation()));
     // A proc that is stopping may fall silent or leave the cluster. Its host reports the exit.
     if (slot.isEmpty()) {
       return;

@@ -86,7 +86,10 @@ final class Takeover {
             .findFirst();
     for (WorldRecord.Created record : worlds) {
       record.request().owner().ifPresent(owner -> state.emit(new Effect.AwaitOwner(owner)));
-      record.ending().or(() -> everything).ifPresent(its -> shutdowns.restore(record.world(), its));
+      record
+          .ending()
+          .or(() -> everything)
+          .ifPresent(knownEnding -> shutdowns.restore(record.world(), knownEnding));
     }
 
     // Last, because its deadline depends on the worlds.
@@ -122,10 +125,10 @@ final class Takeover {
     world.ranks().in(Starting.class).forEach(slot -> miss(world, slot));
   }
 
-  /** Runs the eviction deadline until the newest start of the rank has joined. */
+  /** Runs the eviction deadline until the newest incarnation of the rank has joined. */
   private static void miss(WorldState world, ProcSlot slot) {
     if (world.goal().of(slot.rank()).isEmpty()) {
-      world.goal().set(slot.rank(), new RankGoal(slot.start(), Cause.RECOVERY));
+      world.goal().set(slot.rank(), new RankGoal(slot.incarnation(), Cause.RECOVERY));
     }
   }
 

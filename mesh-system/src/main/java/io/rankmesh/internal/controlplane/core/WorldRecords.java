@@ -57,7 +57,7 @@ record WorldRecords(MeshState state) {
           state.newestStartOfStopped(id),
           now,
           changes,
-          Optional.ofNullable(state.remains().get(id)));
+          Optional.ofNullable(state.unconfirmedStops().get(id)));
     }
     WorldState world = state.world(id).orElseThrow();
     List<WorldRecord.Host> hosts = new ArrayList<>();
@@ -94,8 +94,8 @@ record WorldRecords(MeshState state) {
       load(created, now);
       load(record.world(), created.changes());
     } else if (record instanceof WorldRecord.Ended ended) {
-      state.worldStopped(new WorldRef(ended.world(), ended.uid()), ended.newestStart());
-      ended.remains().ifPresent(remains -> state.remains(ended.world(), remains));
+      state.worldStopped(new WorldRef(ended.world(), ended.uid()), ended.newestIncarnation());
+      ended.unconfirmedStop().ifPresent(stop -> state.unconfirmedStop(ended.world(), stop));
       load(record.world(), ended.changes());
     } else if (record instanceof WorldRecord.Draining draining) {
       load(record.world(), draining.changes());
@@ -137,10 +137,10 @@ record WorldRecords(MeshState state) {
   private static void load(WorldState world, int rank, Assignment stored) {
     int own = rank / world.procsPerHost();
     Optional<Integer> hostRank =
-        Optional.of(stored.movedTo().orElse(own)).filter(its -> stored.hasHost());
-    // A host that has replaced a lost one knows nothing of the lost starts.
+        Optional.of(stored.movedTo().orElse(own)).filter(number -> stored.hasHost());
+    // A host that has replaced a lost one knows nothing of the lost incarnations.
     boolean isHostLost = stored.exit().filter(ProcHealth.Expired.class::isInstance).isPresent();
-    Optional<HostNode> host = hostRank.flatMap(world.hosts()::at).filter(its -> !isHostLost);
+    Optional<HostNode> host = hostRank.flatMap(world.hosts()::at).filter(knownHost -> !isHostLost);
     RankState observed =
         switch (stored.phase()) {
           case PENDING -> new Pending();
@@ -155,7 +155,9 @@ record WorldRecords(MeshState state) {
     ProcId proc = world.id().proc(rank);
     world
         .ranks()
-        .put(new ProcSlot(proc, hostRank, stored.start(), host, stored.lostStart(), observed));
+        .put(
+            new ProcSlot(
+                proc, hostRank, stored.incarnation(), host, stored.lostIncarnation(), observed));
   }
 
   /** Joins are not stored, but the status implies those of the ranks that no change concerns. */

@@ -149,10 +149,10 @@ public final class Worlds {
     takeover.restore(records, node -> hosts.removed(node, now), now);
     drains.restartDeadline();
     state
-        .remains()
+        .unconfirmedStops()
         .forEach(
-            (world, remains) -> {
-              if (remains.isHeld()) {
+            (world, stop) -> {
+              if (stop.isHeld()) {
                 hosts.hold(world, true);
               }
             });

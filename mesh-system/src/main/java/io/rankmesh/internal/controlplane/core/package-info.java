@@ -10,4 +10,7 @@
  * host, and a takeover. Each subject has a package, which depends only on those after it: {@code
  * reconcile}, {@code health}, {@code shutdown}, {@code routing}, {@code state}.
  */
+@InternalApi
 package io.rankmesh.internal.controlplane.core;
+
+import akka.annotation.InternalApi;

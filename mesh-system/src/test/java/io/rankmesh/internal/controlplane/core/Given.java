@@ -45,7 +45,7 @@ final class Given {
   /** Returns the next incarnation of a host, at the same address. */
   static HostNode anotherLife(HostNode host) {
     Incarnation next =
-        new Incarnation(host.incarnation().start() + 1, host.incarnation().nodeUid() + 1);
+        new Incarnation(host.incarnation().number() + 1, host.incarnation().nodeUid() + 1);
     return new HostNode(host.node(), next, host.dedicated(), host.agent());
   }
 
@@ -160,7 +160,7 @@ final class Given {
         incarnation,
         node,
         100 + proc.rank().value(),
-        address(proc, incarnation.start()),
+        address(proc, incarnation.number()),
         Labels.none(),
         lifecycle);
   }

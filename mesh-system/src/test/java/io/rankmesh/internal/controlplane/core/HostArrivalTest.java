@@ -74,7 +74,7 @@ class HostArrivalTest {
               assertThat(spawn.procs().world()).isEqualTo(TRAIN);
               assertThat(spawn.environment()).isEqualTo(Scene.JVM);
               assertThat(spawn.shape()).isEqualTo(spec(TRAIN, 2, 2).shape());
-              assertThat(spawn.procs().start()).isEqualTo(scene.now.toEpochMilli());
+              assertThat(spawn.procs().incarnation()).isEqualTo(scene.now.toEpochMilli());
             });
   }
 

@@ -77,7 +77,7 @@ class HostLossTest {
     two.arrives(poolHost("s"));
 
     assertThat(two.all(Effect.SpawnProcs.class))
-        .allMatch(spawn -> spawn.procs().start() > firstStart);
+        .allMatch(spawn -> spawn.procs().incarnation() > firstStart);
     assertThat(two.spawned()).containsExactly("s: train[0] train[1]");
   }
 }

@@ -104,7 +104,7 @@ class JoiningTest {
     scene.join(PROC, 6);
 
     assertThat(refused(request(PROC, 5, "old")))
-        .isEqualTo("proc train[0]: a newer start has replaced it; stop this proc");
+        .isEqualTo("proc train[0]: a newer incarnation has replaced it; stop this proc");
     assertThat(scene.worlds.lookup(PROC)).contains(address(PROC, 6));
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
   }

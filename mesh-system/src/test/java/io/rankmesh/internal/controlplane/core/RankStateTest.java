@@ -176,7 +176,7 @@ class RankStateTest {
     scene.join(TRAIN, 2);
 
     assertThat(scene.snapshot(TRAIN).procs())
-        .extracting(proc -> proc.lostStart() < start)
+        .extracting(proc -> proc.lostIncarnation() < start)
         .containsExactly(true, false);
   }
 

@@ -55,7 +55,7 @@ class RespawnTest {
   }
 
   @Test
-  @DisplayName("SA-14: a killed proc is restarted on its host, with a higher start number")
+  @DisplayName("SA-14: a killed proc is restarted on its host, with a higher incarnation number")
   void aKilledProcIsStartedAgainOnItsHost() {
     long before = scene.startOf(LAST);
     scene.exits(LAST, 137);
@@ -271,7 +271,7 @@ class RespawnTest {
         .containsExactly("q: train[2]", "q: train[3]");
     assertThat(scene.recordOf(TRAIN).ranks())
         .as("SA-19: the next control plane knows of the new start")
-        .extracting(some -> some.assignment().start())
+        .extracting(some -> some.assignment().incarnation())
         .contains(scene.startOf(LAST));
   }
 

@@ -355,8 +355,9 @@ class RestoreTest {
   }
 
   @Test
-  @DisplayName("SA-19, SA-21: start numbers grow after a takeover, even if the clock went back")
-  void startNumbersGrow() {
+  @DisplayName(
+      "SA-19, SA-21: incarnation numbers grow after a takeover, even if the clock went back")
+  void incarnationsGrow() {
     long before = scene.startOf(LAST);
     scene.passes(Duration.ofDays(-1));
     scene.movesControlPlane();

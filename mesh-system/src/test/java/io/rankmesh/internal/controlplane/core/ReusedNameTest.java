@@ -106,7 +106,8 @@ class ReusedNameTest {
     scene.create(TRAIN, 2, 2);
     scene.movesControlPlane();
 
-    assertThat(scene.join(survivor.proc(), survivor.start())).isInstanceOf(JoinReply.Refused.class);
+    assertThat(scene.join(survivor.proc(), survivor.incarnation()))
+        .isInstanceOf(JoinReply.Refused.class);
   }
 
   private void createSuccessor() {

@@ -140,7 +140,10 @@ final class Scene {
     int before = all(Effect.RefuseHost.class).size();
     worlds.hosts().reported(host, List.of(), now);
     keep();
-    return all(Effect.RefuseHost.class).stream().skip(before).map(its -> its.refusal()).findFirst();
+    return all(Effect.RefuseHost.class).stream()
+        .skip(before)
+        .map(refusal -> refusal.refusal())
+        .findFirst();
   }
 
   /** Adds a host to the cluster, which has not announced itself yet. */
@@ -162,7 +165,7 @@ final class Scene {
   /** Lets a pool host list these procs, and returns the effects. */
   List<Effect> lists(String node, ProcStart... procs) {
     return effectsOf(
-        its -> its.hosts().reported(Given.poolHost(node), ProcStarts.of(List.of(procs)), now));
+        core -> core.hosts().reported(Given.poolHost(node), ProcStarts.of(List.of(procs)), now));
   }
 
   /** Answers the newest stop of a world or, if it is empty, of the host. */
@@ -443,7 +446,7 @@ final class Scene {
     join(Given.request(proc, incarnation, Given.ownNode(proc), ProcLifecycle.DETACHED));
   }
 
-  /** Joins ranks 0..count-1 with their scheduled start numbers, each from its own node. */
+  /** Joins ranks 0..count-1 with their scheduled incarnation numbers, each from its own node. */
   void join(WorldId world, int count) {
     for (int rank = 0; rank < count; rank++) {
       ProcId proc = world.proc(rank);
@@ -451,7 +454,7 @@ final class Scene {
     }
   }
 
-  /** Returns the start number with which the proc was last scheduled, or 1. */
+  /** Returns the incarnation number with which the proc was last scheduled, or 1. */
   long startOf(ProcId proc) {
     return starts.getOrDefault(proc, 1L);
   }
@@ -556,7 +559,7 @@ final class Scene {
         events.addAll(subscriber.apply(publish.delta()).changes());
       } else if (effect instanceof Effect.SpawnProcs spawn) {
         for (ProcStart start : spawn.procs().stream().toList()) {
-          starts.put(start.proc(), start.start());
+          starts.put(start.proc(), start.incarnation());
         }
       }
     }

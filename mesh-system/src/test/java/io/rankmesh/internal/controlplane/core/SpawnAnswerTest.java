@@ -68,7 +68,7 @@ class SpawnAnswerTest {
   @Test
   @DisplayName("SA-22: a start request is not repeated if its procs have started, joined or ended")
   void anEffectiveRequestIsNotRepeated() {
-    scene.worlds.procs().started(TRAIN.proc(0), spawn.procs().start(), "p", 4711);
+    scene.worlds.procs().started(TRAIN.proc(0), spawn.procs().incarnation(), "p", 4711);
     scene.exits(TRAIN.proc(1), 1);
 
     assertThat(scene.effectsOf(worlds -> worlds.timedOut(spawn))).isEmpty();

@@ -37,7 +37,7 @@ class UnconfirmedStopTest {
     scene.create(respawning(TRAIN, 1, 1));
     scene.join(TRAIN, 1);
     old = new ProcStart(FIRST, scene.startOf(FIRST));
-    stop = new Effect.StopWorldOnHost(poolHost("p"), TRAIN, old.start(), PROC_TIMEOUT);
+    stop = new Effect.StopWorldOnHost(poolHost("p"), TRAIN, old.incarnation(), PROC_TIMEOUT);
   }
 
   @Test
@@ -158,7 +158,7 @@ class UnconfirmedStopTest {
     assertThat(scene.lists("p", old)).isEmpty();
     scene.move(TRAIN, 0);
     scene.endAndJoin(TRAIN, 0);
-    ProcStart unknown = new ProcStart(EVAL.proc(0), old.start());
+    ProcStart unknown = new ProcStart(EVAL.proc(0), old.incarnation());
 
     assertThat(scene.lists("q", new ProcStart(FIRST, scene.startOf(FIRST)))).isEmpty();
     assertThat(scene.lists("p", old, unknown)).containsExactly(terminate(old), terminate(unknown));

@@ -226,7 +226,7 @@ class WorldCreationTest {
 
   @Test
   @DisplayName(
-      "SA-21: a world that is created again has higher start numbers, even if the clock goes back")
+      "SA-21: a world that is created again has higher incarnation numbers, even if the clock goes back")
   void theNextWorldHasHigherStarts() {
     scene.poolHosts("p");
     scene.create(TRAIN, 1, 1);

@@ -15,8 +15,8 @@ final class AnnounceRequests {
     this.plane = plane;
   }
 
-  void greet(ClusterNode node) {
-    intervals.put(node.uid(), Times.GREETING);
+  void poll(ClusterNode node) {
+    intervals.put(node.uid(), Times.ANNOUNCE);
     ask(node);
   }
 

@@ -78,7 +78,7 @@ final class ChangeHistory {
             .filter(
                 some ->
                     some.hosts().stream()
-                        .anyMatch(its -> Optional.of(its.node()).equals(node(change))))
+                        .anyMatch(host -> Optional.of(host.node()).equals(node(change))))
             .map(some -> mesh.checker.worlds.of(some.labels()))
             .toList();
     this.runningBefore = mesh.checker.processes.alive();

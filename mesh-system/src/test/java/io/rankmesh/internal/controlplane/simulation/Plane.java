@@ -205,7 +205,7 @@ final class Plane {
     mesh.clock.say("%s: %s", this, event);
     if (event instanceof MembershipEvent.HostUp up) {
       worlds.hosts().expect(up.node());
-      announceRequests.greet(up.node());
+      announceRequests.poll(up.node());
     } else if (event instanceof MembershipEvent.Members members) {
       worlds.hosts().present(members.nodes(), now());
       commit();

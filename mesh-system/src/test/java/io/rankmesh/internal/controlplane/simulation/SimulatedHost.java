@@ -156,17 +156,17 @@ final class SimulatedHost {
 
   private void spawn(Launch launch) {
     ProcStart start = launch.start;
-    if (newest.getOrDefault(start.proc(), -1L) >= start.start()) {
+    if (newest.getOrDefault(start.proc(), -1L) >= start.incarnation()) {
       reportAgain(start);
       return;
     }
-    newest.put(start.proc(), start.start());
-    cancel(start.proc(), "a newer start has replaced it");
+    newest.put(start.proc(), start.incarnation());
+    cancel(start.proc(), "a newer incarnation has replaced it");
     waiting.put(start.proc(), launch);
     Optional.ofNullable(children.get(start.proc())).ifPresent(old -> old.terminate("replacement"));
     if (launch.spawn.isLeased() && !hasLease()) {
       String text = "is waiting for its host to acquire a lease";
-      tell((worlds, now) -> worlds.procs().loading(start.proc(), start.start(), text));
+      tell((worlds, now) -> worlds.procs().loading(start.proc(), start.incarnation(), text));
     }
   }
 
@@ -207,7 +207,7 @@ final class SimulatedHost {
       int jvm = launch.spawn.environment().jvmOf(proc.rank().value());
       List<SimulatedProc> sharing =
           processes.computeIfAbsent(
-              List.of(proc.world(), launch.start.start(), jvm), first -> new ArrayList<>());
+              List.of(proc.world(), launch.start.incarnation(), jvm), first -> new ArrayList<>());
       SimulatedProc child =
           new SimulatedProc(mesh, this, launch.start, launch.spawn, newestEpoch, sharing);
       mesh.clock.say("%s begins", child);
@@ -218,7 +218,7 @@ final class SimulatedHost {
   }
 
   private void reportStart(ProcStart start) {
-    tell((worlds, now) -> worlds.procs().started(start.proc(), start.start(), id.node(), 1));
+    tell((worlds, now) -> worlds.procs().started(start.proc(), start.incarnation(), id.node(), 1));
   }
 
   // Exits
@@ -261,7 +261,7 @@ final class SimulatedHost {
       plane.on(
           (worlds, now) ->
               starts.forEach(
-                  start -> worlds.procs().exited(start.proc(), start.start(), exit, now)),
+                  start -> worlds.procs().exited(start.proc(), start.incarnation(), exit, now)),
           () -> mesh.network.send(plane.node, node, () -> isAcknowledged = true));
     }
   }
@@ -302,7 +302,8 @@ final class SimulatedHost {
       return;
     }
     isShuttingDown |= request instanceof Effect.StopHost;
-    Predicate<ProcStart> isMeant = start -> request.covers(start.proc().world(), start.start());
+    Predicate<ProcStart> isMeant =
+        start -> request.covers(start.proc().world(), start.incarnation());
     List.copyOf(waiting.values()).stream()
         .map(Launch::start)
         .filter(isMeant)

@@ -146,7 +146,7 @@ final class SimulatedProc {
   }
 
   Incarnation incarnation() {
-    return new Incarnation(start.start(), node.id.uid());
+    return new Incarnation(start.incarnation(), node.id.uid());
   }
 
   /** Returns whether the proc, its host or their connections had a fault after this time. */
@@ -263,7 +263,8 @@ final class SimulatedProc {
   private void reportResponsiveness() {
     boolean isResponsive = isResponsive();
     host.tell(
-        (worlds, now) -> worlds.procs().responsiveness(id(), start.start(), isResponsive, now));
+        (worlds, now) ->
+            worlds.procs().responsiveness(id(), start.incarnation(), isResponsive, now));
   }
 
   // Stops and exits
@@ -342,6 +343,6 @@ final class SimulatedProc {
 
   @Override
   public String toString() {
-    return id() + "#" + start.start() % 10_000_000 + " on " + host.node;
+    return id() + "#" + start.incarnation() % 10_000_000 + " on " + host.node;
   }
 }

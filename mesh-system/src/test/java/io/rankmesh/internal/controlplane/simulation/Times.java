@@ -45,7 +45,7 @@ final class Times {
   static final long RESTART_WINDOW = 300_000;
   static final long RESTORE = 5_000;
   static final long SPAWN_ANSWER = 2_000;
-  static final long GREETING = 500;
+  static final long ANNOUNCE = 500;
   static final long HOST_REPORT = 10_000;
   static final long LEASE = 20_000;
   static final long RENEWAL = 5_000;

@@ -109,7 +109,8 @@ final class WorldHistory {
 
   void begun(SimulatedProc proc) {
     begun.add(proc);
-    newest.merge(proc.rank(), proc, (a, b) -> a.start.start() > b.start.start() ? a : b);
+    newest.merge(
+        proc.rank(), proc, (a, b) -> a.start.incarnation() > b.start.incarnation() ? a : b);
   }
 
   /** The process has ended although nobody has stopped it, or has not joined in time. */

@@ -105,7 +105,8 @@ public final class Causes {
     List<Death> deaths = world.budget().of(rank);
     if (world.restartsJointly()) {
       Stream<String> reasons =
-          deaths.stream().map(its -> "proc " + world.id().proc(its.rank()) + " " + its.reason());
+          deaths.stream()
+              .map(death -> "proc " + world.id().proc(death.rank()) + " " + death.reason());
       return new WorldCause.WorldRestartLimit(world.id(), distinct(reasons));
     }
     return new WorldCause.RankRestartLimit(
@@ -119,12 +120,12 @@ public final class Causes {
   private static WorldCause awaited(WorldState world, ProcSlot slot) {
     Optional<String> death =
         world.budget().of(slot.rank()).stream()
-            .filter(its -> its.rank() == slot.rank())
+            .filter(knownDeath -> knownDeath.rank() == slot.rank())
             .reduce((earlier, later) -> later)
             .filter(last -> world.goal().isRecovering(slot.rank()))
             .map(Death::reason);
     return new WorldCause.NotJoined(
-        slot.proc(), slot.start() != ProcSlot.NEVER, death, slot.state().doing());
+        slot.proc(), slot.incarnation() != ProcSlot.NEVER, death, slot.state().doing());
   }
 
   /** Returns the first lines of a long list, followed by the number of omitted lines. */

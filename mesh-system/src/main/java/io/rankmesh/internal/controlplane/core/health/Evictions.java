@@ -117,7 +117,10 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     return world.lacksHosts()
         && world.goal().isRestarting()
         && world.ranks().in(Pending.class).stream()
-            .anyMatch(slot -> slot.start() != ProcSlot.NEVER && slot.lostStart() == slot.start());
+            .anyMatch(
+                slot ->
+                    slot.incarnation() != ProcSlot.NEVER
+                        && slot.lostIncarnation() == slot.incarnation());
   }
 
   private Duration recoveryTime(WorldState world) {

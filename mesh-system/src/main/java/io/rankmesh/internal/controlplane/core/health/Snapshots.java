@@ -101,7 +101,7 @@ public record Snapshots(MeshState state) {
         known.map(ProcSupervisionState::health).orElseGet(ProcHealth.Alive::new),
         known.flatMap(Causes::failure),
         failed,
-        slot.lostStart(),
+        slot.lostIncarnation(),
         slot.host().map(HostNode::node).filter(node -> !node.equals(proc.node())));
   }
 
@@ -111,8 +111,8 @@ public record Snapshots(MeshState state) {
         slot.state() instanceof RankState.Ended ended
             ? Optional.of(ended.health())
             : Optional.empty();
-    long endedStart = slot.hasProcess() ? ProcSlot.NEVER : slot.start();
+    long endedStart = slot.hasProcess() ? ProcSlot.NEVER : slot.incarnation();
     return new PendingRanks(
-        slot.proc(), 1, slot.state().doing(), end, slot.lostStart(), endedStart);
+        slot.proc(), 1, slot.state().doing(), end, slot.lostIncarnation(), endedStart);
   }
 }

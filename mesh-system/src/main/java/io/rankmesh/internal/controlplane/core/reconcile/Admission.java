@@ -180,7 +180,9 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
               .map(slot -> slot.proc().toString())
               .toList();
       String host =
-          wanted.map(its -> "the host on " + its.node() + " has no").orElse("no other host has");
+          wanted
+              .map(knownHost -> "the host on " + knownHost.node() + " has no")
+              .orElse("no other host has");
       String next = "start another host, which has room for " + world.procsPerHost();
       return new Refuse(world.id(), host + " room for " + listed(homeless), next);
     }

@@ -32,15 +32,17 @@ public record Launcher(MeshState state) {
     if (slots.isEmpty()) {
       return;
     }
-    long start = startNumber(world, slots, now);
+    long incarnation = incarnation(world, slots, now);
     RankSet restarted =
         RankSet.of(
-            slots.stream().filter(slot -> slot.start() != ProcSlot.NEVER).mapToInt(ProcSlot::rank));
+            slots.stream()
+                .filter(slot -> slot.incarnation() != ProcSlot.NEVER)
+                .mapToInt(ProcSlot::rank));
     if (world.runsPrograms() && !restarted.isEmpty()) {
       restartPrograms(world, restarted);
     }
     for (ProcSlot slot : slots) {
-      world.ranks().start(slot, start, world.hosts().of(slot).orElseThrow());
+      world.ranks().start(slot, incarnation, world.hosts().of(slot).orElseThrow());
     }
     spawn(world, slots.stream().map(slot -> world.slot(slot.proc()).orElseThrow()).toList());
   }
@@ -49,10 +51,10 @@ public record Launcher(MeshState state) {
    * Ranks share a number whenever it is new for each of them, so that the record stays small when
    * they restart one by one.
    */
-  private long startNumber(WorldState world, List<ProcSlot> slots, Instant now) {
-    long shared = world.ranks().newestStart();
+  private long incarnation(WorldState world, List<ProcSlot> slots, Instant now) {
+    long shared = world.ranks().newestIncarnation();
     for (ProcSlot slot : slots) {
-      if (shared <= slot.start()) {
+      if (shared <= slot.incarnation()) {
         return state.nextNumber(now);
       }
     }
@@ -121,16 +123,19 @@ public record Launcher(MeshState state) {
    */
   public void terminateUnwanted(HostNode host, ProcStarts running) {
     Optional<WorldState> world =
-        state.world(running.world()).filter(its -> its.request().isPresent());
+        state.world(running.world()).filter(knownWorld -> knownWorld.request().isPresent());
     RankSet unwanted =
         RankSet.of(
             running.ranks().stream()
                 .filter(
-                    rank -> world.filter(its -> isWanted(its, rank, running.start())).isEmpty()));
+                    rank ->
+                        world
+                            .filter(knownWorld -> isWanted(knownWorld, rank, running.incarnation()))
+                            .isEmpty()));
     if (!unwanted.isEmpty()) {
       state.emit(
           new Effect.TerminateProcs(
-              host, new ProcStarts(running.world(), unwanted, running.start())));
+              host, new ProcStarts(running.world(), unwanted, running.incarnation())));
     }
   }
 
@@ -138,11 +143,14 @@ public record Launcher(MeshState state) {
    * A start that is newer than its slot was decided in a write that the store has lost. It may
    * rejoin.
    */
-  private boolean isWanted(WorldState world, int rank, long start) {
-    return start > state.newestStartOfStopped(world.id())
+  private boolean isWanted(WorldState world, int rank, long incarnation) {
+    return incarnation > state.newestStartOfStopped(world.id())
         && world.hasRank(rank)
         && world.ranks().get(rank).stream()
-            .allMatch(slot -> start > slot.start() || (start == slot.start() && slot.hasProcess()));
+            .allMatch(
+                slot ->
+                    incarnation > slot.incarnation()
+                        || (incarnation == slot.incarnation() && slot.hasProcess()));
   }
 
   // Repetitions

@@ -97,7 +97,7 @@ final class Placement {
     Optional<HostNode> host = hostAt(own);
     if (hasRoom(own, rank) && host.filter(state.hosts()::isDraining).isEmpty()) {
       Optional<HostNode> chosen = host.or(this::nextSpare);
-      chosen.ifPresent(its -> add(rank, own, its));
+      chosen.ifPresent(knownHost -> add(rank, own, knownHost));
       if (chosen.isPresent() || world.hosts().isRegular()) {
         return chosen.isPresent();
       }
@@ -109,7 +109,7 @@ final class Placement {
   private boolean stay(int rank) {
     Optional<Integer> own = world.ranks().get(rank).flatMap(ProcSlot::hostRank);
     Optional<HostNode> host = own.flatMap(this::hostAt).filter(state.hosts()::isUsable);
-    host.ifPresent(its -> add(rank, own.get(), its));
+    host.ifPresent(knownHost -> add(rank, own.get(), knownHost));
     return host.isPresent();
   }
 
@@ -117,7 +117,7 @@ final class Placement {
     for (HostNode host : candidates()) {
       Optional<Integer> hostRank =
           world.hosts().rankOf(host).or(() -> Optional.ofNullable(addedHostRanks.get(host)));
-      if (isPermitted.test(host) && hostRank.filter(its -> !hasRoom(its, rank)).isEmpty()) {
+      if (isPermitted.test(host) && hostRank.filter(number -> !hasRoom(number, rank)).isEmpty()) {
         add(rank, hostRank.orElseGet(this::freeHostRank), host);
         return true;
       }

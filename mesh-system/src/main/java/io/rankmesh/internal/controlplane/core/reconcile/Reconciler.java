@@ -98,7 +98,9 @@ public record Reconciler(
     RECOVER,
     /** The rank has ended and has a new goal: it becomes pending. */
     RESET,
-    /** Reserves a host for the next start. Then the old start stops, or the next one begins. */
+    /**
+     * Reserves a host for the next start. Then the old incarnation stops, or the next one begins.
+     */
     RESERVE,
     /** Stops the rank at once, because it is lost already. */
     STOP
@@ -181,7 +183,7 @@ public record Reconciler(
 
   private RankRuns queueFor(WorldState world, int rank, Optional<Target> target) {
     WorkQueue queue = world.queue();
-    if (target.filter(its -> state.hosts().isUsable(its.host())).isEmpty()) {
+    if (target.filter(knownTarget -> state.hosts().isUsable(knownTarget.host())).isEmpty()) {
       return queue.needHost();
     }
     return world.ranks().get(rank).orElseThrow().hasProcess()

@@ -7,7 +7,7 @@ import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Limits;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
-import io.rankmesh.internal.protocol.WorldRecord.Remains;
+import io.rankmesh.internal.protocol.WorldRecord.UnconfirmedStop;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
@@ -35,7 +35,7 @@ public record WorldAdmission(MeshState state) {
 
   public UpsertWorldReply upsert(WorldRequest request, Instant now) {
     Optional<WorldRequest> known = state.converging(request.world()).flatMap(WorldState::request);
-    if (known.filter(its -> its.uid().equals(request.uid())).isPresent()) {
+    if (known.filter(knownRequest -> knownRequest.uid().equals(request.uid())).isPresent()) {
       return new UpsertWorldReply.Accepted(request.world()); // the reply was lost
     }
     Optional<Refusal> refusal = refusal(request);
@@ -44,10 +44,10 @@ public record WorldAdmission(MeshState state) {
     }
     WorldState world = state.worldOrAwaiting(request.world());
     world.request(request);
-    Remains before = state.remains().get(world.id());
+    UnconfirmedStop before = state.unconfirmedStops().get(world.id());
     if (before != null) { // the new world takes over the hold, whose deadline is running
       world.group(world.group().withHold(true));
-      state.remains(world.id(), before.withHold(false));
+      state.unconfirmedStop(world.id(), before.withHold(false));
     }
     world.status(new WorldStatus.Unhealthy(now));
     request.owner().ifPresent(owner -> state.emit(new Effect.AwaitOwner(owner)));

@@ -6,4 +6,7 @@
  * and has {@code Launcher} stop and start procs. {@code ChangeTracker} decides the outcome of a
  * change.
  */
+@InternalApi
 package io.rankmesh.internal.controlplane.core.reconcile;
+
+import akka.annotation.InternalApi;

@@ -16,7 +16,7 @@ import io.rankmesh.internal.controlplane.core.state.WorldShutdown;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.LastState;
 import io.rankmesh.internal.protocol.WorldRecord.Ending;
-import io.rankmesh.internal.protocol.WorldRecord.Remains;
+import io.rankmesh.internal.protocol.WorldRecord.UnconfirmedStop;
 import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;
 import io.rankmesh.protocol.host.HostNode;
@@ -45,7 +45,7 @@ import java.util.stream.Stream;
  *
  * <p>Each proc is asked to stop once, and each host whenever it reports, until it confirms the
  * stop. A world ends at its deadline even if hosts are silent. These hosts then stay in its {@link
- * Remains}.
+ * UnconfirmedStop}.
  *
  * <p>While the whole system stops, the state has a shutdown of the world {@code system}, which
  * waits for all hosts and completes last.
@@ -96,7 +96,7 @@ public final class Shutdowns {
       stopHosts(gracePeriod);
     }
     caller.ifPresent(
-        its -> waiters.add(new Waiter(its, new TreeSet<>(stopping), new ArrayList<>())));
+        listener -> waiters.add(new Waiter(listener, new TreeSet<>(stopping), new ArrayList<>())));
     stopping.forEach(this::finishIfComplete);
     replyToWaiters();
     return worlds;
@@ -146,7 +146,8 @@ public final class Shutdowns {
       startDeadline(world.id());
       for (HostNode host : world.hosts().byRank().values()) {
         state.emit(
-            new Effect.StopWorldOnHost(host, world.id(), shutdown.newestStart(), gracePeriod));
+            new Effect.StopWorldOnHost(
+                host, world.id(), shutdown.newestIncarnation(), gracePeriod));
       }
     }
   }
@@ -201,8 +202,8 @@ public final class Shutdowns {
    * Begins or restores a shutdown. It fails the changes in progress and awaits the world's hosts.
    */
   private WorldShutdown begin(WorldId id, Ending ending, boolean isRestored) {
-    long newestStart = state.world(id).map(state::newestStart).orElse(ProcSlot.NEVER);
-    WorldShutdown shutdown = new WorldShutdown(id, newestStart, ending, isRestored);
+    long newestIncarnation = state.world(id).map(state::newestIncarnation).orElse(ProcSlot.NEVER);
+    WorldShutdown shutdown = new WorldShutdown(id, newestIncarnation, ending, isRestored);
     state.changes(id).orElseThrow().fail(any -> true, shutdown.interruption());
     state.add(shutdown);
     startDeadline(id);
@@ -256,7 +257,8 @@ public final class Shutdowns {
       shutDownHost(host, ending.everything() ? Extent.SYSTEM : Extent.HOST, ending.gracePeriod());
     } else {
       state.emit(
-          new Effect.StopWorldOnHost(host, world, shutdown.newestStart(), gracePeriod(world)));
+          new Effect.StopWorldOnHost(
+              host, world, shutdown.newestIncarnation(), gracePeriod(world)));
     }
   }
 
@@ -302,8 +304,8 @@ public final class Shutdowns {
         .flatMap(world -> state.shutdown(world.id()).stream())
         .filter(shutdown -> shutdown.awaitedHosts().contains(node))
         .forEach(shutdown -> stopOnHost(host, shutdown));
-    for (WorldId world : state.remainsOn(node)) {
-      Duration gracePeriod = state.remainsOf(world).gracePeriod();
+    for (WorldId world : state.unconfirmedStopsOn(node)) {
+      Duration gracePeriod = state.unconfirmedStop(world).gracePeriod();
       state.emit(
           new Effect.StopWorldOnHost(host, world, state.newestStartOfStopped(world), gracePeriod));
     }
@@ -315,9 +317,9 @@ public final class Shutdowns {
     progress(result.proc().world(), shutdown -> shutdown.procReplied(result));
   }
 
-  public void procExited(ProcId proc, long start, ProcExit exit) {
-    state.shutdown(WorldId.SYSTEM).ifPresent(system -> system.procExited(proc, start, exit));
-    progress(proc.world(), shutdown -> shutdown.procExited(proc, start, exit));
+  public void procExited(ProcId proc, long incarnation, ProcExit exit) {
+    state.shutdown(WorldId.SYSTEM).ifPresent(system -> system.procExited(proc, incarnation, exit));
+    progress(proc.world(), shutdown -> shutdown.procExited(proc, incarnation, exit));
   }
 
   /**
@@ -326,14 +328,14 @@ public final class Shutdowns {
    */
   public void hostReplied(Effect.StopRequest request, HostStopResult result) {
     ClusterNode node = request.host().clusterNode();
-    for (WorldId world : state.remainsOn(node)) {
+    for (WorldId world : state.unconfirmedStopsOn(node)) {
       if (result.ignored().isEmpty() && request.covers(world, state.newestStartOfStopped(world))) {
-        state.remains(world, state.remainsOf(world).without(node));
+        state.unconfirmedStop(world, state.unconfirmedStop(world).without(node));
       }
     }
     progressAll(
         shutdown -> {
-          if (request.covers(shutdown.world(), shutdown.newestStart())) {
+          if (request.covers(shutdown.world(), shutdown.newestIncarnation())) {
             shutdown.hostReplied(result);
           }
         });
@@ -410,7 +412,8 @@ public final class Shutdowns {
     EndedWorld ended = EndedWorlds.of(last, shutdown.end(last.causes()));
     if (world.request().isPresent()) {
       List<ClusterNode> silent = List.copyOf(shutdown.awaitedHosts());
-      state.remains(world.id(), new Remains(silent, gracePeriod, world.group().isHeld()));
+      state.unconfirmedStop(
+          world.id(), new UnconfirmedStop(silent, gracePeriod, world.group().isHeld()));
       state.emit(new Effect.Archive(new LastState(last)));
       state.ended().add(ended);
     }

@@ -45,10 +45,10 @@ public sealed interface Effect {
     /** Returns the longest grace period that one of the procs may have. */
     Duration longest();
 
-    /** Returns whether it stops the procs of a world that has this newest start number. */
+    /** Returns whether it stops the procs of a world that has this newest incarnation number. */
     default boolean covers(WorldId world, long newestStart) {
       return !(this instanceof StopWorldOnHost stop)
-          || (stop.world().equals(world) && stop.newestStart() >= newestStart);
+          || (stop.world().equals(world) && stop.newestIncarnation() >= newestStart);
     }
   }
 
@@ -96,10 +96,10 @@ public sealed interface Effect {
   record AbandonOutput(HostNode host, WorldId world, String reader) implements Effect {}
 
   /**
-   * Asks the host to stop its procs of this world, which have start numbers up to {@code
+   * Asks the host to stop its procs of this world, which have incarnation numbers up to {@code
    * newestStart}.
    */
-  record StopWorldOnHost(HostNode host, WorldId world, long newestStart, Duration gracePeriod)
+  record StopWorldOnHost(HostNode host, WorldId world, long newestIncarnation, Duration gracePeriod)
       implements StopRequest {
     @Override
     public Duration longest() {

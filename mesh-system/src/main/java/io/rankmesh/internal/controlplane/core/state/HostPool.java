@@ -159,7 +159,7 @@ public final class HostPool {
         .map(entry -> entry.host)
         .filter(host -> host.dedicated().filter(id -> id.serves().equals(world)).isPresent())
         .sorted(
-            Comparator.comparingLong((HostNode host) -> host.incarnation().start())
+            Comparator.comparingLong((HostNode host) -> host.incarnation().number())
                 .thenComparing(HostNode::node))
         .toList();
   }

@@ -3,7 +3,7 @@ package io.rankmesh.internal.controlplane.core.state;
 import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.internal.controlplane.core.state.RankState.Transition;
-import io.rankmesh.internal.protocol.WorldRecord.Remains;
+import io.rankmesh.internal.protocol.WorldRecord.UnconfirmedStop;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Epoch.RecordVersion;
 import io.rankmesh.protocol.host.HostMessage.ProcStarts;
@@ -55,7 +55,7 @@ public final class MeshState {
   private final HostPool hosts = new HostPool();
   private final Map<ClusterNode, Boolean> removedNodes = new Latest<>();
   private final Map<WorldId, Tombstone> stoppedWorlds = new Latest<>();
-  private final Map<WorldId, Remains> remains = new TreeMap<>();
+  private final Map<WorldId, UnconfirmedStop> unconfirmedStops = new TreeMap<>();
   private final EndedWorlds ended = new EndedWorlds();
   private final Map<WorldUid, Boolean> stoppedUids = new Latest<>();
   private final ChangeLog hostChanges = newLog(WorldId.SYSTEM);
@@ -70,7 +70,7 @@ public final class MeshState {
   private long published;
 
   /** What is remembered of a stopped world. */
-  private record Tombstone(WorldUid uid, long newestStart, ChangeLog changes) {}
+  private record Tombstone(WorldUid uid, long newestIncarnation, ChangeLog changes) {}
 
   private static final class Latest<K, V> extends LinkedHashMap<K, V> {
     private static final long serialVersionUID = 1;
@@ -125,14 +125,14 @@ public final class MeshState {
     effects.add(effect);
   }
 
-  /** Emits one request per host and start number. Hosts that are gone get none. */
+  /** Emits one request per host and incarnation number. Hosts that are gone get none. */
   public void emitToHosts(List<ProcSlot> slots, BiFunction<HostNode, ProcStarts, Effect> request) {
     Map<HostNode, List<ProcStart>> byHost = new LinkedHashMap<>();
     for (ProcSlot slot : slots) {
       if (slot.host().filter(hosts::contains).isPresent()) {
         byHost
-            .computeIfAbsent(slot.host().get(), its -> new ArrayList<>())
-            .add(new ProcStart(slot.proc(), slot.start()));
+            .computeIfAbsent(slot.host().get(), knownHost -> new ArrayList<>())
+            .add(new ProcStart(slot.proc(), slot.incarnation()));
       }
     }
     byHost.forEach(
@@ -257,18 +257,18 @@ public final class MeshState {
 
   public WorldState worldOrAwaiting(WorldId id) {
     return worlds.computeIfAbsent(
-        id, its -> new WorldState(this, id, changes(id).orElseGet(() -> newLog(id))));
+        id, name -> new WorldState(this, id, changes(id).orElseGet(() -> newLog(id))));
   }
 
   public Optional<ProcSlot> slot(ProcId proc) {
     return world(proc.world()).flatMap(world -> world.slot(proc));
   }
 
-  /** Returns the slots whose newest starts are these. */
+  /** Returns the slots whose newest incarnations are these. */
   public Stream<ProcSlot> slots(ProcStarts procs) {
     return procs.stream()
         .flatMap(proc -> slot(proc.proc()).stream())
-        .filter(slot -> slot.start() == procs.start());
+        .filter(slot -> slot.incarnation() == procs.incarnation());
   }
 
   /** Returns the worlds that use a host, ordered by name. */
@@ -296,7 +296,7 @@ public final class MeshState {
   /** Removes a world with its slots and supervision, and releases its hosts. */
   public void remove(WorldState world) {
     world.changed();
-    worldStopped(world.ref(), newestStart(world));
+    worldStopped(world.ref(), newestIncarnation(world));
     worlds.remove(world.id());
     awake.remove(world.id());
     unpublished.remove(world.id());
@@ -336,33 +336,33 @@ public final class MeshState {
 
   // Worlds that have stopped, but whose procs may still be running
 
-  public Map<WorldId, Remains> remains() {
-    return Collections.unmodifiableMap(remains);
+  public Map<WorldId, UnconfirmedStop> unconfirmedStops() {
+    return Collections.unmodifiableMap(unconfirmedStops);
   }
 
-  public Remains remainsOf(WorldId world) {
-    return requireNonNull(remains.get(world));
+  public UnconfirmedStop unconfirmedStop(WorldId world) {
+    return requireNonNull(unconfirmedStops.get(world));
   }
 
   /** Sets what is left of a stopped world. It is forgotten when no proc can be running. */
-  public void remains(WorldId world, Remains left) {
-    remains.put(world, left);
+  public void unconfirmedStop(WorldId world, UnconfirmedStop left) {
+    unconfirmedStops.put(world, left);
     if (left.hosts().isEmpty() && !left.isHeld()) {
-      remains.remove(world);
+      unconfirmedStops.remove(world);
     }
     changed.add(world);
   }
 
   /** Returns the stopped worlds whose procs the host on this node may still be running. */
-  public List<WorldId> remainsOn(ClusterNode node) {
-    return remains.keySet().stream()
+  public List<WorldId> unconfirmedStopsOn(ClusterNode node) {
+    return unconfirmedStops.keySet().stream()
         .filter(world -> unconfirmedHosts(world).contains(node))
         .toList();
   }
 
   /** Returns the hosts that keep a name taken, because they may run procs of the stopped world. */
   public List<ClusterNode> unconfirmedHosts(WorldId world) {
-    return remains.containsKey(world) ? remains.get(world).hosts() : List.of();
+    return unconfirmedStops.containsKey(world) ? unconfirmedStops.get(world).hosts() : List.of();
   }
 
   // Hosts that are being drained
@@ -393,7 +393,7 @@ public final class MeshState {
     return removedNodes.containsKey(node);
   }
 
-  /** Records that a world has stopped, with the newest start number of its procs. */
+  /** Records that a world has stopped, with the newest incarnation number of its procs. */
   public void worldStopped(WorldRef ref, long newestStart) {
     WorldId world = ref.name();
     stoppedUids.put(ref.uid(), true);
@@ -403,9 +403,10 @@ public final class MeshState {
     numberUsed(newestStart);
   }
 
-  /** Returns the newest start number of this world and of the earlier ones with its name. */
-  public long newestStart(WorldState world) {
-    long own = world.ranks().all().stream().mapToLong(ProcSlot::start).max().orElse(ProcSlot.NEVER);
+  /** Returns the newest incarnation number of this world and of the earlier ones with its name. */
+  public long newestIncarnation(WorldState world) {
+    long own =
+        world.ranks().all().stream().mapToLong(ProcSlot::incarnation).max().orElse(ProcSlot.NEVER);
     return Math.max(own, newestStartOfStopped(world.id()));
   }
 
@@ -420,17 +421,17 @@ public final class MeshState {
 
   /** Returns whether the proc belongs to a world that has stopped, whichever has its name now. */
   public boolean isOfStoppedWorld(ProcStart proc) {
-    return proc.start() <= newestStartOfStopped(proc.proc().world());
+    return proc.incarnation() <= newestStartOfStopped(proc.proc().world());
   }
 
-  /** Returns the newest start number of the stopped worlds with this name, or -1. */
+  /** Returns the newest incarnation number of the stopped worlds with this name, or -1. */
   public long newestStartOfStopped(WorldId world) {
-    return stoppedWorlds.containsKey(world) ? stoppedWorlds.get(world).newestStart() : -1;
+    return stoppedWorlds.containsKey(world) ? stoppedWorlds.get(world).newestIncarnation() : -1;
   }
 
   /**
-   * Returns a new start number or generation: the current time in milliseconds, but always larger
-   * than all earlier numbers, because clocks can go back and world names are reused.
+   * Returns a new incarnation number or generation: the current time in milliseconds, but always
+   * larger than all earlier numbers, because clocks can go back and world names are reused.
    */
   public long nextNumber(Instant now) {
     newestNumber = Math.max(now.toEpochMilli(), newestNumber + 1);

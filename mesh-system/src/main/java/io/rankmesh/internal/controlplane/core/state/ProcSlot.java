@@ -24,18 +24,19 @@ import java.util.Optional;
  * One rank: its assignment and its state.
  *
  * @param hostRank the host rank to which it belongs; empty for a proc that joined by itself
- * @param start number of the newest start; joins and reports of older starts are ignored
+ * @param incarnation number of the newest incarnation; joins and reports of older incarnations are
+ *     ignored
  * @param host the host that was asked for that start
- * @param lostStart number of the newest start that was lost, not stopped as planned
+ * @param lostIncarnation number of the newest incarnation that was lost, not stopped as planned
  */
 public record ProcSlot(
     ProcId proc,
     Optional<Integer> hostRank,
-    long start,
+    long incarnation,
     Optional<HostNode> host,
-    long lostStart,
+    long lostIncarnation,
     RankState state) {
-  /** The start number of a rank that was never started, or never lost. */
+  /** The incarnation number of a rank that was never started, or never lost. */
   public static final long NEVER = 0;
 
   static ProcSlot pending(ProcId proc) {
@@ -47,7 +48,7 @@ public record ProcSlot(
   }
 
   ProcSlot withHostRank(int other) {
-    return new ProcSlot(proc, Optional.of(other), start, host, lostStart, state);
+    return new ProcSlot(proc, Optional.of(other), incarnation, host, lostIncarnation, state);
   }
 
   /** Returns the stored form. */
@@ -65,8 +66,8 @@ public record ProcSlot(
                   ? new ProcHealth.Exited(exited.exit().untimed())
                   : ended.health());
     }
-    Optional<Integer> movedTo = hostRank.filter(its -> its != rank() / procsPerHost);
-    return new Assignment(hostRank.isPresent(), movedTo, start, lostStart, phase, exit);
+    Optional<Integer> movedTo = hostRank.filter(number -> number != rank() / procsPerHost);
+    return new Assignment(hostRank.isPresent(), movedTo, incarnation, lostIncarnation, phase, exit);
   }
 
   /** Returns the proc that has joined, if any. */
@@ -96,10 +97,10 @@ public record ProcSlot(
       return Optional.empty();
     }
     HostNode on = host.get();
-    Incarnation incarnation = new Incarnation(start, on.incarnation().nodeUid());
+    Incarnation started = new Incarnation(incarnation, on.incarnation().nodeUid());
     return Optional.of(
         new JoinRequest(
-            proc, incarnation, on.node(), pid(), on.agent(), Labels.none(), MANAGED_BY_SYSTEM));
+            proc, started, on.node(), pid(), on.agent(), Labels.none(), MANAGED_BY_SYSTEM));
   }
 
   /** Returns the failure of this start. */

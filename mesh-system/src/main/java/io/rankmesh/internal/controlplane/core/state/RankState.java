@@ -10,8 +10,8 @@ import java.util.Set;
  * The state machine of a rank. Its usual life is {@code Pending → Starting → Running}; a planned
  * restart continues with {@code Stopping → Pending}, and a recovery with {@code Lost → Starting}.
  *
- * <p>A new start begins only in {@link Pending} or {@link Lost}, once the previous process is known
- * to have exited. So a rank never runs twice.
+ * <p>A new incarnation begins only in {@link Pending} or {@link Lost}, once the previous process is
+ * known to have exited. So a rank never runs twice.
  */
 public sealed interface RankState {
   /** All legal transitions. Each line says what was observed or decided. */
@@ -51,17 +51,17 @@ public sealed interface RankState {
   /** Returns a description for errors that list the state of each rank. */
   String doing();
 
-  /** Returns the join of the newest start, if this control plane has seen it. */
+  /** Returns the join of the newest incarnation, if this control plane has seen it. */
   default Optional<JoinRequest> joined() {
     return Optional.empty();
   }
 
-  /** Returns whether the newest start is expected to run. */
+  /** Returns whether the newest incarnation is expected to run. */
   default boolean isActive() {
     return this instanceof Starting || this instanceof Running || this instanceof Unknown;
   }
 
-  /** No process exists: the rank is new, or its previous start has stopped. */
+  /** No process exists: the rank is new, or its previous incarnation has stopped. */
   record Pending() implements RankState {
     @Override
     public String doing() {
@@ -115,7 +115,7 @@ public sealed interface RankState {
     }
   }
 
-  /** The newest start has ended without being asked to. */
+  /** The newest incarnation has ended without being asked to. */
   sealed interface Ended extends RankState {
     ProcHealth health();
 

@@ -41,7 +41,7 @@ public final class RankTable {
   private final RankIndex<Integer> byHostRank = new RankIndex<>();
   private final RankIndex<Assignment> byAssignment = new RankIndex<>();
   private int moved;
-  private long newestStart;
+  private long newestIncarnation;
 
   RankTable(MeshState mesh, WorldState world) {
     this.mesh = mesh;
@@ -110,9 +110,11 @@ public final class RankTable {
     return moved > 0;
   }
 
-  /** Returns the newest start number that this control plane has given to one of the ranks. */
-  public long newestStart() {
-    return newestStart;
+  /**
+   * Returns the newest incarnation number that this control plane has given to one of the ranks.
+   */
+  public long newestIncarnation() {
+    return newestIncarnation;
   }
 
   /**
@@ -126,24 +128,25 @@ public final class RankTable {
   }
 
   /**
-   * Changes the state of a rank's newest start.
+   * Changes the state of a rank's newest incarnation.
    *
    * @throws IllegalStateException if {@link RankState#TRANSITIONS} does not permit it
    */
   public void transition(ProcSlot slot, RankState next) {
-    transition(requireNonNull(slots.get(slot.rank())), slot.start(), slot.host(), next);
+    transition(requireNonNull(slots.get(slot.rank())), slot.incarnation(), slot.host(), next);
   }
 
-  /** Begins a new start of a rank that has no process. */
-  public void start(ProcSlot slot, long start, HostNode host) {
+  /** Begins a new incarnation of a rank that has no process. */
+  public void start(ProcSlot slot, long incarnation, HostNode host) {
     if (slot.hasProcess()) {
       throw new IllegalStateException(slot.proc() + " would run twice: " + slot.state().doing());
     }
-    newestStart = start;
-    transition(slot, start, Optional.of(host), Starting.on(Optional.of(host)));
+    newestIncarnation = incarnation;
+    transition(slot, incarnation, Optional.of(host), Starting.on(Optional.of(host)));
   }
 
-  private void transition(ProcSlot slot, long start, Optional<HostNode> host, RankState next) {
+  private void transition(
+      ProcSlot slot, long incarnation, Optional<HostNode> host, RankState next) {
     Transition transition = new Transition(slot.state().getClass(), next.getClass());
     if (transition.from() != transition.to()) {
       if (!RankState.TRANSITIONS.contains(transition)) {
@@ -155,28 +158,44 @@ public final class RankTable {
         next instanceof Lost || (next instanceof Pending && world.goal().isRecovering(slot.rank()));
     put(
         new ProcSlot(
-            slot.proc(), slot.hostRank(), start, host, isLoss ? start : slot.lostStart(), next));
+            slot.proc(),
+            slot.hostRank(),
+            incarnation,
+            host,
+            isLoss ? incarnation : slot.lostIncarnation(),
+            next));
   }
 
-  /** Accepts a proc that no host of this world was asked to start. It replaces an older start. */
+  /**
+   * Accepts a proc that no host of this world was asked to start. It replaces an older incarnation.
+   */
   public void adopt(JoinRequest join) {
     ProcSlot before = world.slot(join.proc()).orElse(ProcSlot.pending(join.proc()));
-    long start = join.incarnation().start();
-    Optional<HostNode> host = before.host().filter(its -> start == before.start());
+    long incarnation = join.incarnation().number();
+    Optional<HostNode> host =
+        before.host().filter(knownHost -> incarnation == before.incarnation());
     put(
         new ProcSlot(
-            join.proc(), before.hostRank(), start, host, before.start(), new Running(join)));
+            join.proc(),
+            before.hostRank(),
+            incarnation,
+            host,
+            before.incarnation(),
+            new Running(join)));
   }
 
   /** Sets a slot without a transition, for example as the previous control plane has stored it. */
   public void put(ProcSlot slot) {
-    mesh.numberUsed(slot.start());
+    mesh.numberUsed(slot.incarnation());
     present.add(slot.rank());
     int rank = slot.rank();
     Optional<ProcSlot> before = Optional.ofNullable(slots.put(rank, slot));
     byState.update(
-        rank, before.map(its -> its.state().getClass()), Optional.of(slot.state().getClass()));
-    Optional<Assignment> stored = before.map(its -> its.toAssignment(world.procsPerHost()));
+        rank,
+        before.map(knownSlot -> knownSlot.state().getClass()),
+        Optional.of(slot.state().getClass()));
+    Optional<Assignment> stored =
+        before.map(knownSlot -> knownSlot.toAssignment(world.procsPerHost()));
     Optional<Assignment> toStore = Optional.of(slot.toAssignment(world.procsPerHost()));
     if (!stored.equals(toStore)) {
       byAssignment.update(rank, stored, toStore);

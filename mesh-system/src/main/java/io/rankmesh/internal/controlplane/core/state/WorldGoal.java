@@ -32,9 +32,9 @@ public final class WorldGoal {
     return Optional.ofNullable(ranks.get(rank));
   }
 
-  /** Returns whether the newest start of the rank must be replaced. */
+  /** Returns whether the newest incarnation of the rank must be replaced. */
   public boolean isOutdated(ProcSlot slot) {
-    return of(slot.rank()).filter(goal -> slot.start() < goal.minStart()).isPresent();
+    return of(slot.rank()).filter(goal -> slot.incarnation() < goal.minIncarnation()).isPresent();
   }
 
   /** Returns the ranks that must restart or have not rejoined, in order. */
@@ -79,8 +79,8 @@ public final class WorldGoal {
   // Edits
 
   /**
-   * Outdates the newest starts of these ranks, or of all ranks if they restart jointly. A planned
-   * change that interrupts a recovery gives it the whole eviction timeout again.
+   * Outdates the newest incarnations of these ranks, or of all ranks if they restart jointly. A
+   * planned change that interrupts a recovery gives it the whole eviction timeout again.
    */
   public void outdate(Collection<ProcSlot> slots, Cause cause) {
     for (ProcSlot slot : world.restartingWith(slots)) {
@@ -88,7 +88,7 @@ public final class WorldGoal {
         world.cancelEviction();
       }
       RankGoal before = of(slot.rank()).orElse(new RankGoal(ProcSlot.NEVER, cause));
-      set(slot.rank(), before.raisedTo(slot.start() + 1, cause));
+      set(slot.rank(), before.raisedTo(slot.incarnation() + 1, cause));
     }
   }
 
@@ -109,14 +109,14 @@ public final class WorldGoal {
   private void update(int rank, Optional<RankGoal> after) {
     Optional<RankGoal> before = of(rank);
     if (!before.equals(after)) {
-      ranks.compute(rank, (its, old) -> after.orElse(null));
+      ranks.compute(rank, (number, old) -> after.orElse(null));
       byGoal.update(rank, before, after);
       byCause.update(rank, before.map(RankGoal::cause), after.map(RankGoal::cause));
       byHostRank.update(
           rank, before.flatMap(RankGoal::hostRank), after.flatMap(RankGoal::hostRank));
       world.hosts().vacate(before.flatMap(RankGoal::hostRank), after.flatMap(RankGoal::hostRank));
       world.queue().add(rank);
-      after.ifPresent(its -> world.changed());
+      after.ifPresent(goal -> world.changed());
     }
   }
 

@@ -31,7 +31,7 @@ import java.util.TreeMap;
 public final class WorldShutdown {
   private final WorldId world;
 
-  private final long newestStart;
+  private final long newestIncarnation;
   private final boolean isRestored;
   private final Map<ProcId, Incarnation> requested = new HashMap<>();
   private final Map<ProcId, ClusterNode> awaitedProcs = new TreeMap<>();
@@ -46,12 +46,12 @@ public final class WorldShutdown {
   private boolean awaitsMembers;
 
   /**
-   * @param newestStart the newest start number of the world's procs
+   * @param newestIncarnation the newest incarnation number of the world's procs
    * @param isRestored whether the stop began under a previous control plane. Which procs and hosts
    *     were notified is then unknown.
    */
-  public WorldShutdown(WorldId world, long newestStart, Ending ending, boolean isRestored) {
-    this.newestStart = newestStart;
+  public WorldShutdown(WorldId world, long newestIncarnation, Ending ending, boolean isRestored) {
+    this.newestIncarnation = newestIncarnation;
     this.world = world;
     this.ending = ending;
     this.isRestored = isRestored;
@@ -62,8 +62,8 @@ public final class WorldShutdown {
     return world;
   }
 
-  public long newestStart() {
-    return newestStart;
+  public long newestIncarnation() {
+    return newestIncarnation;
   }
 
   public Ending ending() {
@@ -102,7 +102,7 @@ public final class WorldShutdown {
       return "mesh: it was stopped before the drain was complete";
     }
     String how = isEviction() ? "evicted" : "stopped";
-    String causes = ending.evictedFor().map(its -> ":\n  " + its).orElse("");
+    String causes = ending.evictedFor().map(problems -> ":\n  " + problems).orElse("");
     return "world " + world + ": it was " + how + " before the change was complete" + causes;
   }
 
@@ -155,9 +155,9 @@ public final class WorldShutdown {
    * Stops waiting for a proc whose process has exited and can no longer reply. Its host's reply
    * omits it if it has exited before the host's own request arrived.
    */
-  public void procExited(ProcId proc, long start, ProcExit exit) {
+  public void procExited(ProcId proc, long incarnation, ProcExit exit) {
     hasProgress = true;
-    if (requested.containsKey(proc) && requested.get(proc).start() == start) {
+    if (requested.containsKey(proc) && requested.get(proc).number() == incarnation) {
       awaitedProcs.remove(proc);
       ended.putIfAbsent(
           proc, new ProcTermination(proc, exit.outcome(), ProcTermination.Step.STOPPED));
@@ -167,7 +167,7 @@ public final class WorldShutdown {
   public void hostReplied(HostStopResult result) {
     awaitedHosts.remove(result.node());
     for (ProcTermination end :
-        result.each().filter(its -> its.proc().world().equals(world)).toList()) {
+        result.each().filter(termination -> termination.proc().world().equals(world)).toList()) {
       ended.put(end.proc(), end);
       awaitedProcs.remove(end.proc());
     }

@@ -1,7 +1,7 @@
 package io.rankmesh.testkit;
 
+import static io.rankmesh.testkit.TestPlane.ANNOUNCE_INTERVAL;
 import static io.rankmesh.testkit.TestPlane.EPOCH;
-import static io.rankmesh.testkit.TestPlane.GREETING_INTERVAL;
 import static io.rankmesh.testkit.TestPlane.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-class HostGreetingTest {
+class HostPollingTest {
   private static final ActorTestKit KIT = TestKits.create(ManualScheduler.config());
 
   private TestPlane plane;
@@ -51,17 +51,17 @@ class HostGreetingTest {
           + " until it replies")
   void repeatsTheRequestUntilItIsAnswered() {
     hostIsUp("h");
-    HostMessage.Announce first = greeting();
+    HostMessage.Announce first = poll();
     assertThat(first.epoch()).isEqualTo(EPOCH);
     for (int i = 0; i < 3; i++) {
-      plane.timePasses(GREETING_INTERVAL.minusMillis(1));
+      plane.timePasses(ANNOUNCE_INTERVAL.minusMillis(1));
       plane.expectNoMessage(agent);
       plane.timePasses(Duration.ofMillis(1));
-      assertThat(greeting()).isEqualTo(first);
+      assertThat(poll()).isEqualTo(first);
     }
 
     first.replyTo().tell(plane.announcement("h", Optional.empty(), agent));
-    plane.timePasses(GREETING_INTERVAL.multipliedBy(3));
+    plane.timePasses(ANNOUNCE_INTERVAL.multipliedBy(3));
     plane.expectNoMessage(agent);
   }
 
@@ -71,11 +71,11 @@ class HostGreetingTest {
   void stopsTheProcsThatAHostListsLater() {
     hostIsUp("h");
     HostMessage.Announcement idle = plane.announcement("h", Optional.empty(), agent);
-    greeting().replyTo().tell(idle);
+    poll().replyTo().tell(idle);
     ProcStarts unwanted = new ProcStarts(TRAIN, RankSet.range(0, 2), 1);
 
     plane.timePasses(SystemSettings.from(KIT.system().settings().config()).hostReportInterval());
-    greeting().replyTo().tell(new HostMessage.Announcement(idle.host(), List.of(unwanted)));
+    poll().replyTo().tell(new HostMessage.Announcement(idle.host(), List.of(unwanted)));
 
     assertThat(agent.expectMessageClass(HostMessage.TerminateProcs.class).procs())
         .isEqualTo(unwanted);
@@ -87,11 +87,12 @@ class HostGreetingTest {
     plane.create(TRAIN, 2);
     TestProbe<HostMessage> announced = KIT.createTestProbe(HostMessage.class);
     hostIsUp("h");
-    greeting().replyTo().tell(plane.announcement("h", Optional.empty(), announced));
+    poll().replyTo().tell(plane.announcement("h", Optional.empty(), announced));
 
     HostMessage.SpawnProc spawn = announced.expectMessageClass(HostMessage.SpawnProc.class);
     assertThat(spawn.epoch()).isEqualTo(EPOCH);
-    assertThat(spawn.procs()).isEqualTo(new ProcStarts(TRAIN, RankSet.range(0, 2), plane.start()));
+    assertThat(spawn.procs())
+        .isEqualTo(new ProcStarts(TRAIN, RankSet.range(0, 2), plane.incarnation()));
     plane.expectNoMessage(agent);
   }
 
@@ -99,9 +100,9 @@ class HostGreetingTest {
   @DisplayName("SA-12: a removed node receives no further requests")
   void aRemovedNodeReceivesNoFurtherRequests() {
     hostIsUp("h");
-    greeting();
+    poll();
     plane.membership.publish(new MembershipEvent.NodeRemoved(TestPlane.node("h")));
-    plane.timePasses(GREETING_INTERVAL.multipliedBy(2));
+    plane.timePasses(ANNOUNCE_INTERVAL.multipliedBy(2));
 
     plane.expectNoMessage(agent);
   }
@@ -111,9 +112,9 @@ class HostGreetingTest {
   void anAnswerOfARemovedNodeMakesNoHost() {
     plane.create(TRAIN, 1);
     hostIsUp("h");
-    HostMessage.Announce greeting = greeting();
+    HostMessage.Announce poll = poll();
     plane.membership.publish(new MembershipEvent.NodeRemoved(TestPlane.node("h")));
-    greeting.replyTo().tell(plane.announcement("h", Optional.empty(), agent));
+    poll.replyTo().tell(plane.announcement("h", Optional.empty(), agent));
 
     assertThat(plane.snapshot(SnapshotFilter.world(TRAIN)).worlds().get(0).hosts()).isEmpty();
   }
@@ -124,15 +125,15 @@ class HostGreetingTest {
   void aRefusedHostIsReported() {
     Optional<HostId> id = Optional.of(HostId.of(TRAIN, 0));
     hostIsUp("first");
-    greeting().replyTo().tell(dedicated("first", id));
+    poll().replyTo().tell(dedicated("first", id));
     hostIsUp("second");
-    HostMessage.Announce greeting = greeting();
+    HostMessage.Announce poll = poll();
 
     LoggingTestKit.error("the host on first already has this name")
         .expect(
             KIT.system(),
             () -> {
-              greeting.replyTo().tell(dedicated("second", id));
+              poll.replyTo().tell(dedicated("second", id));
               return plane.snapshot();
             });
     assertThat(agent.expectMessageClass(HostMessage.Refused.class).refusal().reason())
@@ -147,23 +148,23 @@ class HostGreetingTest {
   void aHostThatStartsLaterIsFound() {
     ProcAddress later = new ProcAddress(plane.systemActorPath("late-host"));
     plane.membership.publish(new MembershipEvent.HostUp(TestPlane.node("h"), later, "0.1.0"));
-    plane.timePasses(GREETING_INTERVAL);
+    plane.timePasses(ANNOUNCE_INTERVAL);
 
     KIT.system()
         .systemActorOf(
             Behaviors.monitor(HostMessage.class, agent.ref(), Behaviors.ignore()),
             "late-host",
             Props.empty());
-    plane.timePasses(GREETING_INTERVAL);
+    plane.timePasses(ANNOUNCE_INTERVAL);
 
-    greeting();
+    poll();
   }
 
   private void hostIsUp(String node) {
     plane.hostUp(node, agent);
   }
 
-  private HostMessage.Announce greeting() {
+  private HostMessage.Announce poll() {
     return agent.expectMessageClass(HostMessage.Announce.class);
   }
 

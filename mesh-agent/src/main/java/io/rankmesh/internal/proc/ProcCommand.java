@@ -15,37 +15,37 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** All messages that a proc's agent handles. Only {@link Received} can originate in another JVM. */
-public sealed interface Command extends DeadLetterSuppression {
+public sealed interface ProcCommand extends DeadLetterSuppression {
 
   /** A message of the agent's public protocol. */
-  record Received(ProcMessage message) implements Command {}
+  record Received(ProcMessage message) implements ProcCommand {}
 
   /** The control plane has accepted or refused the proc's request to join. */
-  record JoinReplied(JoinReply reply) implements Command {}
+  record JoinReplied(JoinReply reply) implements ProcCommand {}
 
   /** The next check for actors whose lease has expired is due. */
-  record SelfCheck() implements Command {}
+  record SelfCheck() implements ProcCommand {}
 
   /** The behaviour of an actor has been created. */
-  record ActorBegan(ActorId actor, ActorRef<?> ref) implements Command {}
+  record ActorBegan(ActorId actor, ActorRef<?> ref) implements ProcCommand {}
 
   /** The time for an actor to create its behaviour has expired. */
-  record StartTimeout(ActorId actor) implements Command {}
+  record StartTimeout(ActorId actor) implements ProcCommand {}
 
   /** An actor has handled the messages that were ahead of its stop. */
-  record MailboxDrained(ActorRef<?> ref) implements Command {}
+  record MailboxDrained(ActorRef<?> ref) implements ProcCommand {}
 
   /** The timeout of a request to stop an actor has expired. */
-  record StopTimeout(StopRequest request) implements Command {}
+  record StopTimeout(StopRequest request) implements ProcCommand {}
 
   /** The grace period of an actor that was interrupted for this request has expired. */
-  record AbortTimeout(StopRequest request) implements Command {}
+  record AbortTimeout(StopRequest request) implements ProcCommand {}
 
   /** A request to stop an actor; the number distinguishes equal requests. */
   record StopRequest(long number, StopActor stop) {}
 
   /** Failures must be reported to the control plane, for the first time or again. */
-  record ReportDue() implements Command {}
+  record ReportDue() implements ProcCommand {}
 
   /**
    * A control plane has received a report of failures.
@@ -53,31 +53,31 @@ public sealed interface Command extends DeadLetterSuppression {
    * @param joins how often the proc had joined when it sent the report, which identifies the
    *     control plane
    */
-  record ReportAcknowledged(int joins) implements Command {}
+  record ReportAcknowledged(int joins) implements ProcCommand {}
 
   /** After a planned restart, the time for the owners to spawn their actors has expired. */
-  record SpawnsOverdue() implements Command {}
+  record SpawnsOverdue() implements ProcCommand {}
 
   /** During a handover, an actor has finished its mailbox. It may still owe replies. */
-  record HandedOver(ActorId actor, ActorRef<?> ref) implements Command {}
+  record HandedOver(ActorId actor, ActorRef<?> ref) implements ProcCommand {}
 
   /** The time for the actors to finish their mailboxes in a handover has expired. */
-  record HandoverTimeout() implements Command {}
+  record HandoverTimeout() implements ProcCommand {}
 
   /** The time for all actors of a stopping proc has expired. */
-  record ProcStopTimeout(Duration after) implements Command {}
+  record ProcStopTimeout(Duration after) implements ProcCommand {}
 
   /** The grace period of the proc's interrupted actors has expired. */
-  record ProcAbortTimeout() implements Command {}
+  record ProcAbortTimeout() implements ProcCommand {}
 
   /** The actors of a stopping proc have stopped, and their last messages may have been sent. */
-  record CheckStopped() implements Command {}
+  record CheckStopped() implements ProcCommand {}
 
   /** Another proc of this shared JVM has terminated. */
-  record JvmExits() implements Command {}
+  record JvmExits() implements ProcCommand {}
 
   /** The proc has lost its permission to run. */
-  record Kill() implements Command {}
+  record Kill() implements ProcCommand {}
 
   /** Starts an actor without a registered type. */
   record SpawnLocally<M>(
@@ -85,19 +85,19 @@ public sealed interface Command extends DeadLetterSuppression {
       Class<M> messages,
       Function<Ports, Behavior<M>> behavior,
       CompletableFuture<ActorRef<M>> begun)
-      implements Command {}
+      implements ProcCommand {}
 
   record NewClient(ActorRef<Undeliverable> returned, CompletableFuture<ProcClient> created)
-      implements Command {}
+      implements ProcCommand {}
 
-  record CloseClient(ActorId client) implements Command {}
+  record CloseClient(ActorId client) implements ProcCommand {}
 
   /** More messages are waiting than the agent has sent in one batch. */
-  record RouteMessages() implements Command {}
+  record RouteMessages() implements ProcCommand {}
 
   /** Messages have waited for an address for the retry interval. */
-  record RetryAddresses() implements Command {}
+  record RetryAddresses() implements ProcCommand {}
 
   /** A message was returned to an actor that has no listener for returned messages. */
-  record MessageReturned(ReturnedMessage message) implements Command {}
+  record MessageReturned(ReturnedMessage message) implements ProcCommand {}
 }

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * A free TCP port of the loopback address that no other {@code mesh run} takes. The UDP port with
  * the same number serves as the lock, because the TCP port must stay free until the node binds it.
  */
-final class PortReservation implements AutoCloseable {
+final class LoopbackPort implements AutoCloseable {
   /** Ports below the range that the kernel assigns to outgoing connections. */
   private static final int FIRST = 20_000;
 
@@ -23,30 +23,30 @@ final class PortReservation implements AutoCloseable {
   private final DatagramSocket lock;
   private final int number;
 
-  private PortReservation(DatagramSocket lock) {
+  private LoopbackPort(DatagramSocket lock) {
     this.lock = lock;
     this.number = lock.getLocalPort();
   }
 
   /** Reserves this port if it is available and not 0, otherwise another one. */
-  static PortReservation preferring(int port) {
+  static LoopbackPort preferring(int port) {
     return IntStream.concat(IntStream.of(port), ThreadLocalRandom.current().ints(FIRST, END))
         .filter(candidate -> candidate != 0)
         .limit(ATTEMPTS)
-        .mapToObj(PortReservation::tryToReserve)
+        .mapToObj(LoopbackPort::tryToReserve)
         .flatMap(Optional::stream)
         .findFirst()
         .orElseThrow(
             () -> new MeshException("can't listen at 127.0.0.1; is the loopback interface up?"));
   }
 
-  private static Optional<PortReservation> tryToReserve(int port) {
+  private static Optional<LoopbackPort> tryToReserve(int port) {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     try {
       DatagramSocket lock = new DatagramSocket(port, loopback);
       try {
         new ServerSocket(port, 1, loopback).close();
-        return Optional.of(new PortReservation(lock));
+        return Optional.of(new LoopbackPort(lock));
       } catch (IOException e) {
         lock.close();
         throw e;

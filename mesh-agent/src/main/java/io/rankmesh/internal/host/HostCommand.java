@@ -14,42 +14,42 @@ import java.util.concurrent.CompletableFuture;
 /**
  * All messages that a host's agent handles: its protocol, the events of its procs, and its timers.
  */
-public sealed interface Command extends DeadLetterSuppression {
-  record Received(HostMessage message) implements Command {}
+public sealed interface HostCommand extends DeadLetterSuppression {
+  record Received(HostMessage message) implements HostCommand {}
 
   /** A proc is running; {@code process} is empty for a proc inside this JVM. */
   record ChildLaunched(ProcStart proc, long pid, Optional<ChildProcess> process)
-      implements Command {}
+      implements HostCommand {}
 
   /** A proc has exited, or could not be started. */
-  record ChildExited(ProcStart proc, ProcExit exit) implements Command {}
+  record ChildExited(ProcStart proc, ProcExit exit) implements HostCommand {}
 
   /** A program is ready, so that its rank can join. */
-  record ProgramReady(ProcStart proc) implements Command {}
+  record ProgramReady(ProcStart proc) implements HostCommand {}
 
   /** The agent of a program or LOCAL proc has terminated, and so have all its actors. */
-  record AgentTerminated(ProcStart proc) implements Command {}
+  record AgentTerminated(ProcStart proc) implements HostCommand {}
 
   /** The time for a proc to join has expired. */
-  record JoinTimeout(ProcStart proc) implements Command {}
+  record JoinTimeout(ProcStart proc) implements HostCommand {}
 
   /** The readers of a stopped host have had the time to fetch the rest of their output. */
-  record OutputRead() implements Command {}
+  record OutputRead() implements HostCommand {}
 
   /** The control plane's request to stop has had enough time to reach a proc. */
-  record StopDue(ProcStart proc) implements Command {}
+  record StopDue(ProcStart proc) implements HostCommand {}
 
   /** The time of a stopping proc is up. The earliest of these messages kills it. */
-  record KillDue(ProcStart proc, Duration after) implements Command {}
+  record KillDue(ProcStart proc, Duration after) implements HostCommand {}
 
   /** The result of a stop has been sent to its caller. */
-  record StopReplySent(long stop) implements Command {}
+  record StopReplySent(long stop) implements HostCommand {}
 
   /** The host's process is exiting, because of a signal or because its node leaves the cluster. */
-  record ShutDown(Duration limit, CompletableFuture<Boolean> isHandled) implements Command {}
+  record ShutDown(Duration limit, CompletableFuture<Boolean> isHandled) implements HostCommand {}
 
   /** The next heartbeats to JVM procs are due. */
-  record NextHeartbeat() implements Command {}
+  record NextHeartbeat() implements HostCommand {}
 
   /**
    * The heartbeat of a JVM proc, sent for each request that the proc reads from its pipe. There is
@@ -59,11 +59,11 @@ public sealed interface Command extends DeadLetterSuppression {
    * stream, as it does with the heartbeats of Akka Cluster, so that user messages can neither delay
    * nor displace it.
    */
-  record Heartbeat(ProcStart proc) implements Command, ProtocolMessage, PriorityMessage {}
+  record Heartbeat(ProcStart proc) implements HostCommand, ProtocolMessage, PriorityMessage {}
 
   /** The next check of the lease is due. */
-  record CheckLease() implements Command {}
+  record CheckLease() implements HostCommand {}
 
   /** Procs that have not rejoined yet must be notified again. */
-  record NotifyAgain(Duration thenWait) implements Command {}
+  record NotifyAgain(Duration thenWait) implements HostCommand {}
 }

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** The state of a rank as one word and one symbol, so that many ranks fit on a screen. */
-public enum RankState {
+public enum RankCondition {
   /** Its process has failed, or its host is gone. */
   LOST("lost", "×"),
   /** Its process is unresponsive. */
@@ -26,25 +26,25 @@ public enum RankState {
   private final String word;
   private final String symbol;
 
-  RankState(String word, String symbol) {
+  RankCondition(String word, String symbol) {
     this.word = word;
     this.symbol = symbol;
   }
 
   /** Returns the state of a rank that has joined. */
-  static RankState of(ProcInfo proc) {
-    RankState state = of(proc.health());
+  static RankCondition of(ProcInfo proc) {
+    RankCondition state = of(proc.health());
     return (state == ALIVE || state == STOPPED) && proc.failure().isPresent()
         ? ACTOR_FAILED
         : state;
   }
 
   /** Ranks that have ended never join the control plane that takes over. */
-  static RankState of(PendingRanks ranks) {
-    return ranks.end().map(RankState::of).orElse(PENDING);
+  static RankCondition of(PendingRanks ranks) {
+    return ranks.end().map(RankCondition::of).orElse(PENDING);
   }
 
-  static RankState of(ProcHealth health) {
+  static RankCondition of(ProcHealth health) {
     if (health instanceof ProcHealth.Alive) {
       return ALIVE;
     }
@@ -79,8 +79,8 @@ public enum RankState {
   }
 
   /** Returns the state of each rank that has joined or ended. */
-  static Map<Integer, RankState> byRank(WorldSnapshot world) {
-    Map<Integer, RankState> states = new HashMap<>();
+  static Map<Integer, RankCondition> byRank(WorldSnapshot world) {
+    Map<Integer, RankCondition> states = new HashMap<>();
     world.procs().forEach(proc -> states.put(proc.proc().rank().value(), of(proc)));
     for (PendingRanks ranks : world.pending()) {
       for (int i = 0; ranks.end().isPresent() && i < ranks.count(); i++) {

@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  * reference on this node, so the caller is told if its actor terminates without a reply. A reply is
  * serialized on the thread that replies, which may then modify it. Thread-safe.
  */
-public final class Requests {
+public final class OpenRequests {
   /** The port of each node for the replies to its asks. */
   private static final PortId REPLIES = WorldId.SYSTEM.proc(0).actor("replies", 0).inbox();
 
@@ -51,7 +51,7 @@ public final class Requests {
   private final AskLog log = new AskLog();
   private final Set<CompletableFuture<?>> failing = ConcurrentHashMap.newKeySet();
 
-  Requests(Router router, ReplyRefs refs) {
+  OpenRequests(Router router, ReplyRefs refs) {
     this.router = router;
     this.refs = refs;
     router.links.open(REPLIES, new ReplyPort());
@@ -224,7 +224,7 @@ public final class Requests {
   /** Passes replies to the asks of this node, which deserialize them. Late ones are dropped. */
   private final class ReplyPort extends Port {
     ReplyPort() {
-      super(Requests.this.router);
+      super(OpenRequests.this.router);
     }
 
     @Override

@@ -1,13 +1,13 @@
 package io.rankmesh.internal.link.core;
 
 /** The time limit for beginning to handle messages of an epoch. Thread-safe. */
-final class Lease {
+final class DeliveryLease {
   private long length;
   private volatile long until;
   private volatile boolean given;
   private volatile boolean over;
 
-  Lease(long length) {
+  DeliveryLease(long length) {
     this.length = length;
   }
 

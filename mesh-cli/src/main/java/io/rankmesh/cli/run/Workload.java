@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** What a {@link Run} runs: a program on each rank, or a Java application. */
-sealed interface Job extends AutoCloseable permits ProgramJob, ApplicationJob {
+sealed interface Workload extends AutoCloseable permits ProgramJob, ApplicationJob {
   /**
    * Starts the parts of the job that need no running mesh.
    *

@@ -4,8 +4,8 @@ import io.rankmesh.topology.RankSet;
 import java.util.BitSet;
 
 /** Operations on sets of ranks that are fast enough to run for each rank in each sample. */
-final class Ranks {
-  private Ranks() {}
+final class RankSets {
+  private RankSets() {}
 
   /** Returns the lowest rank of a set that is not empty. */
   static int first(RankSet ranks) {

@@ -12,55 +12,55 @@ import io.rankmesh.system.SystemActor;
 import java.util.Optional;
 
 /** All messages that {@link SystemActor} handles: its protocol, replies to it, and its timers. */
-public sealed interface Command extends DeadLetterSuppression {
+public sealed interface SystemCommand extends DeadLetterSuppression {
   /** The reply of a handler that has nothing to send. */
   Runnable NO_REPLY = () -> {};
 
   /** A message of the control plane's public protocol. */
-  record Received(SystemMessage message) implements Command {}
+  record Received(SystemMessage message) implements SystemCommand {}
 
-  record MembershipChanged(MembershipEvent event) implements Command {}
+  record MembershipChanged(MembershipEvent event) implements SystemCommand {}
 
-  /** A host's reply to {@link Greet}. */
-  record HostAnnounced(HostMessage.Announcement announcement) implements Command {}
+  /** A host's reply to {@link PollHost}. */
+  record HostAnnounced(HostMessage.Announcement announcement) implements SystemCommand {}
 
-  record DeadlineExpired(Effect.StartDeadline start) implements Command {}
+  record DeadlineExpired(Effect.StartDeadline start) implements SystemCommand {}
 
   /** A host has replied to a request. */
-  record HostReplied(Effect.HostRequest request, ProtocolMessage reply) implements Command {}
+  record HostReplied(Effect.HostRequest request, ProtocolMessage reply) implements SystemCommand {}
 
   /** A host has not replied to a request in time. */
-  record HostTimedOut(Effect.HostRequest request) implements Command {}
+  record HostTimedOut(Effect.HostRequest request) implements SystemCommand {}
 
   /** A proc without a host has replied to its stop. */
-  record ProcStopped(ProcStopResult result) implements Command {}
+  record ProcStopped(ProcStopResult result) implements SystemCommand {}
 
   /** The state of the previous control plane. */
-  record Loaded(WorldStore.StoredState state) implements Command {}
+  record Loaded(WorldStore.StoredState state) implements SystemCommand {}
 
   /** The store did not answer; another attempt may succeed. */
-  record LoadFailed() implements Command {}
+  record LoadFailed() implements SystemCommand {}
 
-  record Load() implements Command {}
+  record Load() implements SystemCommand {}
 
   /** Asks a host to announce itself and its procs. */
-  record Greet(MembershipEvent.HostUp host) implements Command {}
+  record PollHost(MembershipEvent.HostUp host) implements SystemCommand {}
 
-  record RestoreTimeout() implements Command {}
+  record RestoreTimeout() implements SystemCommand {}
 
   /** A write takes so long that requests must not wait for it. */
-  record WriteOverdue() implements Command {}
+  record WriteOverdue() implements SystemCommand {}
 
   /** The result of storing records. */
-  record Stored(Optional<Throwable> error) implements Command {}
+  record Stored(Optional<Throwable> error) implements SystemCommand {}
 
   /** The subscriber has not renewed its subscription in time. */
-  record SubscriptionExpired(ActorRef<WorldUpdate> subscriber) implements Command {}
+  record SubscriptionExpired(ActorRef<WorldUpdate> subscriber) implements SystemCommand {}
 
   /** The result of probing a creator whose subscription has expired. */
   record CreatorProbed(ActorRef<WorldUpdate> creator, Membership.Presence presence)
-      implements Command {}
+      implements SystemCommand {}
 
   /** An event may not have reached its subscriber. */
-  record EventReturned(ActorRef<WorldUpdate> subscriber, Throwable why) implements Command {}
+  record EventReturned(ActorRef<WorldUpdate> subscriber, Throwable why) implements SystemCommand {}
 }

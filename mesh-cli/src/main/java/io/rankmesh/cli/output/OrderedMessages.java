@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * Keeps the command's own messages in order, and holds one about an exited rank back until the last
  * output of that rank has been printed. The two travel on different paths. Thread-safe.
  */
-final class Reports {
+final class OrderedMessages {
   private final Consumer<String> print;
   private final Executor afterMaxDelay;
   private final Queue<Report> waiting = new ArrayDeque<>();
@@ -36,7 +36,7 @@ final class Reports {
    * @param print must not block
    * @param maxDelay how long a message may wait for output
    */
-  Reports(Consumer<String> print, Duration maxDelay) {
+  OrderedMessages(Consumer<String> print, Duration maxDelay) {
     this.print = print;
     this.afterMaxDelay =
         CompletableFuture.delayedExecutor(maxDelay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run);

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A control message between two {@linkplain Endpoint endpoints}. Ranks are those of the world. */
-sealed interface Signal extends MeshSerializable {
+sealed interface PeerMessage extends MeshSerializable {
   /**
    * The sender is waiting for the receiver. Repeated while it waits. There is no reply, unless the
    * receiver has left or failed; if it is gone, the probe is returned with the cause.
@@ -13,7 +13,7 @@ sealed interface Signal extends MeshSerializable {
    * @param received number of packets that the sender has got from the receiver
    * @param chain present if the probe looks for a deadlock
    */
-  record Probe(long received, Optional<Chain> chain) implements Signal {}
+  record Probe(long received, Optional<Chain> chain) implements PeerMessage {}
 
   /**
    * Ranks of which each waits for the next.
@@ -25,11 +25,11 @@ sealed interface Signal extends MeshSerializable {
   record Chain(int first, long waitId, int length, List<String> calls) {}
 
   /** The sender's function has returned. Follows all its messages. */
-  record Left() implements Signal {}
+  record Left() implements PeerMessage {}
 
   /** The sender's endpoint has failed, and so must the receiver's. */
-  record Failed(Fault fault) implements Signal {}
+  record Failed(Fault fault) implements PeerMessage {}
 
   /** The sender has received messages of this total size, so that more may be sent. */
-  record Credit(long bytes) implements Signal {}
+  record Credit(long bytes) implements PeerMessage {}
 }

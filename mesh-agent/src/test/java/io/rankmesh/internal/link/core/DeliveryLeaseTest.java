@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-class LeaseTest {
-  private final Lease lease = new Lease(100);
+class DeliveryLeaseTest {
+  private final DeliveryLease lease = new DeliveryLease(100);
 
   @Test
   @DisplayName("RT-5: a lease holds for its length, counted from the echoed ack")

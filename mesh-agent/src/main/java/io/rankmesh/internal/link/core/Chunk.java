@@ -11,14 +11,14 @@ import java.util.Optional;
  * A message in a {@link Frame}, a part of one, or a notice. Both sides number the messages of an
  * epoch from 1, in the order of their heads. No array is ever modified.
  */
-public sealed interface Parcel {
-  /** Returns the number of envelopes in the parcels. A part of a large message counts as one. */
-  static int envelopes(List<Parcel> parcels) {
+public sealed interface Chunk {
+  /** Returns the number of envelopes in the chunks. A part of a large message counts as one. */
+  static int envelopes(List<Chunk> chunks) {
     int count = 0;
-    for (Parcel parcel : parcels) {
-      if (parcel instanceof Whole whole) {
+    for (Chunk chunk : chunks) {
+      if (chunk instanceof Whole whole) {
         count += whole.head().destinations().size();
-      } else if (!(parcel instanceof Name)) {
+      } else if (!(chunk instanceof Name)) {
         count++;
       }
     }
@@ -26,7 +26,7 @@ public sealed interface Parcel {
   }
 
   /** A message that fits into a frame. */
-  record Whole(Head head, byte[] bytes, List<byte[]> attachments) implements Parcel {}
+  record Whole(Head head, byte[] bytes, List<byte[]> attachments) implements Chunk {}
 
   /**
    * The start of a larger message. Its fragments follow when an ack has granted it.
@@ -34,7 +34,7 @@ public sealed interface Parcel {
    * @param size total length of its arrays
    * @param arrays number of its arrays: the bytes of the payload, and each attachment
    */
-  record Announcement(Head head, long size, int arrays) implements Parcel {}
+  record Announcement(Head head, long size, int arrays) implements Chunk {}
 
   /**
    * The next bytes of an announced message. They belong to one of its arrays.
@@ -42,10 +42,10 @@ public sealed interface Parcel {
    * @param message number of the message
    * @param arrayLength length of the whole array
    */
-  record Fragment(long message, int arrayLength, ByteBuffer bytes) implements Parcel {}
+  record Fragment(long message, int arrayLength, ByteBuffer bytes) implements Chunk {}
 
   /** Assigns a number to a destination, before the first message to it. */
-  record Name(int destination, Target target) implements Parcel {}
+  record Name(int destination, Target target) implements Chunk {}
 
   /**
    * Describes the envelopes that share a payload, one for each destination. What the other node
