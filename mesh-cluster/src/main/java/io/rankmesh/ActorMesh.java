@@ -68,9 +68,9 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
   private final Supplier<Receivers> members;
 
   /**
-   * What a handle passes on to its slices.
+   * The state that an actor mesh shares with its slices.
    *
-   * @param supervisor present if the handle comes from a spawn
+   * @param supervisor present if the actor mesh was spawned, and not looked up by name
    */
   record Shared(
       String name, Consumer<Undeliverable> onReturned, Optional<SupervisorHandle> supervisor) {
@@ -211,8 +211,9 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
    * Returns a sink that casts each element, in order, at the pace of the slowest member.
    *
    * <p>The sink applies back-pressure while a member has not begun to handle 8192 elements or 4
-   * MiB, or less with lower limits in {@code mesh.link}. Each member adds 128 bytes to an element.
-   * Elements of any size can be sent; a larger one is the last in flight.
+   * MiB, or less with lower limits in {@code mesh.link}. The size of an element includes 128 bytes
+   * for each member. Elements of any size can be sent; an element above the limit holds back the
+   * next one.
    *
    * @return materializes a future that completes when every member has begun to handle the last
    *     element. It fails like {@link #deliver} as soon as one element does, which cancels the
@@ -238,7 +239,8 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
    *
    * @param parallelism maximum number of outstanding asks, at least 1. There are fewer if the
    *     requests exceed the limits of a {@link #sink}. The size of replies is not known in advance:
-   *     this many must fit into {@code mesh.link.advanced.queue-bytes} on the nodes of the members.
+   *     {@code parallelism} replies must fit into {@code mesh.link.advanced.queue-bytes} on the
+   *     nodes of the members.
    * @param replies type of the replies
    * @param message creates the request from an element and the {@code replyTo} reference
    */

@@ -51,7 +51,11 @@ public record Gathered<R>(ValueMesh<Reply<R>> replies) {
     return replies.map(reply -> ((Reply.Value<R>) reply).value());
   }
 
-  /** Lists equal failures once: those that may explain the others first, then the rarest. */
+  /**
+   * Returns an error message with one entry for each group of equal failures. Lost procs and
+   * terminated actors come first, because they may explain the other failures. Otherwise, smaller
+   * groups come first.
+   */
   private String message(Collection<List<Reply.Failure<R>>> groups) {
     return groups.stream()
         .sorted(

@@ -26,6 +26,8 @@ final class HostsOnDemand {
   private final IntConsumer growTo;
 
   /**
+   * Creates an instance that does nothing until {@link #start} is called.
+   *
    * @param growTo starts hosts until there are this many; may block
    */
   HostsOnDemand(Mesh mesh, IntConsumer growTo) {
@@ -51,7 +53,10 @@ final class HostsOnDemand {
         .whenComplete((done, failure) -> retryIfFailed(this::check, failure));
   }
 
-  /** Requests also fail when the mesh terminates, which may show only a moment later. */
+  /**
+   * Repeats a failed request after a delay, unless the mesh has terminated by then. Requests also
+   * fail during termination, which the mesh may report only a moment later.
+   */
   private void retryIfFailed(Runnable request, @Nullable Throwable failure) {
     if (failure != null) {
       AwakeClock.after(RETRY)
@@ -80,7 +85,10 @@ final class HostsOnDemand {
     }
   }
 
-  /** Assumes that further hosts get as many ranks as the fullest one has. */
+  /**
+   * Returns the number of hosts that a world needs. The estimate assumes that each further host
+   * gets as many ranks as the fullest host has.
+   */
   private static int hostsFor(WorldSnapshot world) {
     IntSummaryStatistics ranks =
         world.hosts().stream().map(HostInfo::ranks).mapToInt(RankSet::size).summaryStatistics();

@@ -36,7 +36,10 @@ public final class LocalMesh implements AutoCloseable {
   private static final long CLOSE_TIMEOUT_S = 30;
   private static final int MAX_HOSTS_ON_DEMAND = 64;
 
-  /** Overrides what application.conf may say about the application's real cluster. */
+  /**
+   * Settings that make this mesh a separate cluster. They override any settings in application.conf
+   * for the application's real cluster.
+   */
   private static final Config OWN_CLUSTER =
       ConfigFactory.parseString(
           """
@@ -45,7 +48,10 @@ public final class LocalMesh implements AutoCloseable {
           mesh.store.directory = off
           """);
 
-  /** The first node runs the control plane and a host; each other node runs a host. */
+  /**
+   * The nodes of the mesh. The first node runs the control plane and a host; each other node runs a
+   * host.
+   */
   private final List<ActorSystem<Void>> nodes = new CopyOnWriteArrayList<>();
 
   private final Config settings;

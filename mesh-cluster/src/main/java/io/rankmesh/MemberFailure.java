@@ -33,7 +33,7 @@ public record MemberFailure(
     return proc.map(health -> "proc " + actor.owner() + " " + health).orElseGet(cause::toString);
   }
 
-  /** Converts this failure, so that identical ones can be grouped. */
+  /** Converts this failure to a {@link RankFailure}, so that identical failures can be grouped. */
   RankFailure ofRank() {
     return proc.map(health -> RankFailure.ofProc(actor.owner(), health, at, "", 0))
         .orElseGet(

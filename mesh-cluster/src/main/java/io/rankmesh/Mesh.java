@@ -47,8 +47,9 @@ import java.util.function.Consumer;
  *
  * <p>Thread-safe. Only {@link #connect} and {@link #close} block. Operations that need the control
  * plane fail with {@link MeshException} if it does not reply within {@code
- * mesh.client.control-plane-timeout}. Subscriptions, stops of worlds and waits for their ranks last
- * for {@code mesh.host.control-plane-grace} instead, as the ranks do.
+ * mesh.client.control-plane-timeout}. Subscriptions, stops of worlds and waits for ranks tolerate
+ * an unresponsive control plane for {@code mesh.host.control-plane-grace} instead, as the ranks
+ * themselves do.
  */
 public final class Mesh implements Extension, AutoCloseable {
   private static final Id ID = new Id();
@@ -188,8 +189,8 @@ public final class Mesh implements Extension, AutoCloseable {
   }
 
   /**
-   * Returns the world of this name, or creates it as {@link #createWorld} does. For a program that
-   * continues with the same world when it is started again. Concurrent callers get the same world.
+   * Returns the world of this name, or creates it as {@link #createWorld} does. A program can thus
+   * continue with the same world when it is started again. Concurrent callers get the same world.
    *
    * <p>Waits while the existing world is starting or recovering, with the timeouts of a creation. A
    * world that is being stopped is created again afterwards.
@@ -298,7 +299,7 @@ public final class Mesh implements Extension, AutoCloseable {
   }
 
   /**
-   * Stops worlds like {@link #stop(WorldId...)}, with another grace period than their own.
+   * Stops worlds like {@link #stop(WorldId...)}, but overrides their grace period.
    *
    * @param gracePeriod from 0 to 10 days; a stop that is in progress can only be shortened
    */
@@ -317,7 +318,11 @@ public final class Mesh implements Extension, AutoCloseable {
     return client.stop(named(List.of(worlds)), Optional.empty());
   }
 
-  /** A filter without names would select all worlds, whereas {@code system} selects none. */
+  /**
+   * Returns a filter that selects exactly these worlds. For an empty list, the filter names the
+   * reserved world {@code system}, which matches nothing: a filter without names would select all
+   * worlds.
+   */
   private static SnapshotFilter named(List<WorldId> worlds) {
     return new SnapshotFilter(
         worlds.isEmpty() ? List.of(WorldId.SYSTEM) : worlds, Labels.none(), Labels.none());

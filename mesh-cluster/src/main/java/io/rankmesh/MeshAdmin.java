@@ -61,8 +61,8 @@ public final class MeshAdmin {
 
   /**
    * Returns whether the control plane replies to this node. A control plane node is not ready until
-   * it has joined and received the state. It does not count for a quorum before, so an update must
-   * not stop the next one. Cheap enough for a readiness probe.
+   * it has joined and received the state. Until then, the node does not count towards a quorum, so
+   * a rolling update must not stop the next node. The call is cheap enough for a readiness probe.
    *
    * @return never fails
    */
@@ -181,7 +181,7 @@ public final class MeshAdmin {
 
   /**
    * Returns the state of the network links of all hosts and procs. Nodes that do not reply within
-   * {@code mesh.client.inspect-timeout} are listed as silent.
+   * {@code mesh.client.inspect-timeout} are listed as unresponsive.
    */
   public CompletableFuture<MeshLinks> links() {
     return new Inspector(client).links();
@@ -302,9 +302,9 @@ public final class MeshAdmin {
    *     10.0.0.1:25520}
    * @return completes when the host has shut down; fails with a {@link MeshException} that lists
    *     the ranks that cannot move, because no other host has capacity or their world does not
-   *     restart ranks. Also fails if the drain is cancelled, by a user or because its ranks have
-   *     lost their room, or if there is no progress for {@code mesh.client.create-world-timeout}
-   *     plus the longest grace period.
+   *     restart ranks. Also fails if the drain is cancelled, by a user or because the other hosts
+   *     no longer have capacity for its ranks, or if there is no progress for {@code
+   *     mesh.client.create-world-timeout} plus the longest grace period.
    */
   public CompletableFuture<Done> drain(String node) {
     return new Rollouts(client).drain(new Change.Drain(node, false));

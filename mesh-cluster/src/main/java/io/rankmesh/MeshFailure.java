@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 
 /**
  * The failure of an actor mesh according to its {@link FailurePolicy}, after all members have been
- * stopped. The message starts with the earliest failure that is not about a peer. The control
- * plane's verdict on the whole world is {@link io.rankmesh.admin.WorldSnapshot#causes}.
+ * stopped. The message starts with the earliest failure that is not about a peer. {@link
+ * io.rankmesh.admin.WorldSnapshot#causes} returns the control plane's diagnosis of the whole world.
  */
 public final class MeshFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;

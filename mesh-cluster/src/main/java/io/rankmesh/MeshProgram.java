@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * public static void main(String[] args) {
  *   NodeConfig node =
  *       NodeConfig.withRoles(MeshRoles.HOST)
- *           .address("10.0.0.9", 0)
- *           .seeds(List.of("akka://mesh@10.0.0.1:25520"));
+ *           .withAddress("10.0.0.9", 0)
+ *           .withSeeds(List.of("akka://mesh@10.0.0.1:25520"));
  *   System.exit(MeshProgram.run("host", node.load()));
  * }
  * }</pre>
@@ -101,7 +101,8 @@ public final class MeshProgram {
   }
 
   /**
-   * Returns the exit code; empty if the node must restart in this JVM.
+   * Runs the node until its ActorSystem terminates. Returns the exit code, or empty if the node
+   * must restart in this JVM.
    *
    * @param portTimeout how long to wait for a port that is in use
    */
@@ -187,7 +188,10 @@ public final class MeshProgram {
     return e.getCause() == null ? e : rootCause(e.getCause());
   }
 
-  /** The first process of a container must reap all orphans there, which a JVM does not do. */
+  /**
+   * Prints a warning if this JVM is a host and runs as process 1. The first process of a container
+   * must reap all orphaned processes, which a JVM does not do.
+   */
   private static void warnIfInit(String name, Config config) {
     if (ProcessHandle.current().pid() == 1
         && config.getStringList("akka.cluster.roles").contains(MeshRoles.HOST)) {
@@ -209,7 +213,10 @@ public final class MeshProgram {
     }
   }
 
-  /** Nodes of one cluster have the same name. */
+  /**
+   * Returns the ActorSystem name of the first seed node, or the default name if there are no seeds.
+   * All nodes of an Akka cluster must have the same system name.
+   */
   private static String systemName(Config config) {
     return config.getStringList(SEEDS).stream()
         .findFirst()

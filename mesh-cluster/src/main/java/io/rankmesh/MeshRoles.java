@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** The cluster roles that make a node part of a mesh. */
 public final class MeshRoles {
-  /** The control plane runs on the oldest node with this role. */
+  /** The node can run the control plane. The oldest node with this role runs it. */
   public static final String SYSTEM = "mesh-system";
 
   /** The node starts procs. */

@@ -40,24 +40,26 @@ public final class NodeConfig {
   private static final List<String> DETECTIONS = List.of("normal", "fast", "patient");
 
   /**
-   * The first seed node forms a new cluster if no other seed node replies within this time. If the
-   * time is too short, a node that restarts under load stays outside its old cluster permanently.
+   * Settings for the first seed node. That node forms a new cluster if no other seed node replies
+   * within this time. If the time is too short, a node that restarts under load stays outside its
+   * old cluster permanently.
    */
   private static final Config FIRST_SEED =
       ConfigFactory.parseString("akka.cluster.seed-node-timeout = 5s");
 
   /**
-   * Dozens of nodes may look for each other at the same time, even on one machine. With the
-   * interval of {@code mesh-program.conf}, their gossip would need more CPU time than a small
-   * machine has.
+   * A longer gossip interval for nodes that use discovery. Dozens of nodes may look for each other
+   * at the same time, even on one machine. With the interval of {@code mesh-program.conf}, their
+   * gossip would need more CPU time than a small machine has.
    */
   private static final Config DISCOVERED =
       ConfigFactory.parseString("akka.cluster.gossip-interval = 1s");
 
   /**
-   * Akka counts pauses toward these timeouts, and then quarantines the other node. Their default of
-   * six hours would end a job that is suspended overnight. Other nodes keep it, because it also
-   * frees the memory for each client that has ever contacted them.
+   * Longer quarantine timeouts for nodes without roles, and for {@code mesh.detection = patient}.
+   * Akka counts pauses towards these timeouts, so the default of six hours would end a job that is
+   * suspended overnight. Other nodes keep the default, because the timeouts also free the memory
+   * that a node holds for each client that has ever contacted it.
    */
   private static final Config LONG_PAUSES =
       ConfigFactory.parseString(
@@ -70,7 +72,10 @@ public final class NodeConfig {
   private static final String AUTO = "auto";
   private static final String TRANSPORT = "akka.remote.artery.transport";
 
-  /** The failure detector of the mesh needs TCP ports. */
+  /**
+   * Selects Akka's own failure detector, for the Aeron UDP transport. The failure detector of the
+   * mesh needs TCP ports.
+   */
   private static final Config WITHOUT_PORTS =
       ConfigFactory.parseString(
           """
@@ -240,7 +245,11 @@ public final class NodeConfig {
     };
   }
 
-  /** Many applications set {@code transport = tcp} out of habit, so that does not turn TLS off. */
+  /**
+   * Returns the transport settings for {@code mesh.tls = auto}, which always use mutual TLS. The
+   * setting {@code transport = tcp} does not turn TLS off, because many applications set it out of
+   * habit.
+   */
   private static Config defaultTransport(Config all) {
     String configured = all.getString(TRANSPORT);
     return switch (configured) {
@@ -258,8 +267,8 @@ public final class NodeConfig {
   }
 
   /**
-   * A self-formed cluster needs a majority of the control plane nodes, so two such clusters cannot
-   * be active at the same time.
+   * Returns the setting that makes a new cluster wait for a majority of the control plane nodes.
+   * Two clusters that form independently therefore cannot be active at the same time.
    */
   private Config admission(Config all) {
     int nodes = DiscoverySettings.nodes(all);

@@ -29,10 +29,10 @@ public final class OutputSubscription implements AutoCloseable {
    * Receives the rest of the output, and then ends the subscription. Call it after the worlds have
    * terminated: procs that start later are not included.
    *
-   * @return completes when the consumer has received the end of each stream, or its loss. It waits
-   *     for the consumer and for running procs without a timeout, and for a silent host for at most
-   *     {@code mesh.client.control-plane-timeout}. Fails as {@link #whenTerminated} does, and with
-   *     {@link MeshException} if the subscription is closed first.
+   * @return completes when the consumer has received the end of each stream, or its loss. The drain
+   *     waits for the consumer and for running procs without a timeout, and for an unresponsive
+   *     host for at most {@code mesh.client.control-plane-timeout}. Fails as {@link
+   *     #whenTerminated} does, and with {@link MeshException} if the subscription is closed first.
    */
   public CompletableFuture<Done> drain() {
     return feed.drain();

@@ -20,10 +20,16 @@ import java.util.function.Function;
  * @param bytes size of the elements in flight at which no further element is sent
  */
 record StreamWindow(int slots, long bytes) {
-  /** A window is this fraction of a link's limits, so that several streams can share the link. */
+  /**
+   * Divisor that turns the limits of a link into those of a window, so that several streams can
+   * share the link.
+   */
   private static final int SHARE = 16;
 
-  /** Enough to keep a link busy, and little enough for receivers with a smaller heap than ours. */
+  /**
+   * Maximum size of a window in bytes. It is large enough to keep a link busy, and small enough for
+   * receivers with a smaller heap than the sender's.
+   */
   private static final long MAX_BYTES = 4 << 20;
 
   /** An element that was sent, and its result, which is never null. */

@@ -43,12 +43,16 @@ public final class TlsKeys {
   private static final String FILE = "mesh.p12";
   private static final String ALIAS = "mesh";
 
-  /** The format requires a password. It is not a secret: file permissions protect the keys. */
+  /**
+   * The password of the key store, which the PKCS #12 format requires. It is not a secret: file
+   * permissions protect the keys.
+   */
   private static final String PASSWORD = "rankmesh";
 
   /**
-   * Neither a wrong clock nor age invalidates the certificate. Key stretching for a public password
-   * would only delay the start of each node.
+   * The options with which keytool generates the keys. The certificate is valid from 1970 for
+   * centuries, so neither a wrong clock nor age invalidates it. Key stretching is turned off: with
+   * a public password, it would only delay the start of each node.
    */
   private static final String KEYTOOL_OPTIONS =
       "-genkeypair -keyalg EC -groupname secp256r1 -dname CN=Rankmesh -storetype PKCS12"
@@ -131,7 +135,10 @@ public final class TlsKeys {
     }
   }
 
-  /** A hard link publishes the complete file and, unlike a rename, never replaces another one. */
+  /**
+   * Generates the key store, unless another process creates it first. A hard link publishes the
+   * complete file and, unlike a rename, never replaces an existing file.
+   */
   private static void generate(Path file) throws IOException {
     Path part = file.resolveSibling("." + UUID.randomUUID() + ".part");
     try {
@@ -198,8 +205,8 @@ public final class TlsKeys {
   }
 
   /**
-   * Checks user-supplied certificates, which can expire. Peers would just close the connection
-   * without giving a reason.
+   * Checks that the certificates in a user-supplied key store are currently valid. Peers reject an
+   * expired certificate by closing the connection, without giving a reason.
    */
   static void checkConfigured(Config ssl) {
     if (!ssl.getString("ssl-engine-provider").endsWith(".ConfigSSLEngineProvider")) {
@@ -222,7 +229,10 @@ public final class TlsKeys {
     }
   }
 
-  /** The message of a FileSystemException may be only a path. */
+  /**
+   * Describes an exception for an error message. The text includes the class of a
+   * FileSystemException, whose message may be only a path.
+   */
   private static String reason(Exception e) {
     return e instanceof FileSystemException || e.getMessage() == null
         ? e.toString()

@@ -53,7 +53,7 @@ public sealed class WorldSlice permits World {
     return client.id();
   }
 
-  /** Returns what distinguishes the world from other worlds of its name. */
+  /** Returns the name and uid of the world. The uid distinguishes worlds of the same name. */
   public WorldRef ref() {
     return client.ref();
   }
@@ -200,7 +200,7 @@ public sealed class WorldSlice permits World {
 
   /**
    * Restarts the ranks of this slice, as {@link MeshAdmin#restart} does. Only the members of actor
-   * meshes with {@link Ownership#restartOnFailure} return.
+   * meshes with {@link Ownership#restartOnFailure} are spawned again.
    *
    * @return the new procs, once all have joined
    */

@@ -118,8 +118,8 @@ public final class WorldSpec {
   /**
    * Runs all ranks of a host in one JVM that belongs to the world. Such ranks start faster and need
    * less memory than those of {@link #withJvmProcs}, and exchange data without the network. They
-   * share static fields, the heap and their fate: the JVM is killed, restarted and moved as a
-   * whole.
+   * share static fields and the heap, and fail together: the JVM is killed, restarted and moved as
+   * a whole.
    *
    * @param options of the JVM, in addition to {@code mesh.host.jvm.options}
    */
@@ -128,8 +128,8 @@ public final class WorldSpec {
   }
 
   /**
-   * Like {@link #withSharedJvms(String...)}, but each JVM runs at most {@code procsPerJvm}
-   * consecutive ranks.
+   * Runs ranks in shared JVMs like {@link #withSharedJvms(String...)}, but each JVM runs at most
+   * {@code procsPerJvm} consecutive ranks.
    *
    * @param procsPerJvm at least 1
    */

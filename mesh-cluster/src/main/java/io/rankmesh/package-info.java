@@ -1,7 +1,8 @@
 /**
  * The API for applications.
  *
- * <p>This example starts two ranks, and asks the actor of {@link io.rankmesh.actor} on each:
+ * <p>This example starts two ranks, spawns on each the example actor of package {@link
+ * io.rankmesh.actor}, and gathers their replies:
  *
  * <pre>{@code
  * WorldSpec spec = WorldSpec.named("hello").withShape("slot=2").withProcsPerHost(2);

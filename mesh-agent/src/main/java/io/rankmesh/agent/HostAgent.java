@@ -94,7 +94,7 @@ public final class HostAgent {
   private final RecordCopies records = new RecordCopies();
   private Epoch lastIgnoredAnnounce = new Epoch(0);
 
-  /** The run of the system that this host serves; empty before the first {@code Announce}. */
+  /** The id of the mesh that this host serves; empty before the first {@code Announce}. */
   private Optional<String> mesh = Optional.empty();
 
   private HostAgent(
@@ -135,8 +135,8 @@ public final class HostAgent {
    * host that was removed from the cluster may already be running elsewhere, so they get no grace
    * period.
    *
-   * <p>The timeout of the phase belongs to the application. Procs get three quarters of it, which
-   * leaves time to kill them and to report their exits.
+   * <p>The application configures the timeout of the shutdown phase. Procs get three quarters of
+   * that timeout, which leaves time to kill them and to report their exits.
    */
   private void stopProcsFirst(CoordinatedShutdown shutdown, ActorRef<HostCommand> self) {
     Duration limit =
@@ -347,7 +347,8 @@ public final class HostAgent {
 
   private HostMessage.KeptRecords keptRecords() {
     List<HostMessage.RecordCopy> copies = records.all(setup.now());
-    boolean isUnused = copies.isEmpty() && table.procs().isEmpty(); // it then has no say
+    // A host without records or procs names no mesh, because it holds no state of one.
+    boolean isUnused = copies.isEmpty() && table.procs().isEmpty();
     return new HostMessage.KeptRecords(
         setup.node(), epochs.newest(), isUnused ? Optional.empty() : mesh, copies);
   }

@@ -62,8 +62,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * The agent of one proc, {@code proc_agent}, and the port of hyperactor's {@code proc_agent.rs}.
- * The agent joins the control plane, starts and stops actors, and terminates the proc.
+ * The agent of one proc, {@code proc_agent}, ported from hyperactor's {@code proc_agent.rs}. The
+ * agent joins the control plane, starts and stops actors, and terminates the proc.
  *
  * <p>The agent never blocks. Each actor is created on its own thread, and the agent handles other
  * messages while actors start or stop. An actor that fails does not take down the agent or other
@@ -106,7 +106,7 @@ import java.util.function.Consumer;
  *
  * <p>† The mesh itself does not send this message; only applications and tests do.
  *
- * <p>{@link #onExtension} lists the messages that the port adds.
+ * <p>{@link #onExtension} lists the messages that the original does not have.
  */
 public final class ProcAgent {
   private final ActorContext<ProcCommand> context;
@@ -185,8 +185,8 @@ public final class ProcAgent {
    * Returns the behaviour of an agent. Spawn it on {@link ProcSettings#AGENT_DISPATCHER}.
    *
    * @param known newest known epoch of the control plane; commands of older epochs are ignored
-   * @param mayRun checked before each message of an actor. Once false it must stay false, and the
-   *     caller must {@link #kill} the proc.
+   * @param mayRun checked before each message of an actor. Once it has returned false, it must stay
+   *     false, and the caller must {@link #kill} the proc.
    */
   public static Behavior<ProcMessage> create(ProcSetup setup, Epoch known, BooleanSupplier mayRun) {
     return Behaviors.setup(
@@ -208,7 +208,10 @@ public final class ProcAgent {
     agent.unsafeUpcast().tell(new ProcCommand.Kill());
   }
 
-  /** Stops a proc because another one in its JVM has terminated, unless it is stopping anyway. */
+  /**
+   * Stops a proc because another proc in its JVM has terminated. Has no effect on a proc that is
+   * already stopping.
+   */
   public static void stopWithJvm(ActorRef<ProcMessage> agent) {
     agent.unsafeUpcast().tell(new ProcCommand.JvmExits());
   }
@@ -253,7 +256,7 @@ public final class ProcAgent {
         .build();
   }
 
-  /** Handles the messages of the original, in its order. */
+  /** Dispatches a message. The cases follow the order of hyperactor's {@code proc_agent.rs}. */
   private Behavior<ProcCommand> onReceived(ProcMessage message) {
     if (message instanceof Configure request) {
       onConfigure(request);
@@ -320,7 +323,8 @@ public final class ProcAgent {
   }
 
   /**
-   * Returns false and logs a warning if the message is from a control plane that has been replaced.
+   * Returns whether a message is from the newest known control plane, and records its epoch. Logs a
+   * warning if that control plane has been replaced.
    */
   private boolean isObeyed(OfEpoch message) {
     if (epochs.isStale(message.epoch())) {
@@ -366,7 +370,7 @@ public final class ProcAgent {
     if (reply instanceof JoinReply.Refused refused) {
       if (setup.pid() == ProcessHandle.current().pid()) {
         context.getLog().error("{}", refused.refusal());
-      } else { // of a program, which a newer start replaces in normal operation
+      } else { // the agent of a program, for which a newer incarnation is no error
         context.getLog().info("{}", refused.refusal());
       }
       return stop.end(1);
@@ -384,7 +388,10 @@ public final class ProcAgent {
     return Behaviors.same();
   }
 
-  /** After a planned restart, the owners learn of this proc now, and need time to spawn actors. */
+  /**
+   * Starts the time that owners get to spawn their actors again after a planned restart. They learn
+   * of this proc only when it has joined.
+   */
   private void awaitSpawns() {
     if (setup.isPlannedRestart()) {
       Duration timeout = Duration.ofNanos(Links.get(context.getSystem()).settings().delivery());

@@ -30,10 +30,10 @@ import java.util.function.Supplier;
  * future has completed. Futures complete on a thread outside the actor, and cancelling one has no
  * effect on its operation.
  *
- * <p>An operation that fails, even for an invalid argument, fails all later ones on all members,
- * with a {@link RankException}. So does waiting for a member that has terminated. Deadlocks are not
- * detected, because an actor can always make further calls. To continue with a restarted member,
- * let all members open a communicator with a new name.
+ * <p>If an operation fails, even for an invalid argument, all later operations on all members fail
+ * with a {@link RankException}. The same happens if an operation waits for a member that has
+ * terminated. Deadlocks are not detected, because an actor can always make further calls. To
+ * continue with a restarted member, let all members open a communicator with a new name.
  */
 public final class AsyncCommunicator implements AutoCloseable {
   private final Endpoint endpoint;

@@ -1,6 +1,8 @@
 package io.rankmesh.compute;
 
-/** A checkpoint can't be written or restored. The message names the file and the remedy. */
+/**
+ * Thrown when a checkpoint can't be written or restored. The message names the file and the remedy.
+ */
 public final class CheckpointException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

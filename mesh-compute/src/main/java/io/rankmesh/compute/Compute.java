@@ -63,13 +63,14 @@ public final class Compute {
   }
 
   /**
-   * Returns a copy that can resume its work from a directory, which is created if necessary. One
-   * that other users can write to is refused.
+   * Returns a copy that can resume its work from a directory, which is created if necessary. A
+   * directory that other users can write to is refused.
    *
    * <p>A job keeps its last two {@linkplain RankContext#checkpoint checkpoints} there, and takes
-   * the directory over from any earlier one. All ranks must see it under the same absolute path. If
-   * the job loses a rank and the world {@linkplain io.rankmesh.WorldSpec#withRespawn() restarts
-   * it}, or a rank is restarted or moved on request, the function is called again on all ranks.
+   * the directory over from any earlier job. All ranks must see the directory under the same
+   * absolute path. If the job loses a rank and the world {@linkplain
+   * io.rankmesh.WorldSpec#withRespawn() restarts it}, or a rank is restarted or moved on request,
+   * the function is called again on all ranks.
    *
    * <p>A {@linkplain #map map} stores its results there, on this node. A later run yields them
    * without computing them. Its stream throws {@link CheckpointException} if the function, its
@@ -137,8 +138,9 @@ public final class Compute {
   }
 
   /**
-   * Completes on the default executor of CompletableFuture, so that the caller's stages run on no
-   * actor's thread. Stops the job if the caller completes the future first.
+   * Starts a job that runs a function on every rank, and returns its result. The future completes
+   * on the default executor of CompletableFuture, so that the caller's stages never run on an
+   * actor's thread. The job is stopped if the caller completes the future first.
    */
   private <T> CompletableFuture<T> start(
       Object function, boolean hasResult, BiFunction<GraphCodec, List<byte[]>, T> read) {
@@ -216,7 +218,10 @@ public final class Compute {
     return CodeServer.get(ranks.system()).prepare(requireNonNull(function, "function"), ranks);
   }
 
-  /** After Ctrl-C in JShell, the user usually has no reference to the job that was awaited. */
+  /**
+   * A future that cancels its job when the wait for it is interrupted. After Ctrl-C in JShell, the
+   * user usually has no reference with which to cancel the job.
+   */
   private static final class ShellFuture<T> extends CompletableFuture<T> {
     @Override
     public T get() throws InterruptedException, ExecutionException {
@@ -266,22 +271,24 @@ public final class Compute {
   /**
    * The progress of a {@link Compute#map}, in items.
    *
-   * @param completed items that have a result, including the failed and the stored ones
+   * @param completed items that have a result, including failed items and results read from a
+   *     checkpoint
    * @param total empty until the end, unless the input is a stream of known size
    */
   public record TaskProgress(long completed, long failed, OptionalLong total) {}
 
-  /** Lifts a check of {@link Compute#withCheckpoints}. */
+  /** Disables a safety check of {@link Compute#withCheckpoints}. */
   public enum CheckpointOption {
     /**
-     * A map keeps the results that another function, or other values or files, have produced, such
-     * as before a bug was fixed. They count as its own from then on, so pass this for one run only.
+     * Lets a map keep stored results although its function, captured values or files have changed,
+     * for example after a bug fix. The results then count as those of the new function, so pass
+     * this option for one run only.
      */
     KEEP_OLD_RESULTS,
 
     /**
-     * Uses a directory that belongs to another user, or that others can write to. They can then run
-     * code as the user of the job.
+     * Uses a directory that belongs to another user, or that others can write to. Those users can
+     * then run code as the user of the job.
      */
     ALLOW_OTHER_WRITERS
   }

@@ -3,8 +3,8 @@ package io.rankmesh.compute;
 import java.util.Optional;
 
 /**
- * What a function sees of its rank: the {@link Communicator} of all ranks of the job, and the job's
- * checkpoints.
+ * The context of a function that runs on a rank: the {@link Communicator} of all ranks of the job,
+ * and the job's checkpoints.
  */
 public interface RankContext extends Communicator, TaskContext {
   /** Returns 1 at first, and a higher number each time that the job resumes after a lost rank. */

@@ -18,8 +18,9 @@ import java.util.Optional;
  *
  * <p>A rank creates its value on first use, and again after a restart, so <b>later changes to the
  * value are lost at a restart</b>. Functions and tasks share the value, also if they run at the
- * same time. The ranks drop it when the program that made the calls exits, or no longer has this
- * object. One that is {@link AutoCloseable} is then closed, as it is when its proc stops.
+ * same time. The ranks drop the value when the program that made the calls exits, or no longer
+ * references this object. A value that is {@link AutoCloseable} is closed when it is dropped, and
+ * when its proc stops.
  *
  * <p>The initializer is serialized once, by the first call that captures this object, and each rank
  * fetches it once. {@code RankLocal.of(rank -> table)} therefore sends a large value only once.
@@ -69,7 +70,10 @@ public final class RankLocal<T> implements Serializable {
     RankScope.of(rank).remove(key);
   }
 
-  /** A rank creates its own object for a constant, so a copy would be the key of a second value. */
+  /**
+   * Serializes a RankLocal that is in a static final field as a reference to that field. Each rank
+   * initializes the field itself, so a deserialized copy would be the key of a second value.
+   */
   private Object writeReplace() {
     return owner == null // in a copy
         ? this

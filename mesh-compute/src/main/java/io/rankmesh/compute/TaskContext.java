@@ -3,7 +3,9 @@ package io.rankmesh.compute;
 import io.rankmesh.topology.ProcId;
 import java.nio.file.Path;
 
-/** What a task, or the initializer of a {@link RankLocal}, sees of its rank. Thread-safe. */
+/**
+ * Describes the rank on which a task, or the initializer of a {@link RankLocal}, runs. Thread-safe.
+ */
 public interface TaskContext {
   /** Returns the index of this rank among those of the {@link Compute}, from 0. */
   int index();

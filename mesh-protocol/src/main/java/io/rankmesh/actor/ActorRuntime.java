@@ -35,7 +35,8 @@ public interface ActorRuntime {
   }
 
   /**
-   * Like {@link #runBlocking(String, Runnable)}, for code that processes a sequence of items.
+   * Runs code like {@link #runBlocking(String, Runnable)}, and reports which item of a sequence the
+   * code is processing.
    *
    * @param detail what the code is working on, such as {@code item 17}. Called on any thread, and
    *     only when stacks are requested. Must not block or throw.
@@ -81,7 +82,8 @@ public interface ActorRuntime {
    *     PeerWait.Collective#group group}; a missing group counts as 0
    * @param waits the calls in which it waits now
    * @param waited how long it has waited for other members so far, including the current waits.
-   *     Concurrent waits count once. Empty if it should not be compared with the others.
+   *     Concurrent waits count once. Empty if this time should not be compared with that of the
+   *     other members.
    */
   record PeerProgress(Map<String, Long> entered, List<PeerWait> waits, Optional<Duration> waited) {
     public PeerProgress {

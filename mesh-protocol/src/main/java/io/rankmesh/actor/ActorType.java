@@ -49,7 +49,10 @@ public final class ActorType<M, P> {
     this.factory = requireNonNull(factory, "factory");
   }
 
-  /** Kotlin and Scala name a primitive class where Java names its wrapper. */
+  /**
+   * Returns the wrapper class of a primitive class, and any other class unchanged. Kotlin and Scala
+   * pass a primitive class where Java passes its wrapper.
+   */
   @SuppressWarnings("unchecked") // long.class is a Class<Long>
   private static <T> Class<T> boxed(Class<T> type) {
     return (Class<T>) MethodType.methodType(type).wrap().returnType();

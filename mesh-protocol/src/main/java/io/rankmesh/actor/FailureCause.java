@@ -131,7 +131,7 @@ public sealed interface FailureCause {
    */
   record ProcLost(ProcId proc, String how, boolean isPlanned) implements FailureCause {
 
-    /** Creates the reason for a proc that was not stopped as planned. */
+    /** Creates the cause for an unplanned loss of a proc. */
     public ProcLost(ProcId proc, String how) {
       this(proc, how, false);
     }
@@ -194,12 +194,15 @@ public sealed interface FailureCause {
    * @param loss why the link failed, if the proc of the destination is known to be lost
    */
   record Unknown(Optional<ProcLost> loss) implements FailureCause {
-    /** Creates the reason for a link that has failed without a known loss. */
+    /** Creates the cause for a failed link whose destination proc is not known to be lost. */
     public Unknown() {
       this(Optional.empty());
     }
 
-    /** Returns the reason for a message that may have been delivered before this happened. */
+    /**
+     * Returns the cause for a message that may have been delivered before the failure {@code why}.
+     * The result keeps {@code why} if that is the loss of a proc.
+     */
     public static Unknown after(FailureCause why) {
       if (why instanceof Unknown unknown) {
         return unknown;

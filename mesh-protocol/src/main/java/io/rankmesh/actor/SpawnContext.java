@@ -14,8 +14,8 @@ import java.util.Optional;
  * @param actor the id of the new actor, such as {@code train[3].trainer[0]}
  * @param shape the shape of its world
  * @param members the ranks of the world on which the actor mesh was spawned
- * @param incarnation identifies the incarnation of the actor's rank, and increases with each
- *     restart of that rank. Use it as a fencing token for external storage.
+ * @param incarnation the incarnation number of the actor's proc, which increases with each restart
+ *     of the rank. Use it as a fencing token for external storage.
  * @param ports sends messages by name, and opens ports that receive them
  * @param runtime runs blocking code on threads that belong to the actor
  */

@@ -75,7 +75,7 @@ public sealed interface Environment {
       return Stream.concat(classPath.stream(), files.stream()).toList();
     }
 
-    /** Omits the values of variables, which may be secret. */
+    /** Returns the components as text, without the values of variables, which may be secret. */
     @Override
     public String toString() {
       return "Jvm[options=%s, classPath=%s, debuggedRank=%s, variables=%s, files=%s, procsPerJvm=%s]"
@@ -115,7 +115,10 @@ public sealed interface Environment {
       boolean hasInput,
       List<CodeJar> files)
       implements Environment {
-    /** In an argument, the private-use character {@code RAW_BYTE + b} stands for the byte b. */
+    /**
+     * The first of 256 private-use code points that escape raw bytes. In an argument, the character
+     * {@code RAW_BYTE + b} stands for the byte b.
+     */
     public static final int RAW_BYTE = 0x10FE00;
 
     public Exec {
@@ -165,7 +168,7 @@ public sealed interface Environment {
       return files;
     }
 
-    /** Omits the values of variables, which may be secret. */
+    /** Returns the components as text, without the values of variables, which may be secret. */
     @Override
     public String toString() {
       return "Exec[program=%s, arguments=%s, variables=%s, directory=%s, ready=%s, hasInput=%s, files=%s]"
@@ -175,12 +178,16 @@ public sealed interface Environment {
 
   /** The condition under which a program counts as ready. */
   sealed interface Ready {
-    /** As soon as the process has started. */
+    /** The program is ready as soon as its process has started. */
     record Started() implements Ready {}
 
-    /** When a line of the output contains a match of this regular expression. */
+    /**
+     * The program is ready when a line of its output contains a match of this regular expression.
+     */
     record Printed(String expression) implements Ready {
       /**
+       * Checks the syntax of the expression.
+       *
        * @throws java.util.regex.PatternSyntaxException if the expression is invalid
        */
       public Printed {
@@ -188,7 +195,7 @@ public sealed interface Environment {
       }
     }
 
-    /** When this TCP port of the host accepts connections. */
+    /** The program is ready when this TCP port of the host accepts connections. */
     record Listening(int port) implements Ready {
       public Listening {
         if (port < 1 || port > 65535) {
@@ -208,12 +215,15 @@ public sealed interface Environment {
     return List.of();
   }
 
-  /** Returns the largest number of procs that share a process that their host starts. */
+  /** Returns the maximum number of procs in one operating system process that a host starts. */
   default int procsPerJvm() {
     return 1;
   }
 
-  /** Returns a number that is equal for the ranks that share a process if they are on one host. */
+  /**
+   * Returns the index of a rank's JVM. Ranks with the same index share a process if they are on the
+   * same host.
+   */
   default int jvmOf(int rank) {
     return rank / procsPerJvm();
   }

@@ -34,7 +34,7 @@ public record FinishedWorld(
     return last.world();
   }
 
-  /** Returns the error of an operation that needs the world to exist. */
+  /** Returns the error message for an operation that fails because this world no longer exists. */
   public String noLongerExists(MeshCommands commands) {
     String cause =
         causes.lines().stream().flatMap(String::lines).findFirst().map(": "::concat).orElse("");
@@ -51,7 +51,7 @@ public record FinishedWorld(
             cause);
   }
 
-  /** Returns whether it has failed or was evicted. */
+  /** Returns whether the world has failed or was evicted. */
   public boolean hasFailed() {
     return outcome == Outcome.FAILED || outcome == Outcome.EVICTED;
   }
@@ -65,7 +65,7 @@ public record FinishedWorld(
   /**
    * Ranks that have ended in the same way.
    *
-   * @param health without output
+   * @param health how the ranks have ended, without their output
    */
   public record Exit(RankSet ranks, ProcHealth health) {
 
@@ -77,13 +77,13 @@ public record FinishedWorld(
 
   /** How a world has ended. */
   public enum Outcome {
-    /** All its programs have exited with code 0. */
+    /** All programs of the world have exited with code 0. */
     COMPLETED,
-    /** It was stopped without a failure from which it had not recovered. */
+    /** The world was stopped, and had recovered from any earlier failures. */
     STOPPED,
-    /** It was stopped or removed after a failure from which it had not recovered. */
+    /** The world was stopped or removed after a failure from which it had not recovered. */
     FAILED,
-    /** The control plane has evicted it. */
+    /** The control plane has evicted the world. */
     EVICTED
   }
 }

@@ -57,14 +57,17 @@ public record Inspection(
    */
   public record HostProcs(String node, long pid, List<HostProc> procs)
       implements MeshSerializable, DeadLetterSuppression {
-    /** Keeps the reply fast if the host has very many LOCAL procs. */
+    /**
+     * Maximum number of procs in a report. The limit keeps the reply fast if the host has very many
+     * LOCAL procs.
+     */
     public static final int MAX_PROCS = 10_000;
 
     /**
      * One proc.
      *
-     * @param pid operating system process id. For a LOCAL proc, that of the host; 0 before the
-     *     start.
+     * @param pid operating system process id. For a LOCAL proc, that of the host; 0 until the
+     *     process has started.
      * @param age time since the host began to start the proc
      * @param exit how the proc exited, in one line; empty until then
      */
@@ -116,7 +119,7 @@ public record Inspection(
       int failedActors,
       List<ActorInfo> actors)
       implements MeshSerializable, DeadLetterSuppression {
-    /** Limits the size of the message. */
+    /** Maximum number of actors in a snapshot, which limits the size of the message. */
     public static final int MAX_ACTORS = 100;
   }
 
@@ -145,10 +148,10 @@ public record Inspection(
    *     abbreviated to {@value #MAX_NAME_LENGTH} characters
    */
   public record ActorChildren(int count, List<String> names) {
-    /** Limits the size of messages. */
+    /** Maximum number of names, which limits the size of messages. */
     public static final int MAX_NAMES = 20;
 
-    /** Limits the size of messages. */
+    /** Maximum length of a name in characters, which limits the size of messages. */
     public static final int MAX_NAME_LENGTH = 60;
 
     public ActorChildren {

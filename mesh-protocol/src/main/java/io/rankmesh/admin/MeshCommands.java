@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  */
 @ApiMayChange
 public record MeshCommands(List<String> options) {
-  /** For commands that need no mesh, or reach it with their defaults. */
+  /** Writes commands without options: those that need no mesh, or reach it by default. */
   public static final MeshCommands DEFAULTS = new MeshCommands(List.of());
 
   private static final String DEFAULT_SYSTEM = "akka://mesh@";

@@ -65,8 +65,9 @@ public record MeshLinks(List<NodeLinks> nodes, List<String> unresponsive, Durati
       implements MeshSerializable, DeadLetterSuppression {}
 
   /**
-   * Statistics of a node's link to another node, which carries envelopes by name. The counters are
-   * never reset while the node is running, even if the other node restarts.
+   * Statistics of a node's link to another node, which carries envelopes: messages that are
+   * addressed by name. The counters are never reset while the node is running, even if the other
+   * node restarts.
    *
    * @param peer address of the other node
    * @param state whether envelopes can be sent now

@@ -201,7 +201,10 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
      * @param code the exit code with which a shell would report the error, if any
      */
     record NotStarted(String error, Optional<Integer> code) implements Outcome {
-      /** The error may quote a command line of any length. */
+      /**
+       * Maximum length of the error in characters. The error may quote a command line of any
+       * length.
+       */
       private static final int MAX_ERROR = 2_000;
 
       public NotStarted {

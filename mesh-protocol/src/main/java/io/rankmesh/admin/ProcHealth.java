@@ -15,7 +15,7 @@ public sealed interface ProcHealth {
     return this instanceof Restarting;
   }
 
-  /** Returns whether the proc will not reply again. An unreachable proc still may. */
+  /** Returns whether the proc will not reply again. An unreachable proc may still reply. */
   default boolean hasEnded() {
     return !(this instanceof Alive || this instanceof Unreachable);
   }
@@ -68,7 +68,8 @@ public sealed interface ProcHealth {
   /**
    * The proc does not respond. It may still be running, and may become {@link Alive} again.
    *
-   * @param host the node of the proc's host, if that is the cause; empty if it is the proc alone
+   * @param host the node of the proc's host, if the host is the cause; empty if only the proc is
+   *     affected
    */
   record Unreachable(Optional<String> host) implements ProcHealth {
     /** Creates the health of a proc whose host is not the cause. */
@@ -87,7 +88,8 @@ public sealed interface ProcHealth {
   /**
    * The node of the proc was downed or removed, and cannot return.
    *
-   * @param host the node of the proc's host, if that is the cause; empty if it is the proc alone
+   * @param host the node of the proc's host, if the host is the cause; empty if only the proc is
+   *     affected
    */
   record Expired(Optional<String> host) implements ProcHealth {
     /** Creates the health of a proc whose host is not the cause. */
@@ -104,8 +106,9 @@ public sealed interface ProcHealth {
   }
 
   /**
-   * The proc has ended without a known cause of its own: all ranks restart because of another one,
-   * or its loss was missed while the control plane was out of reach.
+   * The proc has ended without a known cause of its own, and a newer incarnation replaces it.
+   * Either all ranks restart because another rank has failed, or the client missed the loss while
+   * the control plane was unreachable.
    */
   record Superseded() implements ProcHealth {
     @Override

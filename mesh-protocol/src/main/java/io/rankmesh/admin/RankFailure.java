@@ -41,7 +41,7 @@ public record RankFailure(
 
   private static final int MAX_LINE = 200;
 
-  /** Numbers, addresses and hashes, which differ between otherwise identical failures. */
+  /** Matches numbers, addresses and hashes, which differ between otherwise identical failures. */
   private static final Pattern VARIABLE =
       Pattern.compile(
           "\\b(0x)?(?=[a-z-]*\\d)[0-9a-f][0-9a-f-]{7,}\\b|@[0-9a-f]+\\b|\\d+([.:,]\\d+)*+");
@@ -141,12 +141,15 @@ public record RankFailure(
         + thrown.flatMap(StackTrace::frame).filter(frame -> !isAboutPeer()).orElse("");
   }
 
-  /** Masks what differs between the texts of identical failures. */
+  /**
+   * Replaces numbers, addresses and hashes with {@code #}, because they differ between the texts of
+   * otherwise identical failures.
+   */
   public static String withoutNumbers(String text) {
     return VARIABLE.matcher(text).replaceAll("#");
   }
 
-  /** Returns whether the rank only does not respond, and may return. */
+  /** Returns whether the rank is merely unreachable, and so may respond again. */
   public boolean isUnreachable() {
     return health instanceof ProcHealth.Unreachable;
   }
@@ -229,20 +232,23 @@ public record RankFailure(
             "RuntimeError: (NCCL communicator was aborted|Timed out waiting \\d+ms for (recv|send))",
             "mpi4py.MPI.Exception: MPI_ERR_PROC_FAILED");
 
-    /** Gloo's transport and the NCCL watchdog, which may also abort without a Python exception. */
+    /**
+     * Matches errors of Gloo's transport and of the NCCL watchdog. These libraries may also abort
+     * the process without a Python exception.
+     */
     private static final Pattern PEER_IN_COLLECTIVE =
         Pattern.compile(
             "gloo/transport/\\w+/\\w+\\.cc:\\d+]|ncclRemoteError: "
                 + "|Watchdog caught collective operation timeout: ");
 
-    /** The last line of a program that exits after {@code perror}. */
+    /** Matches a connection error in the last line of a program that exits after {@code perror}. */
     private static final Pattern PEER_ERRNO =
         Pattern.compile(
             "(?!\\S*(Error|Exception): )(.*: )?(Connection reset by peer|Connection refused|Broken pipe)");
 
     /**
-     * Matches an error or its cause that starts with one of the signatures, in which a dot is
-     * literal.
+     * Returns a pattern that matches if an error or its cause starts with one of the signatures. A
+     * signature is a regular expression in which a dot is literal.
      */
     private static Pattern exceptions(String... signatures) {
       return Pattern.compile(
@@ -256,6 +262,8 @@ public record RankFailure(
     }
 
     /**
+     * Classifies the failure of a process by its exit status and its output.
+     *
      * @param thrown the last exception in the output of the process
      */
     static ErrorOrigin of(ProcExit exit, Optional<StackTrace> thrown) {
@@ -323,7 +331,7 @@ public record RankFailure(
       return others(RankSet.of(ranks.stream().filter(rank -> rank != first.rank())));
     }
 
-    /** Returns that text for these other ranks. */
+    /** Returns the text of {@link #others()} for the given ranks. */
     public static String others(RankSet others) {
       int more = others.size();
       return more < 1

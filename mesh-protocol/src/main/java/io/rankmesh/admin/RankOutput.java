@@ -94,8 +94,9 @@ public sealed interface RankOutput {
     }
 
     /**
-     * Creates a decoder that also delivers unfinished lines: a prompt when nothing has followed
-     * since the last check, and a progress bar at every tenth check.
+     * Creates a decoder that also delivers unfinished lines, and checks for them periodically. A
+     * line that has not changed since the last check, such as a prompt, is delivered at once. A
+     * line that keeps changing, such as a progress bar, is delivered at every tenth check.
      *
      * @param later runs the next check after a fixed interval
      */

@@ -21,18 +21,24 @@ public record StackTrace(String error, Optional<String> frame) {
   /** Maximum length of an error in characters, because a world may have many failures. */
   private static final int MAX_ERROR = 300;
 
-  /** Ends a chain of causes that is a cycle. */
+  /** Maximum number of causes that are followed, because a chain of causes may be a cycle. */
   private static final int MAX_CAUSES = 100;
 
-  /** The message of an exception may have several lines. */
+  /**
+   * Number of lines to search backwards for the type of a Java exception, whose message may have
+   * several lines.
+   */
   private static final int MAX_MESSAGE_LINES = 10;
 
-  /** The innermost Python frame is followed by its source, the error, and often a warning. */
+  /**
+   * Number of final output lines in which {@link #isAtEnd} looks for a stack frame. The innermost
+   * Python frame is followed by its source line, the error, and often a warning.
+   */
   private static final int LAST_LINES = 8;
 
   /**
-   * The JDK, Akka, Scala, the mesh, their libraries, and the classes that the JVM generates for
-   * lambdas.
+   * Matches the names of classes that are not the user's: the JDK, Akka, Scala, the mesh, their
+   * libraries, and the classes that the JVM generates for lambdas.
    */
   private static final Pattern NOT_USERS =
       Pattern.compile(
@@ -44,12 +50,15 @@ public record StackTrace(String error, Optional<String> frame) {
               + "|io\\.rankmesh\\.[A-Z].*"
               + "|.*\\$\\$Lambda.*");
 
-  /** PyTorch starts each line with the rank. */
+  /** Matches the rank prefix that PyTorch adds to each line, such as {@code [rank3]:}. */
   private static final Pattern RANK = Pattern.compile("^\\[rank\\d+]: ?");
 
   private static final String CAUSED_BY = "Caused by: ";
 
-  /** The repetition is bounded, because each one takes stack space. */
+  /**
+   * Matches the class name and message of a Java exception. The number of package segments is
+   * bounded, because each repetition takes stack space.
+   */
   private static final Pattern JAVA_ERROR =
       Pattern.compile("\\b((?:[a-z_][\\w$]*\\.){1,30}[A-Z][\\w$]*(?:: .*)?)$");
 
@@ -162,6 +171,8 @@ public record StackTrace(String error, Optional<String> frame) {
   }
 
   /**
+   * Parses a printed Java exception. Returns empty if the line with its type is not found.
+   *
    * @param last index of the last frame
    */
   private static Optional<StackTrace> javaError(List<String> lines, int last) {
@@ -189,6 +200,8 @@ public record StackTrace(String error, Optional<String> frame) {
   }
 
   /**
+   * Parses a printed Python traceback. Returns empty if no error follows the frames.
+   *
    * @param last index of the innermost frame, which Python prints last
    */
   private static Optional<StackTrace> pythonError(List<String> lines, int last) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The matching worlds, ordered by name.
+ * A snapshot of the mesh, with the worlds that match a filter, ordered by name.
  *
  * @param idleHosts nodes of hosts that no world uses, in order. Only included when the filter
  *     selects all worlds.
@@ -46,16 +46,16 @@ public record SystemSnapshot(
   }
 
   /**
-   * How a world has ended, for a client that has missed it.
+   * How a world has ended, for a client that has missed the event.
    *
    * @param last its state when its stop began. It lists no hosts, and only the procs that had
-   *     exited or were lost. It lists none if the world has completed, or if all worlds were
+   *     exited or were lost. It lists no procs if the world has completed, or if all worlds were
    *     requested.
    * @param event {@link WorldEvent.Stopped} or {@link WorldEvent.Evicted}
    */
   public record EndedWorld(WorldSnapshot last, WorldEvent.Change event) {
 
-    /** The number of names for which the control plane keeps the latest end. */
+    /** Maximum number of ended worlds that the control plane keeps, at most one for each name. */
     public static final int MAX_KEPT = 100;
   }
 }

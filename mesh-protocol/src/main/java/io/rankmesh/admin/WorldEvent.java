@@ -18,7 +18,7 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
     WorldId world();
   }
 
-  /** A change that carries the control plane's verdict on the failures of the world. */
+  /** A change that carries the control plane's diagnosis of the failures of the world. */
   sealed interface WithCauses extends Change {
     /** Returns what {@link WorldSnapshot#causes} returns at the time of the event. */
     WorldProblems causes();

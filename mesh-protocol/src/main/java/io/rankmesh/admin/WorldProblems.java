@@ -213,7 +213,7 @@ public record WorldProblems(
       }
     }
 
-    /** Stands for further causes in a list that would be too long. */
+    /** A placeholder for the causes that were omitted from a long list. */
     record Omitted(int count) implements WorldCause {
       @Override
       public String toString() {
@@ -236,7 +236,7 @@ public record WorldProblems(
     /**
      * A client has reported that its job or its driver has failed.
      *
-     * @param message cut to the start of its first line
+     * @param message the error message, truncated to its first line and to 1,000 characters
      */
     record JobFailed(String message) implements WorldCause {
       private static final int MAX_LENGTH = 1000;

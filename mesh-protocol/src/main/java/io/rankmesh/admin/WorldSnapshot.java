@@ -28,7 +28,7 @@ import java.util.TreeMap;
  * @param procs the procs that have joined, in rank order
  * @param pending the ranks that have not joined, in rank order
  * @param problems the failures since the world was last LIVE, with the probable cause first
- * @param restartsLostRanks whether the world was created with {@code respawn} or {@code
+ * @param restartsLostRanks whether the world was created with {@code withRespawn} or {@code
  *     withRestartAll}
  * @param gracePeriod how long each rank may take to stop
  * @param files the SHA-256 digests of the files that were shipped to its procs, by name
@@ -181,14 +181,16 @@ public record WorldSnapshot(
       List<FailedActor> failedActors,
       long lostIncarnation,
       Optional<String> host) {
-    /** Limits the size of snapshots of large worlds. */
+    /** Maximum number of failed actors listed for a proc, which limits the size of snapshots. */
     public static final int MAX_FAILED = 20;
 
     public ProcInfo {
       failedActors = List.copyOf(failedActors);
     }
 
-    /** Creates a proc whose earlier incarnations may all have been lost. */
+    /**
+     * Creates the state of a proc with an empty {@code host}. Earlier incarnations count as lost.
+     */
     public ProcInfo(
         ProcId proc,
         Incarnation incarnation,
@@ -237,9 +239,9 @@ public record WorldSnapshot(
    * @param first the lowest rank
    * @param count number of ranks, at least 1
    * @param activity the phase, as text
-   * @param end how the ranks have ended, if they have: before they joined, or before they joined
-   *     the control plane that has taken over
-   * @param lostIncarnation number of their newest incarnation that was lost, or 0
+   * @param end how the ranks have ended, if they ended before joining, or before rejoining after a
+   *     control plane failover
+   * @param lostIncarnation incarnation number of their newest lost incarnation, or 0
    * @param endedIncarnation number of their newest incarnation if it has ended, as planned or not;
    *     otherwise 0
    */
@@ -261,7 +263,7 @@ public record WorldSnapshot(
       }
     }
 
-    /** Returns other ranks of the same world in this state. */
+    /** Returns a copy that describes another range of ranks of the same world. */
     public PendingRanks at(int firstRank, int otherCount) {
       return new PendingRanks(
           first.world().proc(firstRank),

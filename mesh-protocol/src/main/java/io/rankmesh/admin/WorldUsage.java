@@ -14,9 +14,9 @@ import java.util.Map;
  * @param ranks the samples, by lowest rank. A rank has each measure in at most one of them. A rank
  *     that has failed keeps its last memory and heap until it starts again; other ranks without a
  *     current sample are missing. Once the world has finished, each rank has its last sample.
- * @param outliers the most important first. A failed rank keeps its leak until it starts again. A
- *     finished world keeps its last outliers, and its longest straggler if that lasted at least a
- *     tenth of the run.
+ * @param outliers the most important first. A failed rank remains a memory growth outlier until it
+ *     restarts. A finished world keeps its last outliers, and its longest straggler if that lasted
+ *     at least a tenth of the run.
  */
 @ApiMayChange
 public record WorldUsage(
@@ -64,16 +64,16 @@ public record WorldUsage(
   /**
    * Ranks whose resource usage explains why a world is slow, or why it may fail.
    *
-   * @param measure the measure whose chart shows it
+   * @param measure the measure in which the ranks stand out
    * @param text completes a sentence that begins with the ranks, and compares them with the others
    */
   public record UsageOutlier(RankSet ranks, Kind kind, Measure measure, String text) {
 
     /** The kinds of outliers, the most important first. */
     public enum Kind {
-      /** The other ranks wait for it in collectives. */
+      /** The other ranks wait for this rank in collectives. */
       STRAGGLER,
-      /** Its heap keeps growing, or its memory if it is a program. */
+      /** The heap of the rank keeps growing or, for a program, its resident memory. */
       MEMORY_GROWTH
     }
   }

@@ -37,8 +37,7 @@ public record Epoch(@JsonValue long value) implements Comparable<Epoch> {
   }
 
   /**
-   * Orders the records of one world. A control plane numbers its records; those of a newer control
-   * plane are newer.
+   * Orders the records of one world. Versions are compared by epoch first, and then by revision.
    *
    * @param epoch epoch of the control plane that wrote the record
    * @param revision increases with each record of this control plane

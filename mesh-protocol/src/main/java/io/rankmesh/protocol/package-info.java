@@ -11,8 +11,8 @@
  * }</pre>
  *
  * <p>The packages {@code system}, {@code host} and {@code proc} contain the messages that the
- * control plane, a host and a proc <em>receive</em>, with their replies. {@code routing} and {@code
- * cast} contain envelopes. This package contains no decisions, blocking calls or I/O.
+ * control plane, a host and a proc <em>receive</em>, with their replies. {@code routing} contains
+ * the envelopes. This package contains no decisions, blocking calls or I/O.
  */
 @ApiMayChange
 package io.rankmesh.protocol;

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * The name of one host of a world, such as {@code hosttrain[0]} for host 0 of {@code train}. Hosts
- * are procs of a shadow world.
+ * are named like the procs of a separate {@linkplain WorldId#hostWorld host world}.
  */
 public record HostId(ProcId proc) implements Comparable<HostId> {
   public HostId {

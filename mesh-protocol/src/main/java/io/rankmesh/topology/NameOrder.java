@@ -3,7 +3,10 @@ package io.rankmesh.topology;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** The order of names. It is not in {@link MeshName}, which its subtypes initialize first. */
+/**
+ * The order of names. The comparator is not a constant of {@link MeshName}, because the
+ * initialization of each subtype would then initialize the comparator first.
+ */
 final class NameOrder {
   static final Comparator<MeshName> ORDER =
       Comparator.comparing((MeshName name) -> name.world().name())

@@ -8,8 +8,8 @@ final class Positions implements Selection {
   private final int[] positions;
 
   /**
-   * Sorted for binary search: the position in the high half of each entry, its index in the low
-   * half.
+   * The positions, sorted for binary search. Each entry has the position in its high 32 bits, and
+   * the index in {@link #positions} in its low 32 bits.
    */
   private final long[] sorted;
 

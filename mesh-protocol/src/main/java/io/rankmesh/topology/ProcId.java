@@ -31,8 +31,8 @@ public record ProcId(WorldId world, Rank rank) implements MeshName {
   }
 
   /**
-   * Equivalent to the record's generated method, but faster. Proc ids are the keys of the control
-   * plane's maps.
+   * Compares the world and the rank, like the record's generated method but faster. Speed matters
+   * because proc ids are the keys of the control plane's maps.
    */
   @Override
   public boolean equals(Object other) {
@@ -56,8 +56,8 @@ public record ProcId(WorldId world, Rank rank) implements MeshName {
    * Identifies one incarnation of a proc. It distinguishes a restarted proc from its predecessor,
    * even when rank, host and port are the same.
    *
-   * @param number increases with every start of a rank. The control plane assigns it in SpawnProc.
-   *     A proc that joins on its own uses its start time in epoch milliseconds.
+   * @param number the incarnation number, which increases each time the rank is started. The
+   *     control plane assigns it in SpawnProc. A host uses its start time in epoch milliseconds.
    * @param nodeUid the unique id that Akka assigned to the proc's actor system
    */
   public record Incarnation(long number, long nodeUid) {
@@ -69,7 +69,7 @@ public record ProcId(WorldId world, Rank rank) implements MeshName {
 
     /**
      * Returns true if this incarnation started after {@code other}. Two incarnations with the same
-     * start are not ordered.
+     * incarnation number are not ordered.
      */
     public boolean isNewerThan(Incarnation other) {
       return number > other.number;
@@ -133,10 +133,10 @@ public record ProcId(WorldId world, Rank rank) implements MeshName {
   }
 
   /**
-   * One proc to start.
+   * Identifies an incarnation of a proc by its incarnation number, as in a request to start it.
    *
-   * @param incarnation the first part of the new incarnation; larger than in any earlier
-   *     incarnation
+   * @param incarnation the {@linkplain Incarnation#number incarnation number}; larger than that of
+   *     any earlier incarnation of the proc
    */
   public record ProcStart(ProcId proc, long incarnation) {
     /**

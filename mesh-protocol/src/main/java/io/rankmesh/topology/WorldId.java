@@ -9,10 +9,10 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * The name of a world. A world is a set of procs with the ranks 0..n-1. The hosts that start these
- * procs form a shadow world.
+ * procs form a separate {@linkplain #hostWorld host world}.
  *
  * <p>Names match {@code [A-Za-z_][A-Za-z0-9_-]*}. The names {@code system} and {@code user} are
- * reserved, and so are names that start with {@code host}, which denote shadow worlds.
+ * reserved, and so are names that start with {@code host}, which denote host worlds.
  */
 public record WorldId(@JsonValue String name) implements MeshName {
   /** The world of the control plane. */
@@ -28,7 +28,7 @@ public record WorldId(@JsonValue String name) implements MeshName {
     NameReader.requireName(name, "a world name");
   }
 
-  /** Returns true for the shadow world of a world's hosts. */
+  /** Returns true if this is the name of a {@linkplain #hostWorld host world}. */
   public boolean isHostWorld() {
     return name.startsWith(HOST_PREFIX);
   }
@@ -39,7 +39,8 @@ public record WorldId(@JsonValue String name) implements MeshName {
   }
 
   /**
-   * Returns the shadow world of this world's hosts, such as {@code hosttrain} for {@code train}.
+   * Returns the host world, whose ranks are the hosts of this world, such as {@code hosttrain} for
+   * {@code train}.
    */
   public WorldId hostWorld() {
     return new WorldId(HOST_PREFIX + name);
@@ -86,7 +87,10 @@ public record WorldId(@JsonValue String name) implements MeshName {
       requireNonNull(value, "value");
     }
 
-    /** Returns a new uid. Avoids SecureRandom, which starts more slowly than a small world. */
+    /**
+     * Returns a new uid. This method avoids SecureRandom, whose initialization takes longer than
+     * the creation of a small world.
+     */
     public static WorldUid random() {
       ThreadLocalRandom random = ThreadLocalRandom.current();
       return new WorldUid(new UUID(random.nextLong(), random.nextLong()).toString());

@@ -46,19 +46,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor of the control plane, {@code system[0].root}, and the port of hyperactor's {@code
+ * The actor of the control plane, {@code system[0].root}, ported from hyperactor's {@code
  * system_actor.rs}. It runs {@link Worlds} for one epoch.
  *
  * <ol>
- *   <li><b>Loading.</b> It begins the epoch and loads the stored state. All messages wait.
+ *   <li><b>Loading.</b> The actor begins the epoch and loads the stored state. All messages wait.
  *   <li><b>Restoring.</b> {@link Requests} wait until hosts and procs have sent their {@link
  *       Reports}.
  *   <li><b>Running.</b> After each input, {@link DurableCommits} stores the changes, then runs the
  *       effects with {@link EffectRunner} and sends the reply.
  * </ol>
  *
- * <p>The epoch ends when the mesh has stopped, when a write fails because a newer one has begun, or
- * with an exception, after which {@link Failover} begins the next one.
+ * <p>The epoch ends when the mesh has stopped, when a write fails because a newer epoch has begun,
+ * or with an exception. After an exception, {@link Failover} begins the next epoch.
  *
  * <table>
  *   <caption>The messages of the original</caption>
@@ -91,8 +91,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>† The mesh itself does not send this message; only applications and tests do.
  *
- * <p>{@link Requests#onExtension} and {@link Reports#onExtension} list the messages that the port
- * adds.
+ * <p>{@link Requests#onExtension} and {@link Reports#onExtension} list the messages that the
+ * original does not have.
  */
 public final class SystemActor {
   private static final Logger LOG = LoggerFactory.getLogger(SystemActor.class);
@@ -191,7 +191,10 @@ public final class SystemActor {
     return Behaviors.same();
   }
 
-  /** A message that finds no room is lost, as in any failover. */
+  /**
+   * Stashes a message until the takeover is complete. Drops the message if the stash is full; any
+   * failover can lose messages.
+   */
   private static Behavior<SystemCommand> stash(
       StashBuffer<SystemCommand> waiting, Received received) {
     if (!waiting.isFull() && waiting.stash(received).isFull()) {
@@ -259,8 +262,8 @@ public final class SystemActor {
   }
 
   /**
-   * Calls the handler of a message. Returns the reply, which is sent once all that it shows is
-   * stored.
+   * Calls the handler of a message. Returns the action that sends the reply, which runs once the
+   * state that the reply shows is stored.
    */
   private Runnable dispatch(SystemMessage message) {
     if (message instanceof SystemMessage.Join join) {
@@ -327,8 +330,10 @@ public final class SystemActor {
   }
 
   /**
-   * Stops handling messages on failure, because another control plane has probably taken over. The
-   * usual reason is that the cluster has removed this node, and the node has not noticed yet.
+   * Handles the result of a write. After a successful one, runs the effects and replies that waited
+   * for it. After a failure, ignores all further messages, because another control plane has
+   * probably taken over. The usual reason is that the cluster has removed this node, and the node
+   * has not noticed yet.
    */
   private Behavior<SystemCommand> onStored(Stored stored) {
     if (stored.error().isPresent()) {
@@ -345,7 +350,7 @@ public final class SystemActor {
   }
 
   /**
-   * Returns the behaviour after an input, and handles delayed requests if they can now be served.
+   * Returns the behaviour after an input. Releases the stashed requests once the state is restored.
    */
   private Behavior<SystemCommand> next() {
     if (isRestoring && worlds.isRestored()) {

@@ -21,13 +21,13 @@ import scala.Option;
  * with their own JVM.
  */
 final class FaultyMailbox implements MailboxType, ProducesMessageQueue<MessageQueue> {
-  /** User actors are children of their rank's agent. */
+  /** Matches the paths of user actors, which are children of their rank's agent. */
   private static final Pattern USERS =
       Pattern.compile("/system/(mesh-proc|mesh-host/[^/]+)/[A-Za-z_][A-Za-z0-9_-]*");
 
   private final MailboxType ofOthers = new SingleConsumerOnlyUnboundedMailbox();
 
-  /** Called by Akka. */
+  /** Creates the mailbox type. Akka calls this constructor by reflection. */
   FaultyMailbox(ActorSystem.Settings settings, Config config) {}
 
   @Override
@@ -61,7 +61,10 @@ final class FaultyMailbox implements MailboxType, ProducesMessageQueue<MessageQu
     }
   }
 
-  /** Replaces a message, and throws once that counts as delivered, as a behaviour would. */
+  /**
+   * A substitute for a message that makes the receiver throw {@link InjectedFailure}. The original
+   * message first counts as delivered, as it would if the behaviour had thrown.
+   */
   private static final class Failure extends Delivery {
     private final Object replaced;
     private final RankFaults faults;

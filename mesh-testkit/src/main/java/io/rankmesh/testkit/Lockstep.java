@@ -73,8 +73,9 @@ final class Lockstep {
   }
 
   /**
-   * Makes each message of the calling thread wait until it and its consequences are handled. A
-   * later message can then not overtake it on a shorter path.
+   * Makes each send from the calling thread block until the actors have handled the message and all
+   * messages that result from it. A later message then cannot overtake an earlier one on a shorter
+   * path.
    */
   void keepOrderOfThisThread() {
     thread.waitsForActors.set(true);
@@ -101,7 +102,7 @@ final class Lockstep {
     awaitIdle();
   }
 
-  /** Waits in real time, up to the default timeout of the kit. */
+  /** Returns the result of a future. Waits in real time, up to the default timeout of the kit. */
   <T> T await(Future<T> result) {
     try {
       return result.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -123,7 +124,11 @@ final class Lockstep {
       super(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
     }
 
-    /** Timers fire on the thread that advances the time. Blocking that thread stops the clock. */
+    /**
+     * Schedules a mailbox, and then waits until the actors are idle if the calling thread has asked
+     * for that. Timers fire on the thread that advances the time, so blocking that thread stops the
+     * clock.
+     */
     @Override
     public void execute(Runnable mailbox) {
       super.execute(mailbox);
@@ -139,7 +144,10 @@ final class Lockstep {
       } while (!await(isIdle));
     }
 
-    /** Akka calls this whenever the dispatcher has no actors. An idle thread exits by itself. */
+    /**
+     * Does nothing, so that the executor stays usable. Akka calls this method whenever the
+     * dispatcher has no actors. An idle thread exits by itself.
+     */
     @Override
     public void shutdown() {}
   }

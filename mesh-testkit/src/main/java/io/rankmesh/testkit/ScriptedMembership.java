@@ -34,7 +34,7 @@ class ScriptedMembership implements Membership {
     return () -> CompletableFuture.completedFuture(creators);
   }
 
-  /** Sets what probes find about the creators of worlds. */
+  /** Sets the presence that {@link #probe} reports for the node of any world's creator. */
   void creatorsAre(Presence presence) {
     creators = presence;
   }

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The port of a node for the mesh's own messages that are addressed to an {@link ActorRef}. The
- * reference travels as the last attachment of the payload.
+ * The port on which a node receives internal messages that are addressed to an {@link ActorRef}.
+ * The reference travels as the last attachment of the payload.
  */
 record ActorRefPort(ActorRefResolver resolver, PayloadCodec codec) implements InboundPort {
   static final PortId ID = WorldId.SYSTEM.proc(0).actor("refs", 0).inbox();

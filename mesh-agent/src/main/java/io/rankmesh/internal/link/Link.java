@@ -94,7 +94,10 @@ public final class Link {
     }
   }
 
-  /** All replies have the same port, so each sender has a queue for each node. */
+  /**
+   * Returns the key of the queue whose limits apply to a message. The key is normally the
+   * destination port. All replies share one port, so their key is the node and the sender.
+   */
   private Object queueOf(Outgoing message) {
     return message.target().isForReplies()
         ? List.of(peer, message.envelope().sender())
@@ -107,7 +110,7 @@ public final class Link {
     returnPosted();
   }
 
-  /** Returns the messages that the sending actor has not dequeued, after it has stopped. */
+  /** Returns the queued messages to their senders, after the sending actor has stopped. */
   private void returnPosted() {
     for (List<Outgoing> left = posted.poll(); left != null; left = posted.poll()) {
       left.forEach(message -> refuse(message, new SenderTerminated()));
@@ -132,8 +135,9 @@ public final class Link {
   }
 
   /**
-   * Reports an event about the other node. {@code event} receives the link's sender and the time.
-   * The sending actor handles the event before each message that this thread posts afterwards.
+   * Reports an event about the other node. {@code event} receives the link's {@link Sender} and the
+   * time. The sending actor handles the event before each message that this thread posts
+   * afterwards.
    */
   void report(ObjLongConsumer<Sender> event) {
     nodeEvents.add(event);
@@ -227,7 +231,9 @@ public final class Link {
           .build();
     }
 
-    /** Returns the time, after telling the sender of a pause since the last call. */
+    /**
+     * Returns the current time. First tells the {@link Sender} of any pause since the last call.
+     */
     private long now() {
       long paused = AwakeClock.pausedNanos();
       sender.onPaused(paused - pausedNanos);
@@ -284,7 +290,11 @@ public final class Link {
           : flush(now);
     }
 
-    /** After a failure, the other node may begin messages until its lease has expired. */
+    /**
+     * Discards the link, and returns its messages to their senders. Messages in transit are
+     * returned only when the lease has expired or this node exits, because the other node may
+     * handle them until then.
+     */
     private Behavior<Command> onStopped() {
       links.forget(link, sender.epoch(), 0); // after a failure, the next message starts a new link
       links

@@ -58,7 +58,7 @@ final class LinkEndpoint {
   sealed interface Command
       permits FrameMessage, PeerExited, Flush, Exit, LingerTimeout, Wake, Tick, Forget {}
 
-  /** The process of that node has exited, or its link has sent its FIN. */
+  /** The node with this unique id has exited, or has sent a FIN. */
   record PeerExited(long uid) implements Command {}
 
   /** Sends all delayed acks, because this node is about to terminate. */
@@ -116,7 +116,10 @@ final class LinkEndpoint {
       }
     }
 
-    /** Only new messages use the link to the node, so repeated acks do not keep it alive. */
+    /**
+     * Adds the newly received messages to the statistics of the link to this peer. Skips the lookup
+     * if there are none, because a lookup keeps an unused link alive.
+     */
     private void count() {
       if (receiver.received() != received || receiver.duplicates() != duplicates) {
         links
@@ -239,7 +242,7 @@ final class LinkEndpoint {
     return Behaviors.same();
   }
 
-  /** Applies an event to the receiver of a peer, and does what is due then. */
+  /** Applies an event to the receiver of a peer, then polls the receiver and sends any due ack. */
   private void poll(Peer peer, Runnable event) {
     if (peers.get(peer.uid) != peer) {
       return;
@@ -272,7 +275,10 @@ final class LinkEndpoint {
     }
   }
 
-  /** A node that has been silent for long is gone, or will start a new epoch. */
+  /**
+   * Discards the receivers of peers that have long been silent. Such a peer is gone, or will start
+   * a new epoch.
+   */
   private Behavior<Command> onForget() {
     long limit = Math.max(Links.FORGET_AFTER.toNanos(), 2 * links.settings().delivery());
     for (Peer peer : List.copyOf(peers.values())) {

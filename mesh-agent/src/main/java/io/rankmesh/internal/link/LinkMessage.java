@@ -20,17 +20,17 @@ sealed interface LinkMessage extends DeadLetterSuppression {
   record FrameMessage(Frame frame, String ackTo) implements LinkMessage, LinkEndpoint.Command {}
 
   /**
-   * An ack for the sender. One with many rejects or much progress is sent in parts, because it must
-   * be complete, and may exceed a frame of Artery.
+   * An ack for the sender, or a part of one. An ack with many entries is split, because it may
+   * exceed an Artery frame and no entry may be left out.
    *
-   * @param part counts the parts of the ack, from 0
+   * @param part index of this part, from 0
    */
   record AckMessage(LinkAck ack, int part, boolean isLast)
       implements LinkMessage, Link.LinkSender.Command {
-    /** The number of entries in a part, which then fits into the smallest frame of Artery. */
+    /** Maximum number of entries in a part, so that the part fits into Artery's smallest frame. */
     private static final int ENTRIES = 512;
 
-    /** An entry with a reason counts as this many. */
+    /** The weight of an entry that has a failure reason, in plain entries. */
     private static final int WITH_REASON = 8;
 
     /** Returns the parts of an ack. */
@@ -52,12 +52,12 @@ sealed interface LinkMessage extends DeadLetterSuppression {
       return parts;
     }
 
-    /** Joins the parts of acks. An ack that has lost a part is lost. */
+    /** Reassembles acks from their parts. Drops an ack if one of its parts is missing. */
     static final class Joiner {
       private @Nullable LinkAck joined;
       private int parts;
 
-      /** Returns the ack that this part completes. */
+      /** Adds a part. Returns the whole ack if the part completes it. */
       Optional<LinkAck> add(AckMessage next) {
         if (next.part == 0) {
           joined = next.ack.with(new ArrayList<>(), new ArrayList<>());

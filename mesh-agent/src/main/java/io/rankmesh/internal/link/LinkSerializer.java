@@ -50,8 +50,8 @@ import java.util.Optional;
  * Serializes the frames and acks of links. Payloads are copied once, between their array and
  * Artery's buffer.
  *
- * <p>A later version of a frame or ack has another manifest, so that older nodes reject and report
- * it.
+ * <p>A later version of a frame or ack has another manifest, so that older nodes reject the message
+ * and report the mismatch.
  */
 public final class LinkSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer {
@@ -60,7 +60,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
   private static final String ACK = "A3";
   private static final int FIRST_SIZE = 64 * 1024;
 
-  // Kinds of chunks, and flags of their heads. Both share one byte.
+  // The kind of a chunk and the flags of its head, which share one byte.
   private static final int WHOLE = 0;
   private static final int ANNOUNCEMENT = 1;
   private static final int FRAGMENT = 2;
@@ -72,7 +72,9 @@ public final class LinkSerializer extends SerializerWithStringManifest
   private static final int AWAITED = 32;
   private static final int HAS_ATTACHMENTS = 64;
 
-  /** Flag in the lease state of an ack that ends with the reason of an exit. */
+  /**
+   * Flag in the lease state byte that marks a final ack, which includes the reason for the exit.
+   */
   private static final int IS_FINAL = 16;
 
   // Reasons of a reject.

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends control messages over the links of this node.
  *
- * <p>{@link #send} leaves a message that fits into a frame to Artery. A short-lived client then
- * needs no link, and a node can be inspected while its links are full.
+ * <p>{@link #send} uses plain Artery for a message that fits into a frame. A short-lived client
+ * then needs no link, and a node can be inspected while its links are full.
  */
 public final class LinkTransport implements ControlTransport, Extension {
   private static final Logger LOG = LoggerFactory.getLogger(LinkTransport.class);
@@ -56,7 +56,10 @@ public final class LinkTransport implements ControlTransport, Extension {
       this(new CompletableFuture<>(), new CompletableFuture<>());
     }
 
-    /** A command often exits right after an event, which would lose a delayed ack. */
+    /**
+     * Requests an immediate ack. A command-line client often exits right after it has received an
+     * event, and a delayed ack would then be lost.
+     */
     @Override
     public boolean isAwaited() {
       return true;
@@ -114,8 +117,9 @@ public final class LinkTransport implements ControlTransport, Extension {
   }
 
   /**
-   * The link keeps the order of what is posted. A message that Artery may carry must wait until the
-   * previous one has arrived.
+   * Queues a message behind the previous one to the same recipient. A reliable message waits only
+   * until the previous one is posted, because the link keeps their order. Any other message may
+   * bypass the link, so it waits for the outcome of the previous one.
    */
   private <T> CompletionStage<Done> enqueue(ActorRef<T> recipient, T message, boolean isReliable) {
     if (recipient.path().address().hasLocalScope()) {
@@ -152,8 +156,8 @@ public final class LinkTransport implements ControlTransport, Extension {
   }
 
   /**
-   * Completes when the messages so far are serialized, so that a node may exit after a reply. Runs
-   * after the control plane has stopped, and before the links are drained.
+   * Completes when Artery or a link has all messages sent so far, so that a node may exit right
+   * after a reply. Runs after the control plane has stopped, and before the links are drained.
    */
   private CompletionStage<Done> whenPosted() {
     return CompletableFuture.allOf(

@@ -19,7 +19,7 @@ public interface LinkedProc {
   /** Returns why the port does not exist: the shortest part of its name that is missing. */
   FailureCause missing(PortId port);
 
-  /** Returns why an open port takes no more messages, during a planned stop. */
+  /** Returns why an open port refuses messages during a planned stop; otherwise empty. */
   default Optional<FailureCause> refusal(PortId port) {
     return Optional.empty();
   }

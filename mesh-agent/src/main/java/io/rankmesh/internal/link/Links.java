@@ -55,13 +55,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Links implements Extension {
   /**
-   * The dispatcher of Artery's streams, so that messages between a link and a stream wake fewer
-   * threads. It also keeps deserialization off the dispatcher of the cluster's heartbeats.
+   * The dispatcher of the link actors. They share it with Artery's streams, so that a message
+   * between a link and a stream wakes fewer threads. This choice also keeps deserialization off the
+   * dispatcher of the cluster's heartbeats.
    */
   static final DispatcherSelector DISPATCHER =
       DispatcherSelector.fromConfig("akka.remote.default-remote-dispatcher");
 
-  /** Serializes and deserializes large values. */
+  /** The dispatcher that serializes and deserializes large values. */
   public static final DispatcherSelector SERIALIZATION_DISPATCHER =
       DispatcherSelector.fromConfig("mesh.serialization-dispatcher");
 
@@ -77,7 +78,7 @@ public final class Links implements Extension {
   private final long uid;
   private final String self;
   private final Map<ProcId, LinkedProc> procs = new ConcurrentHashMap<>();
-  private final Map<ProcId, Long> handedOver = new ConcurrentHashMap<>(); // the last such start
+  private final Map<ProcId, Long> handedOver = new ConcurrentHashMap<>(); // newest incarnation
   private final Set<ProcId> finished = ConcurrentHashMap.newKeySet();
   private final Map<String, Link> links = new ConcurrentHashMap<>();
   private final AtomicLong lost = new AtomicLong();
@@ -110,7 +111,10 @@ public final class Links implements Extension {
     Adapter.toClassic(system).registerOnTermination(undelivered::endInterval);
   }
 
-  /** This actor stops even if the ActorSystem never terminates, because another actor blocks. */
+  /**
+   * Returns an actor that fails the pending outcomes when it stops. It stops during shutdown even
+   * if a blocked actor keeps the ActorSystem from terminating.
+   */
   private Behavior<Void> untilTermination() {
     return Behaviors.receive(Void.class)
         .onSignal(
@@ -150,7 +154,10 @@ public final class Links implements Extension {
     procs.remove(proc.id(), proc);
   }
 
-  /** Records the planned stop of a proc, for the senders that still address it when it is gone. */
+  /**
+   * Records the planned stop of a proc, so that later messages to that incarnation are returned
+   * with the restart as their reason.
+   */
   public void handOver(ProcId proc, long incarnation) {
     handedOver.put(proc, incarnation);
     system
@@ -202,7 +209,10 @@ public final class Links implements Extension {
         });
   }
 
-  /** Discards a link if it has been unused for this long. Returns true if it did. */
+  /**
+   * Discards a link if it has been unused for {@code unusedNanos}. Returns true if the link is
+   * gone.
+   */
   boolean forget(Link link, long epoch, long unusedNanos) {
     Link kept =
         links.computeIfPresent(
@@ -217,7 +227,10 @@ public final class Links implements Extension {
     return kept == null;
   }
 
-  /** Completes when the leases given so far have expired, or this node exits and can't wait. */
+  /**
+   * Completes when all leases that this node has granted so far have expired, or when this node has
+   * closed its links to exit.
+   */
   CompletableFuture<?> afterLeaseOrExit() {
     return CompletableFuture.anyOf(closed, AwakeClock.after(Duration.ofNanos(settings.fence())));
   }
@@ -228,10 +241,10 @@ public final class Links implements Extension {
   }
 
   /**
-   * Sends a reply of any size to an actor on any node. Unlike {@link ActorRef#tell}, it survives a
-   * broken connection, and a failure is reported. It has begun when it is in the recipient's
-   * mailbox, or has become a dead letter there. A reply that is returned as unknown may still
-   * arrive.
+   * Sends a reply of any size to an actor on any node. Unlike with {@link ActorRef#tell}, the reply
+   * survives a broken connection, and a failure is reported. The reply counts as delivered when it
+   * is in the recipient's mailbox, or has become a dead letter there. A reply that is returned with
+   * an unknown outcome may still arrive.
    *
    * @param message serialized during this call, unless the recipient is on this node
    * @param lane replies to one node keep their order within a lane
@@ -253,8 +266,8 @@ public final class Links implements Extension {
   }
 
   /**
-   * Completes when all messages have an outcome or have made no progress for a lease, and at the
-   * latest after the delivery timeout.
+   * Completes when all messages have an outcome or have made no progress for one lease period, and
+   * at the latest after the delivery timeout.
    */
   public CompletableFuture<Done> drain() {
     CompletableFuture<Done> drained = drain(settings.lease());
@@ -277,11 +290,11 @@ public final class Links implements Extension {
   }
 
   /**
-   * Closes all links because this node exits, so that the other nodes know each outcome. Drains the
-   * outgoing links with little patience, because their nodes may be exiting, too. Only the first
-   * call has an effect. Completes at the latest after the delivery timeout.
+   * Closes all links because this node exits, so that the other nodes know each outcome. Waits only
+   * briefly for an outgoing link that makes no progress, because its peer may be exiting, too. Only
+   * the first call has an effect. Completes at the latest after the delivery timeout.
    *
-   * @param why the reason for the messages to this node that have not begun, and for later ones
+   * @param why the reason with which unhandled and later messages to this node are returned
    */
   public CompletionStage<Done> close(FailureCause why) {
     if (isClosing.compareAndSet(false, true)) {
@@ -297,7 +310,10 @@ public final class Links implements Extension {
     return closed;
   }
 
-  /** Records that a JVM proc has been handed over, and closes the links after the last of them. */
+  /**
+   * Records that a JVM proc has finished its planned stop. Closes the links when all procs of this
+   * node have finished.
+   */
   public CompletionStage<Done> closeAfterLast(ProcId proc, FailureCause why) {
     finished.add(proc);
     return finished.containsAll(procs.keySet())
@@ -305,7 +321,10 @@ public final class Links implements Extension {
         : CompletableFuture.completedFuture(Done.getInstance());
   }
 
-  /** Only a planned change promises certain outcomes, so other exits wait less for dead nodes. */
+  /**
+   * Sends a FIN on each outgoing link, and the final acks on the incoming ones. Waits longer for
+   * the confirmations after a planned change, because only then must each outcome be certain.
+   */
   private void sendFin(FailureCause why) {
     links
         .values()
@@ -332,7 +351,7 @@ public final class Links implements Extension {
 
   /**
    * Reports that a node was removed, or lost with its host. Messages in transit to it are returned
-   * as soon as its lease has expired.
+   * as soon as the node's lease has expired.
    */
   public void removed(long node) {
     links.values().forEach(link -> link.report((sender, now) -> sender.onRemoved(node, now)));
@@ -340,9 +359,9 @@ public final class Links implements Extension {
 
   /**
    * Reports the loss of a proc that had a node to itself. Messages in transit to that node, and
-   * later ones, are returned with the cause: as in {@link #ended} if its process has exited, and
-   * otherwise as in {@link #removed}. The link is discarded when it has been unused for a lease, so
-   * the caller must stop sending to that node.
+   * later ones, are returned with the loss as their cause. They are returned as in {@link #ended}
+   * if the process has exited, and otherwise as in {@link #removed}. The link is discarded when it
+   * has been unused for one lease period, so the caller must stop sending to that node.
    */
   public void procLost(NodeLost lost) {
     to(lost.address())
@@ -431,7 +450,7 @@ public final class Links implements Extension {
     return uid;
   }
 
-  /** Returns the port of a message. */
+  /** Returns the port for a target. If there is none, returns a port that refuses all messages. */
   public InboundPort port(Target target) {
     PortId port = target.port();
     if (target.isForReplies()) {

@@ -37,7 +37,7 @@ public final class PendingOutcomes {
   /**
    * Completes a future of {@link #add}.
    *
-   * @param returned one entry for each recipient that the message was returned for
+   * @param returned one entry for each recipient that did not get the message
    */
   public void complete(CompletableFuture<Done> outcome, List<Undeliverable> returned) {
     if (isTerminated) {

@@ -11,12 +11,15 @@ import org.slf4j.LoggerFactory;
  * few are logged, and the others are summarized at its end. Thread-safe.
  */
 public final class UndeliveredLog {
-  /** The limits are constant, because they affect only what people read. */
+  /**
+   * Maximum number of messages logged in an interval. It is not a setting, because it affects only
+   * the log.
+   */
   static final int LINES_PER_INTERVAL = 10;
 
   private static final long INTERVAL_SECONDS = 5;
 
-  /** Not the logger of the ActorSystem, because programs usually hide Akka's warnings. */
+  /** A logger that is separate from Akka's, because applications usually hide Akka's warnings. */
   private static final Logger LOG = LoggerFactory.getLogger(UndeliveredLog.class);
 
   private final Executor afterInterval;
@@ -24,7 +27,8 @@ public final class UndeliveredLog {
   private String firstSuppressed = "";
 
   /**
-   * Uses the JDK's timer, because messages are also returned after Akka's scheduler has stopped.
+   * Creates a log that uses the JDK's timer, because messages are also returned after Akka's
+   * scheduler has stopped.
    */
   UndeliveredLog() {
     this(CompletableFuture.delayedExecutor(INTERVAL_SECONDS, TimeUnit.SECONDS));

@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 
 /**
- * When the actors of a node have replied to the latest asks, for the analysis of hangs and
+ * Records when the actors of a node replied to the latest asks, for the analysis of hangs and
  * stragglers. Thread-safe. Times are values of {@link AwakeClock#nanos}.
  */
 final class AskLog {

@@ -38,7 +38,7 @@ public final class Cast {
   private @Nullable Message ofAll; // null if each receiver has its own
   private long payloadBytes;
 
-  /** A message, as receivers on this node and on others get it. */
+  /** The two bodies of a message: one for receivers on this node, and one for all others. */
   private record Message(MessageBody here, MessageBody elsewhere) {}
 
   private Cast(Router router, Receivers receivers) {
@@ -59,7 +59,7 @@ public final class Cast {
 
   /**
    * Serializes a message for each receiver. Messages often differ only in a small part, such as the
-   * reply reference, so a large array that equals that of the previous one is kept once.
+   * reply reference, so consecutive messages share their large arrays if these are equal.
    *
    * @param messageOf creates a message from the rank in the world and the address of its node
    * @throws IllegalArgumentException as {@link #ofAll}
@@ -115,7 +115,7 @@ public final class Cast {
     return outcome.future();
   }
 
-  /** Sends the envelopes as requests, if there is a reply address. */
+  /** Sends the envelopes. They are requests if {@code replyTo} is present. */
   public void send(ActorId sender, Optional<ReplyAddress> replyTo, Outgoing.Listener listener) {
     Headers headers = new Headers(Labels.none(), receivers.slice(), replyTo, Optional.empty());
     Outgoing last = null;
@@ -137,7 +137,10 @@ public final class Cast {
     }
   }
 
-  /** The failure of a user's handler must not stop the link on whose thread it runs. */
+  /**
+   * Wraps a user's handler so that its exceptions are logged. They would otherwise stop the link on
+   * whose thread the handler runs.
+   */
   private Consumer<ReturnedMessage> guarded(Consumer<Undeliverable> handler) {
     UndeliveredLog log = router.links.undelivered();
     return message -> {

@@ -61,13 +61,17 @@ public final class MailboxPort extends Port {
     return Optional.empty();
   }
 
-  /** Returns true if the actor has begun a request that is not long-running, and not replied. */
+  /**
+   * Returns true if the actor has begun to handle a request and has not replied. Long-running and
+   * timed-out requests do not count.
+   */
   public boolean owesReply() {
     return requests.isAnyAwaited();
   }
 
   /**
-   * Returns the messages that have not begun, and fails the requests that have.
+   * Closes the port. Unhandled messages are returned to their senders, and requests that the actor
+   * has begun to handle fail.
    *
    * @param failure describes an unexpected termination, such as {@code failed: ...}
    */

@@ -37,13 +37,16 @@ public final class OpenRequests {
   /** The port of each node for the replies to its asks. */
   private static final PortId REPLIES = WorldId.SYSTEM.proc(0).actor("replies", 0).inbox();
 
-  /** The lane of failures, which must not wait for replies. */
+  /** The lane for failure reports, so that they do not wait behind replies. */
   private static final String FAILURES = "failures";
 
   /** Time after an ask's timeout at which its caller has certainly stopped waiting. */
   private static final long LATE = Duration.ofSeconds(1).toNanos();
 
-  /** Time for the last reply of a terminated actor, which may pass through another actor. */
+  /**
+   * How long the requests of a terminated actor stay open. Its last reply may still be passing
+   * through another actor.
+   */
   private static final Duration LAST_REPLY = Duration.ofMillis(100);
 
   private final Router router;
@@ -92,7 +95,10 @@ public final class OpenRequests {
           .anyMatch(it -> it.hasBegun && !it.replyTo.isLongRunning() && !it.isOverdue(now));
     }
 
-    /** Fails the requests that have begun. The others are returned to their senders. */
+    /**
+     * Closes all open requests after {@link #LAST_REPLY}, and reports a failure for each whose
+     * handling has begun. The port or the link returns the others to their senders.
+     */
     @SuppressWarnings("UndefinedEquals") // futures are compared by identity
     void failAll(FailureCause cause) {
       if (!open.isEmpty()) {
@@ -130,7 +136,10 @@ public final class OpenRequests {
       this.ask = log.onRequest(envelope, arrival.content().getClass(), now);
     }
 
-    /** A request that does not begin was returned, or arrives again. */
+    /**
+     * Records whether the actor handles the request. Closes the request if not, because it has then
+     * been returned to its sender or will be retransmitted.
+     */
     void onDequeued(boolean begins) {
       hasBegun = begins;
       if (!begins) {
@@ -148,7 +157,7 @@ public final class OpenRequests {
       return now - arrivedAt > replyTo.timeout().toNanos() + LATE;
     }
 
-    /** Returns true on the first call, unless a reply has come first. */
+    /** Closes the request. Returns false if it was already closed or answered. */
     private boolean close() {
       boolean isFirst = isSettled.compareAndSet(false, true);
       if (isFirst) {
@@ -162,7 +171,10 @@ public final class OpenRequests {
       port.open.remove(this);
     }
 
-    /** Sends the first reply. A planned stop waits for the request until the link has that. */
+    /**
+     * Sends the first reply, and ignores later ones. The request stays open until the link has the
+     * reply, so that a planned stop waits for it.
+     */
     @Override
     public void accept(Object reply) {
       if (isSettled.compareAndSet(false, true)) {
@@ -214,14 +226,17 @@ public final class OpenRequests {
       }
     }
 
-    /** If the link returns the report, such as for a full queue, it bypasses the link. */
+    /**
+     * Reports a failure to the caller over the link. Falls back to plain Artery if the link returns
+     * the report, for example because its queue is full.
+     */
     private void report(AskFailure failure) {
       ActorRef<AskFailure> caller = refs.refOn(replyTo.node(), replyTo.ask());
       router.links.tell(caller, failure, FAILURES, returned -> caller.tell(failure));
     }
   }
 
-  /** Passes replies to the asks of this node, which deserialize them. Late ones are dropped. */
+  /** Passes replies to the asks of this node, which deserialize them. Drops late replies. */
   private final class ReplyPort extends Port {
     ReplyPort() {
       super(OpenRequests.this.router);

@@ -33,7 +33,10 @@ public final class Outcome implements Outgoing.Listener {
     this.open = new AtomicInteger(envelopes);
   }
 
-  /** Completes when each envelope has begun or was returned, and fails if any was returned. */
+  /**
+   * Returns a future that completes when each envelope has been delivered or returned. It fails if
+   * any envelope was returned.
+   */
   public CompletableFuture<Done> future() {
     return future;
   }

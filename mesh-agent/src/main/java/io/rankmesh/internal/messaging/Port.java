@@ -18,11 +18,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the path of an envelope ends: at a mailbox, a callback or an ask that waits for replies.
+ * The destination of envelopes on a node: a mailbox, or the asks that wait for replies.
  * Thread-safe.
  *
- * <p>A link keeps the envelopes from other nodes until their handling begins. The port keeps those
- * from this node, and returns them when it closes.
+ * <p>A link keeps the envelopes from other nodes until their handling begins. The port keeps the
+ * envelopes from this node, and returns them to their senders when it closes.
  */
 public abstract class Port implements InboundPort {
   protected final Router router;
@@ -33,7 +33,7 @@ public abstract class Port implements InboundPort {
   }
 
   /**
-   * Takes an envelope, or returns why it can't.
+   * Accepts an envelope, or returns the reason for refusing it.
    *
    * @throws IllegalArgumentException if the message is invalid; it is then returned
    */
@@ -49,7 +49,7 @@ public abstract class Port implements InboundPort {
     return offer(new FromLink(envelope, inbox));
   }
 
-  /** Takes an envelope from this node, or returns it. */
+  /** Accepts an envelope from this node, or returns it to its sender. */
   final void receive(Outgoing message) {
     FromHere arrival = new FromHere(message);
     waiting.add(arrival);
@@ -69,7 +69,8 @@ public abstract class Port implements InboundPort {
   }
 
   /**
-   * Returns the envelopes from this node that have not begun. Call it after the port has closed.
+   * Returns the unhandled envelopes from this node to their senders. Call it after the port has
+   * closed.
    */
   protected final void returnWaiting() {
     for (FromHere left = waiting.poll(); left != null; left = waiting.poll()) {
@@ -91,7 +92,10 @@ public abstract class Port implements InboundPort {
       return envelope;
     }
 
-    /** Returns the message as it was sent. One that has waited for an address is deserialized. */
+    /**
+     * Returns the message as it was sent. Deserializes it first if it is still serialized, as after
+     * waiting for an address.
+     */
     public final Object content() {
       if (content == null) {
         content = envelope.body().message();

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * The actors of one name on ranks of a world.
+ * The actors that have the same name on some ranks of a world.
  *
  * @param slice the part of the world; empty if the ranks do not form a slice
  * @param byRoute the inboxes of the actors, in rank order
@@ -37,7 +37,10 @@ public record Receivers(
     return size;
   }
 
-  /** Returns these receivers for messages that keep their order with those to another actor. */
+  /**
+   * Returns these receivers in the lane of another actor, so that messages to them keep their order
+   * with the messages to that actor.
+   */
   public Receivers inLaneOf(String other) {
     String lane = Target.lane(world, other);
     Map<Route, List<Target>> moved = new LinkedHashMap<>(byRoute);

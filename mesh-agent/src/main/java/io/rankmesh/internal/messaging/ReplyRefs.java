@@ -26,10 +26,10 @@ import scala.runtime.BoxedUnit;
  * The reply references of a node. Thread-safe.
  *
  * <p>Like the reference of Akka's ask, a reply reference is not an actor: {@code tell} calls its
- * handler on the sender's thread. Unlike that one, it has a chosen name and no timer, and it can be
- * resolved before it has a handler. A caller can therefore put a reference on the member's node
- * into a request of any class, with any serializer. Messages to a name without a handler are late,
- * and are dropped.
+ * handler on the sender's thread. Unlike Akka's reference, it has a chosen name and no timer, and
+ * it can be resolved before it has a handler. A caller can therefore put a reference on the
+ * member's node into a request of any class, with any serializer. Messages to a name without a
+ * handler are late, and are dropped.
  */
 public final class ReplyRefs implements Extension {
   private static final String NAME = "mesh-replies";
@@ -89,7 +89,7 @@ public final class ReplyRefs implements Extension {
     handlers.put(name, handler);
   }
 
-  /** Closes a name, unless it has another handler by now. Returns true if it did. */
+  /** Closes a name, unless it has another handler by now. Returns true if it was closed. */
   public boolean close(String name, Consumer<Object> handler) {
     return handlers.remove(name, handler);
   }
@@ -99,7 +99,7 @@ public final class ReplyRefs implements Extension {
     handlers.getOrDefault(name, late -> {}).accept(message);
   }
 
-  /** Returns the handlers of a class whose names are open. */
+  /** Returns the open handlers that are instances of a class. */
   <T> Stream<T> handlers(Class<T> type) {
     return handlers.values().stream().filter(type::isInstance).map(type::cast);
   }
@@ -115,7 +115,7 @@ public final class ReplyRefs implements Extension {
         });
   }
 
-  /** The parent of all reply references, which has a child of every name. */
+  /** The parent of all reply references. It resolves any child name, even one without a handler. */
   private final class Directory extends VirtualPathContainer {
     private static final long serialVersionUID = 1L;
 

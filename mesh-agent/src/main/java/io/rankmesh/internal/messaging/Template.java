@@ -12,8 +12,8 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
- * A message that was sent once and is copied for each member. The message is a record, and one of
- * its components is the reply reference. Each copy has the member's own reference.
+ * Copies a request that was sent once, so that each member gets its own reply reference. The
+ * request must be a record with the reply reference as one of its components.
  */
 public final class Template {
   private static final ClassValue<Form> FORMS =

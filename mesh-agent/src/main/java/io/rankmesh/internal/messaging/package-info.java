@@ -5,12 +5,12 @@
  * <ol>
  *   <li>The {@link io.rankmesh.internal.messaging.Router} passes an envelope to the link to the
  *       receiver's node, or directly to its {@link io.rankmesh.internal.messaging.Port}.
- *   <li>The port puts it into a mailbox, or calls a callback.
+ *   <li>The port puts the envelope into a mailbox, or passes a reply to its ask.
  *   <li>The sender's node keeps the envelope until its handling has begun or it is returned, and
  *       then reports that to its {@link io.rankmesh.internal.messaging.Outcome}.
  * </ol>
  *
- * <p>Senders find the routes themselves: a client in its world's placement, and a proc in its
+ * <p>Senders find the routes themselves: a client in its copy of the world, and a proc in its
  * address book.
  */
 @InternalApi

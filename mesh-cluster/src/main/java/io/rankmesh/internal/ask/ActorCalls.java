@@ -53,7 +53,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
     return agents(world.locations(), ranks);
   }
 
-  /** Returns the agents of these ranks at the given placement, in rank order. */
+  /** Returns the agents of these ranks at the given locations, in rank order. */
   public static Recipients agents(RankLocations there, IntStream ranks) {
     int[] chosen = ranks.toArray();
     return Recipients.of(
@@ -93,8 +93,9 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
    * Stops the actor on these ranks. Returns one outcome per rank, in rank order.
    *
    * <p>The request follows the messages that were sent to the actor before. An actor that hangs can
-   * hold those up, so a rank that does not reply in time gets a second request, which overtakes
-   * them. Its member counts as aborted even if it stops at once, because it misses those messages.
+   * hold up these messages, so a rank that does not reply in time gets a second request, which
+   * overtakes them. The member on that rank counts as aborted even if it stops at once, because it
+   * misses the earlier messages.
    */
   public CompletableFuture<Gathered<StopReport.Outcome>> stop(IntStream ranks, Duration timeout) {
     Timeouts.check(timeout);
@@ -274,8 +275,9 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
   }
 
   /**
-   * An agent that has not replied may still start the actor, so a stop follows the request. Nothing
-   * waits for that agent again. Only a spawn id tells the actor from another one of its name.
+   * Sends a stop to the agents that did not answer a spawn, because they may still start the actor.
+   * Does not wait for their replies. Does nothing without a spawn id, because the stop could then
+   * hit another actor of the same name.
    */
   private void stopUnconfirmed(Gathered<GspawnResult> results) {
     if (spawnId.isPresent()) {

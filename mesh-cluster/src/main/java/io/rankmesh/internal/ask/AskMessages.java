@@ -45,7 +45,7 @@ public sealed interface AskMessages<M, R> {
     }
   }
 
-  /** A separate message for each recipient, from its position. */
+  /** A separate message for each recipient, created from the recipient's position. */
   record OfEach<M, R>(Class<R> replies, BiFunction<Integer, ActorRef<R>, M> message)
       implements AskMessages<M, R> {
     @Override
@@ -54,7 +54,7 @@ public sealed interface AskMessages<M, R> {
     }
   }
 
-  /** Another request, whose {@link Cast#sizeBytes size} is reported on the sending thread. */
+  /** Wraps a request, and reports its {@link Cast#sizeBytes size} on the sending thread. */
   record Measured<M, R>(AskMessages<M, R> request, LongConsumer onSent)
       implements AskMessages<M, R> {
     @Override

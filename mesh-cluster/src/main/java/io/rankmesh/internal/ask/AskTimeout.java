@@ -26,7 +26,7 @@ public record AskTimeout(Duration base, Duration perMib) {
     return base.compareTo(LONG_RUNNING) > 0;
   }
 
-  /** Returns the timeout for a request whose messages to all nodes have this size together. */
+  /** Returns the timeout for a request, given the total size of its messages to all nodes. */
   Duration forSize(long transferBytes) {
     return Timeouts.limited(base.plus(perMib.multipliedBy(transferBytes >> 20)));
   }

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * When the recipients of a request time out. The idle timeout starts again with any reply. Times
- * are in nanoseconds, of a monotonic clock. Not thread-safe.
+ * Tracks when the recipients of a request time out. Each reply restarts the idle timeout. Times are
+ * in nanoseconds, of a monotonic clock. Not thread-safe.
  */
 final class Deadlines {
   private final Duration timeout;

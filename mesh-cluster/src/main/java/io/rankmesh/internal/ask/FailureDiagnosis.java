@@ -61,7 +61,8 @@ record FailureDiagnosis(WorldClient world, Recipients recipients) {
   /**
    * Queries the agents twice. An agent is notified of its child's termination no later than this
    * client, but the first query may be ahead of the notification in its mailbox. After the first
-   * reply the agent has processed the notification. One that has not replied is not asked again.
+   * reply the agent has processed the notification. An agent that has not replied is not asked
+   * again.
    */
   private CompletionStage<Map<ActorId, Reply<ResourceState>>> queryAgents(int[] failed) {
     ActorCalls agents = new ActorCalls(world, recipients.group().actor());

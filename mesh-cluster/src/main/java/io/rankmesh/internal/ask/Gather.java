@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  * timed out. Nodes report their members that will not reply; the {@link WorldWatch} reports lost
  * procs.
  *
- * <p>This is not an actor, because starting, watching and stopping one takes more messages than a
- * small request does. Events are handled one at a time and in order, from a queue: on the default
+ * <p>A gather is not an actor, because starting, watching and stopping one takes more messages than
+ * a small request does. Events are handled one at a time and in order, from a queue: on the default
  * dispatcher, or on {@code mesh.serialization-dispatcher} if they contain large replies.
  */
 public final class Gather<R> implements WorldWatch.Listener {
@@ -58,7 +58,7 @@ public final class Gather<R> implements WorldWatch.Listener {
   private final CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> settled;
   private final Queue<Cancellable> timers = new ConcurrentLinkedQueue<>();
   private final Queue<Event> events = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger unhandled = new AtomicInteger(1); // one more until it has started
+  private final AtomicInteger unhandled = new AtomicInteger(1); // plus 1 until start() ends
   private @Nullable Deadlines deadlines; // set before the first event is handled
   private boolean isAwaitingCauses;
 
@@ -183,7 +183,9 @@ public final class Gather<R> implements WorldWatch.Listener {
   }
 
   /**
-   * A request may wait in a mailbox long after the ask has ended, and must not keep its replies.
+   * Reports a returned request to its ask as a failure. The method is static and finds the ask by
+   * id, because a request may wait in a mailbox long after the ask has ended. A reference from the
+   * request to the gather would keep all replies in memory.
    */
   private static void onReturned(ReplyRefs refs, String id, ReturnedMessage request) {
     int rank = request.destination().owner().owner().rank().value();
@@ -232,8 +234,9 @@ public final class Gather<R> implements WorldWatch.Listener {
   }
 
   /**
-   * Fails the member on a lost proc. If the proc was asked to stop, that is delayed: its reply may
-   * still be in transit, or the request may come back, which proves that it was not handled.
+   * Fails the member on a lost proc. The failure of an actor is delayed if its proc was asked to
+   * stop or was replaced. The reply may still be in transit, or the request may be returned, which
+   * proves that it was not handled.
    */
   private void onLost(ProcLost lost) {
     Runnable fail = () -> state.onLost(lost.proc(), lost.health());
@@ -247,7 +250,8 @@ public final class Gather<R> implements WorldWatch.Listener {
   }
 
   /**
-   * Replies from a terminated world may still be in transit, because they come from other nodes.
+   * Fails the outstanding recipients after their world has terminated. Waits briefly first, because
+   * replies from their nodes may still be in transit.
    */
   private void onTerminated(TerminationCause cause) {
     enqueue(() -> state.onWorldTerminated(cause));
@@ -258,7 +262,10 @@ public final class Gather<R> implements WorldWatch.Listener {
     return requireNonNull(deadlines);
   }
 
-  /** The check uses the time at which it was enqueued, because later replies wait behind it. */
+  /**
+   * Schedules a check of the deadlines. The check uses the time at which it was enqueued, because
+   * replies that arrive later wait behind it in the queue.
+   */
   private void checkDeadlinesAfter(long nanos) {
     schedule(
         Duration.ofNanos(nanos),

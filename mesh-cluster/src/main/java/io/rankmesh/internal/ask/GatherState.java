@@ -50,12 +50,12 @@ final class GatherState<R> {
     return unexplained;
   }
 
-  /** Returns true if the rank of each recipient had a proc when the placement was read. */
+  /** Returns true if the rank of each recipient had a proc when the locations were read. */
   boolean hasAllProcs() {
     return recipients.group().size() == recipients.size();
   }
 
-  /** Fails the recipients whose rank had no proc when the placement was read. */
+  /** Fails the recipients whose rank had no proc when the locations were read. */
   void failAbsent() {
     BitSet there = new BitSet();
     recipients.group().ranks().map(recipients.positions()).forEach(there::set);
@@ -102,7 +102,10 @@ final class GatherState<R> {
     return member.equals(proc) ? cause : cause + "\n  so " + member + " cannot reply";
   }
 
-  /** Records the termination of the world, which is the cause that failed agents wait for. */
+  /**
+   * Records the termination of the world, and fails the agents whose failures were held back with
+   * it as the cause.
+   */
   void onWorldTerminated(TerminationCause cause) {
     termination = Optional.of(cause);
     heldBack.keySet().stream().filter(this::isNew).forEach(i -> settle(i, failure(i, cause)));
@@ -136,7 +139,7 @@ final class GatherState<R> {
     return !heldBack.isEmpty();
   }
 
-  /** Stops waiting for the causes of agent failures. */
+  /** Stops waiting for the causes of held-back failures, and records the failures as reported. */
   void releaseHeldBack() {
     heldBack.forEach(
         (position, failure) -> {
@@ -148,8 +151,9 @@ final class GatherState<R> {
   }
 
   /**
-   * An agent terminates with its proc. Its failure is held back, because the cause of the proc's
-   * loss follows soon and explains more.
+   * Records a failure that was reported for a recipient. The failure of an agent is held back,
+   * because an agent terminates only with its proc. The cause of the proc's loss follows soon, and
+   * is more precise.
    */
   void onFailure(AskFailure reported) {
     int position = recipients.positions().applyAsInt(reported.rank());

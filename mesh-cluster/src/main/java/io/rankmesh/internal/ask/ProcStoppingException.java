@@ -1,6 +1,6 @@
 package io.rankmesh.internal.ask;
 
-/** The cause of a failure that is no fault of an actor: its proc has begun to stop. */
+/** Marks a spawn that failed because the proc had begun to stop, and not because of the actor. */
 public final class ProcStoppingException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

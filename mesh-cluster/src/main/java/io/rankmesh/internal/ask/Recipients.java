@@ -33,7 +33,8 @@ public record Recipients(Receivers group, int[] ranks, IntUnaryOperator position
   }
 
   /**
-   * Returns these recipients for requests that keep their order with the casts to another actor.
+   * Returns these recipients in the lane of another actor, so that requests to them keep their
+   * order with the casts to that actor.
    */
   Recipients inLaneOf(String actor) {
     return new Recipients(group.inLaneOf(actor), ranks, positions);

@@ -61,7 +61,7 @@ final class ReductionTree<T> {
     return blocks.isEmpty() ? Optional.empty() : Optional.of(combined(blocks));
   }
 
-  /** Splits the blocks as their lowest common ancestor does. */
+  /** Combines blocks recursively, and splits them where their lowest common ancestor does. */
   private T combined(NavigableMap<Integer, Block<T>> some) {
     int first = some.firstKey();
     int last = some.lastKey();

@@ -1,6 +1,6 @@
 /**
  * Requests to many actors or agents. {@link io.rankmesh.internal.ask.Gather} sends a request and
- * waits, {@link io.rankmesh.internal.ask.GatherState} tracks who has replied, an {@link
+ * waits, {@link io.rankmesh.internal.ask.GatherState} tracks who has replied, a {@link
  * io.rankmesh.internal.ask.ReplySink} processes the replies, and {@link
  * io.rankmesh.internal.ask.FailureDiagnosis} determines why members failed.
  */

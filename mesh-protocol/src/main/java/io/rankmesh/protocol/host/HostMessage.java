@@ -55,18 +55,19 @@ public sealed interface HostMessage extends ProtocolMessage {
       implements HostMessage, OfEpoch {}
 
   /**
-   * Reply to {@link Announce}. The control plane stops those of the procs that have no goal.
+   * Reply to {@link Announce}. The control plane stops each listed proc that is not part of its
+   * desired state.
    *
-   * @param procs the starts that have not exited
+   * @param procs the incarnations that have not exited
    */
   record Announcement(HostNode host, List<ProcStarts> procs) implements ProtocolMessage {}
 
   /**
    * Gives the host a copy of the record of a world, in case the control plane loses its own
    * records. The control plane sends this message to a few hosts of the world after each change of
-   * the record, and repeats it at intervals. There is no reply. If it is lost, the host has an
-   * older copy or none until the next one. The host ignores a copy that is older than its own of
-   * that mesh.
+   * the record, and repeats it at intervals. There is no reply. If the message is lost, the host
+   * has an older copy or none until the next repetition. The host ignores a copy if it already has
+   * a newer one from the same mesh.
    *
    * @param time how long the host keeps the copy
    */
@@ -83,14 +84,16 @@ public sealed interface HostMessage extends ProtocolMessage {
    *
    * @param node address of the host
    * @param newest the newest epoch that the host has seen
-   * @param mesh the id in the last {@link Announce}; empty before the first
+   * @param mesh the id in the last {@link Announce}; empty before the first, and if the host has
+   *     neither records nor procs
    */
   record KeptRecords(String node, Epoch newest, Optional<String> mesh, List<RecordCopy> copies)
       implements ProtocolMessage {}
 
   /**
    * Notifies a host that the control plane does not use it, for example because another host has
-   * the same name. Sent once for each announcement; there is no reply.
+   * the same name. The control plane sends this message once, after the host's first announcement.
+   * There is no reply.
    */
   record Refused(Epoch epoch, Refusal refusal) implements HostMessage, OfEpoch {}
 
@@ -104,14 +107,14 @@ public sealed interface HostMessage extends ProtocolMessage {
    *
    * <p>A newer incarnation of a proc replaces an older one: the host stops the old proc, and starts
    * the new one when the old one has exited. If a stop arrives before that, the host reports the
-   * new start as not started.
+   * new incarnation as not started.
    *
-   * @param procs the procs to start; refused if their world is the host's own
-   * @param uid that of their world
+   * @param procs the procs to start; refused if they belong to a world of hosts
+   * @param uid the unique id of the world
    * @param shape shape of the world; its size is passed to the procs as the size of the world
    * @param procsPerHost how many ranks of the world a host may get, even if they arrive one by one
-   * @param group what the programs of the world are told about it; empty for procs that are not
-   *     {@link Environment.Exec}
+   * @param group what programs are told about their world; empty for procs that are not {@link
+   *     Environment.Exec}
    * @param isLeased whether the ranks can be restarted elsewhere, and so may run only while the
    *     host holds its lease
    * @param gracePeriod how long a proc may take to stop before it is killed
@@ -211,7 +214,7 @@ public sealed interface HostMessage extends ProtocolMessage {
       FOLLOW,
       /** The rest of the output of the present procs. */
       FINISH,
-      /** No reply, because its consumer is behind. */
+      /** No reply, because the client's consumer has fallen behind. */
       PAUSE,
       /** No reply, because the subscription has ended. */
       CLOSE;
@@ -324,10 +327,10 @@ public sealed interface HostMessage extends ProtocolMessage {
   }
 
   /**
-   * Terminates procs that will be restarted, or have no goal: each has the grace period of its
-   * world. The host replies with {@link Ack} and reports the exit of each proc. The control plane
-   * repeats this message until the host replies. On a repetition, the host reports again the procs
-   * that have exited.
+   * Terminates procs that will be restarted, or are not part of the desired state. Each gets the
+   * grace period of its world. The host replies with {@link Ack} and reports the exit of each proc.
+   * The control plane repeats this message until the host replies. On a repetition, the host
+   * reports again the procs that have exited.
    */
   record TerminateProcs(Epoch epoch, ProcStarts procs, ActorRef<Ack> replyTo)
       implements HostMessage, OfEpoch {}
@@ -343,7 +346,7 @@ public sealed interface HostMessage extends ProtocolMessage {
   record SignalProcs(String id, WorldRef world, RankSet ranks, Signal signal, ActorRef<Ack> replyTo)
       implements HostMessage {}
 
-  /** What a {@link Stop} is part of. */
+  /** Whether a {@link Stop} ends one host or the whole system. */
   enum Extent {
     /** The host stops, and the system keeps running. */
     HOST,
@@ -374,8 +377,8 @@ public sealed interface HostMessage extends ProtocolMessage {
   /**
    * Any number of procs of one world that are started with the same incarnation number.
    *
-   * @param incarnation the first part of the new incarnations; larger than in any earlier
-   *     incarnation
+   * @param incarnation the incarnation number; higher than in any earlier incarnation of these
+   *     procs
    */
   record ProcStarts(WorldId world, RankSet ranks, long incarnation) {
     /** Groups procs by world and incarnation number. */
@@ -476,8 +479,8 @@ public sealed interface HostMessage extends ProtocolMessage {
   /**
    * Reply to {@link HostMessage.ReadUsage}.
    *
-   * @param worlds the usage of the running ranks of each world. A local proc is part of one shared
-   *     usage, and has a usage of its own for CPU and WAIT.
+   * @param worlds the usage of the running ranks of each world. Local procs share one entry, and
+   *     each also has its own entry for CPU and WAIT.
    */
   record HostUsage(Map<WorldId, List<Usage>> worlds) implements ProtocolMessage {
     public HostUsage {
@@ -507,7 +510,7 @@ public sealed interface HostMessage extends ProtocolMessage {
     }
 
     /**
-     * What the hosts still have of the output of some ranks. Reading it has no effect on the ranks.
+     * The output of some ranks that the hosts still keep. Reading it has no effect on the ranks.
      *
      * @param uid empty if the client knows only the name of the world
      * @param lastLines number of earlier lines to read for each rank; 0 for all

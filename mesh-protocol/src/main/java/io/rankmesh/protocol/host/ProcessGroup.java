@@ -11,7 +11,8 @@ import java.util.stream.IntStream;
 /**
  * What the programs of a world are told about their world when they start.
  *
- * @param runId the same for all starts in this world, and different in a later world of its name
+ * @param runId the same for all incarnations in this world, and different in a later world of the
+ *     same name
  * @param maxRestarts the restart limit of the world; 0 if failed ranks are not restarted
  */
 public record ProcessGroup(
@@ -73,7 +74,10 @@ public record ProcessGroup(
               .toList());
     }
 
-    /** Returns the counts after a joint restart. All ranks, even new ones, have the same count. */
+    /**
+     * Returns the counts after all ranks have restarted together. All ranks, even new ones, have
+     * the same count.
+     */
     public RestartCounts allRestarted(int worldSize) {
       return new RestartCounts(List.of(new Group(RankSet.range(0, worldSize), of(0) + 1)));
     }

@@ -55,7 +55,8 @@ public sealed interface IntrospectMessage extends ProcMessage {
      * @param childrenOfActors the children that actors have spawned themselves, for at most {@value
      *     #MAX_PARENTS} parents; set when there are any
      * @param stoppedRetentionCap maximum number of terminated actors that the proc remembers
-     * @param failedActorCount number of failed actors; the proc is poisoned if it is more than 0
+     * @param failedActorCount number of failed actors. A proc with a failed actor is
+     *     <em>poisoned</em>: it creates no further resources.
      */
     record ProcNode(
         ProcId proc,
@@ -68,10 +69,10 @@ public sealed interface IntrospectMessage extends ProcMessage {
         int failedActorCount,
         Instant asOf)
         implements IntrospectReply {
-      /** Limits the size of the message. */
+      /** Maximum number of listed children, which limits the size of the message. */
       public static final int MAX_CHILDREN = 1000;
 
-      /** Limits the size of the message. */
+      /** Maximum number of actors whose children are listed, which limits the message's size. */
       public static final int MAX_PARENTS = 50;
 
       public boolean poisoned() {
@@ -89,7 +90,7 @@ public sealed interface IntrospectMessage extends ProcMessage {
   /**
    * Reply to {@link IntrospectMessage.ReadUsage}.
    *
-   * @param values those of HEAP, GC, TRAFFIC and WAIT that are known for the JVM
+   * @param values the JVM's HEAP, GC, TRAFFIC and WAIT, as far as they are known
    * @param ofRanks CPU and WAIT of each proc, if several share the JVM
    */
   record ProcUsage(Map<Measure, Double> values, List<Usage> ofRanks) implements ProtocolMessage {

@@ -41,9 +41,9 @@ public sealed interface MailboxAdminMessage extends ProcMessage, OfEpoch {
   }
 
   /**
-   * Removes the addresses below a name: of a world that was evicted or has stopped, or of a proc
-   * that has exited. The control plane sends this message to all procs that have received an
-   * address below that name.
+   * Removes the addresses of a world that was evicted or has stopped, or the address of a proc that
+   * has exited. The control plane sends this message to all procs that have received one of these
+   * addresses.
    *
    * @param prefix a world or a proc
    * @param ended Akka uids of nodes whose process is known to have exited. Links to these nodes are

@@ -31,7 +31,8 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    * ConfigureReply}: the rank, or a refusal when the agent was configured before.
    *
    * @param rank the rank of the proc in the mesh
-   * @param forwarder destination of envelopes to procs whose address is unknown
+   * @param forwarder the control plane that resolves the addresses that are not in {@code
+   *     addressBook}
    * @param supervisor receives supervision events
    * @param addressBook procs that can be reached directly
    * @param recordSupervisionEvents whether events are kept when there is no supervisor
@@ -63,7 +64,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    * @param expiresAfter lifetime of the actor unless {@link KeepaliveGetState} extends it, measured
    *     on the receiver's clock from the start of the actor. Empty when the actor runs until it is
    *     stopped.
-   * @param spawnId the same for all members of an actor mesh, and for their successors
+   * @param spawnId the same for all members of an actor mesh, also after they restart
    */
   record Gspawn(
       String actorType,

@@ -57,7 +57,8 @@ public sealed interface ProcMessage extends ProtocolMessage
    * have handled the earlier ones. The proc's host sends this message once, and kills the proc if
    * it does not exit in time. There is no reply.
    *
-   * @param gracePeriod how long the actors may take; the first half is for their mailboxes
+   * @param gracePeriod how long the actors may take; they may work through their mailboxes during
+   *     the first half
    */
   record HandOver(String reason, Duration gracePeriod) implements ProcMessage {
     public HandOver {
@@ -119,9 +120,9 @@ public sealed interface ProcMessage extends ProtocolMessage
   }
 
   /**
-   * Reply to a Stop: the outcome of stopping a proc or host.
+   * Reply to a Stop: the outcome of stopping a proc.
    *
-   * @param proc the proc, or the host as a proc of its shadow world
+   * @param proc the proc that received the Stop
    * @param stopped actors that stopped in time; at most {@value #MAX_STOPPED}
    * @param unnamed number of further actors that stopped in time
    * @param aborted actors that were still running when the timeout expired, and were interrupted
@@ -139,7 +140,7 @@ public sealed interface ProcMessage extends ProtocolMessage
       List<ActorId> running,
       Optional<String> ignored)
       implements ProtocolMessage {
-    /** Limits the size of the message. */
+    /** Maximum number of stopped actors that are listed, which limits the size of the message. */
     public static final int MAX_STOPPED = 1000;
 
     /**
@@ -177,8 +178,9 @@ public sealed interface ProcMessage extends ProtocolMessage
   record ActorSupervisionEvent(ActorId actor, Cause cause, Instant occurredAt)
       implements ProcMessage {
     /**
-     * Returns true for a failure, which poisons the proc. A graceful stop does not. Nor does a
-     * returned message, because the loss of one proc would otherwise affect others.
+     * Returns true if the actor has failed. The proc then creates no further resources. A graceful
+     * stop is not an error. Nor is a returned message, because the loss of one proc would otherwise
+     * affect others.
      */
     public boolean isError() {
       return cause instanceof Cause.Failed;
@@ -190,10 +192,10 @@ public sealed interface ProcMessage extends ProtocolMessage
        * The actor's behaviour threw an exception.
        *
        * @param error the root cause, in one line
-       * @param thrown its summary, with the place in the user's code
+       * @param thrown a summary of the exception, with its location in the user's code
        */
       record Failed(String error, StackTrace thrown) implements Cause {
-        /** Creates a failure without a place. */
+        /** Creates a failure without a location in the code. */
         public Failed(String error) {
           this(error, new StackTrace(error, Optional.empty()));
         }

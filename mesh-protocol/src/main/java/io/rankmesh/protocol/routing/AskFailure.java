@@ -13,7 +13,7 @@ import io.rankmesh.protocol.ProtocolMessage;
  */
 public record AskFailure(int rank, FailureCause cause, boolean isReturned)
     implements ProtocolMessage {
-  /** The message of an exception can have any length. */
+  /** Maximum length of an error text. Longer exception messages are truncated. */
   private static final int LONGEST_ERROR = 1000;
 
   /** Returns the failure for a request whose handling has begun. */
@@ -35,7 +35,7 @@ public record AskFailure(int rank, FailureCause cause, boolean isReturned)
     return new AskFailure(rank, why, true);
   }
 
-  /** Returns the text that follows the name of the receiver. */
+  /** Returns the description of the failure, which follows the receiver's name in an error. */
   public String message() {
     return (isReturned ? "the request could not be delivered: " : "") + cause;
   }

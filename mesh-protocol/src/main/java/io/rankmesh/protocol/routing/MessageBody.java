@@ -5,8 +5,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The message in an envelope: an object, or its serialized form. Of a serialized message, only the
- * serialized form is kept.
+ * The message in an envelope: an object, or its serialized form. The body of a serialized message
+ * need not keep the object.
  */
 public final class MessageBody {
   private final Class<?> type;

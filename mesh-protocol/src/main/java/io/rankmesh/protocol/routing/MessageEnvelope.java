@@ -9,9 +9,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A message for one receiver. Every message of an application is an envelope: a cast is one for
- * each member, and an ask is one with a reply address. A link carries it to another node, over
- * Artery.
+ * A message for one receiver. Every message of an application travels in an envelope. A cast has
+ * one envelope for each member, and the envelopes of an ask also have a reply address. A link
+ * carries an envelope to another node, over Artery.
  *
  * @param sender notified when the message cannot be delivered
  * @param destination the port that receives the message
@@ -26,7 +26,7 @@ public record MessageEnvelope(
   }
 
   /**
-   * What travels with a message.
+   * The metadata that travels with a message.
    *
    * @param labels name/value pairs of the sender, such as trace ids
    * @param cast the slice that the message was cast to

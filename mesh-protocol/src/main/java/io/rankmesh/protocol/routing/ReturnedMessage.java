@@ -8,8 +8,8 @@ import io.rankmesh.topology.PortId;
 import java.util.OptionalLong;
 
 /**
- * An envelope that is returned to its sender. If nothing receives it, it is logged and dropped.
- * That includes a listener that has terminated, so Akka need not log it as a dead letter.
+ * An envelope that is returned to its sender. The mesh logs and drops it if the sender has no
+ * listener, or the listener has terminated. Akka therefore need not log it as a dead letter.
  */
 public record ReturnedMessage(MessageEnvelope envelope, FailureCause cause)
     implements Undeliverable, DeadLetterSuppression {

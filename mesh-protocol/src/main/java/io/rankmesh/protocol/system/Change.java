@@ -10,20 +10,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An edit of the desired state. Once the control plane has accepted it, it completes or fails
- * without the client, also across a takeover.
+ * An edit of the desired state. An accepted change completes or fails without the client, even
+ * across a takeover.
  *
  * <p>A {@code node} is the address of a host, such as {@code akka://mesh@10.0.0.1:25520} or {@code
  * 10.0.0.1:25520}.
  */
 public sealed interface Change {
-  /** Returns the world whose goal is edited; {@code system} for the goals of hosts. */
+  /** Returns the world whose desired state is edited; {@code system} for a change of a host. */
   default WorldRef world() {
     return new WorldRef(WorldId.SYSTEM, WorldUid.NONE);
   }
 
   /**
-   * Restarts ranks on their hosts. A world that restarts jointly restarts all its ranks.
+   * Restarts ranks on their hosts. A world with {@code withRestartAll()} restarts all its ranks.
    *
    * @param ranks empty for all ranks
    */
@@ -44,7 +44,7 @@ public sealed interface Change {
    */
   record Drain(String node, boolean isForced) implements Change {}
 
-  /** Lets a draining host receive ranks again. Those that have moved stay where they are. */
+  /** Lets a draining host receive ranks again. Ranks that have moved stay where they are. */
   record CancelDrain(String node) implements Change {}
 
   /** Reply to ApplyChange. */
@@ -73,7 +73,7 @@ public sealed interface Change {
      *     The lines change if and only if there is progress.
      */
     record Pending(List<String> remaining) implements Progress {
-      /** Limits the size of the message. */
+      /** Maximum number of lines, which limits the size of the message. */
       public static final int MAX_LINES = 50;
 
       public Pending {

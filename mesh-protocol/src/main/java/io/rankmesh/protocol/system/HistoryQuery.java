@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A query to a recorder. An {@code id} selects a finished world. Without it, a name means the
- * existing world, or else the newest finished one.
+ * A query to a recorder, the subscriber that keeps the history of worlds. An {@code id} selects a
+ * finished world. Without an id, a name means the existing world, or else the newest finished one.
  */
 public sealed interface HistoryQuery {
 

@@ -33,15 +33,15 @@ public sealed interface HostReport extends SystemMessage {
 
   /**
    * The process of a proc has exited or could not be started, or the host gave up on it because the
-   * proc did not join in time. The host sends this report in {@link AckRequested}, once per start,
-   * and again whenever SpawnProc is repeated afterwards.
+   * proc did not join in time. The host sends this report in {@link AckRequested}, once per
+   * incarnation, and again whenever SpawnProc is repeated afterwards.
    */
   record ProcExited(ProcId proc, long incarnation, ProcExit exit) implements ExitReport {}
 
   /**
    * The process of a joined proc has stopped responding to its host, or is responding again. The
-   * host repeats the first report while the proc is unresponsive, and the second one when SpawnProc
-   * is repeated. A proc that stays unresponsive is killed.
+   * host repeats the report while the proc is unresponsive. It repeats the report of a recovery
+   * when SpawnProc is repeated. A proc that stays unresponsive is killed.
    */
   record ProcResponsiveness(ProcId proc, long incarnation, boolean isResponsive)
       implements HostReport {}
@@ -79,7 +79,7 @@ public sealed interface HostReport extends SystemMessage {
    * reports that all procs have terminated.
    *
    * @param procs the procs that stopped without any actors running on them
-   * @param nodeUid the second part of the procs' incarnations
+   * @param nodeUid the node uid in the procs' incarnations
    * @param others the results of all other procs
    */
   record ProcsStopped(

@@ -58,8 +58,8 @@ public sealed interface SystemMessage extends ProtocolMessage
         HostReport {
 
   /**
-   * A message that needs the complete state. After a takeover, it waits until hosts and procs have
-   * reported. All other messages are these reports.
+   * A message that needs the control plane's complete state. After a takeover, a request waits
+   * until hosts and procs have reported. Every other message is such a report, and does not wait.
    */
   sealed interface Request extends SystemMessage {}
 
@@ -97,10 +97,10 @@ public sealed interface SystemMessage extends ProtocolMessage
 
   /**
    * Registers many procs inside one host's JVM; replaces one {@link Join} per proc. The host sends
-   * this message, and again as long as one of the procs repeats its Join. The reply is a {@link
-   * JoinLocalReply}. A repetition has the same effect as a repeated Join.
+   * this message, and repeats it as long as one of the procs repeats its Join. The reply is a
+   * {@link JoinLocalReply}. A repetition has the same effect as a repeated Join.
    *
-   * @param nodeUid the second part of the procs' incarnations
+   * @param nodeUid the node uid in the procs' incarnations
    * @param node address of the host's cluster node
    * @param pid operating system process id of the host
    * @param labels labels of each proc
@@ -188,8 +188,9 @@ public sealed interface SystemMessage extends ProtocolMessage
   record GetProgress(Generation generation, ActorRef<Progress> replyTo) implements Call {}
 
   /**
-   * Subscribes to the state of the matching worlds. The subscriber receives that {@link
-   * WorldUpdate.State} and its changes, and a {@link WorldUpdate.Bookmark} for each such message.
+   * Subscribes to the state of the matching worlds. The subscriber receives a {@link
+   * WorldUpdate.State} and then its changes. Each Subscribe is also answered with a {@link
+   * WorldUpdate.Bookmark}.
    *
    * <p>A subscription expires after {@code mesh.system.subscription-lease}. The subscriber renews
    * it by repeating this message several times within that period. The subscriber need not be a
@@ -211,7 +212,8 @@ public sealed interface SystemMessage extends ProtocolMessage
   /**
    * Reads the history of worlds. A client sends this message and repeats it until it receives a
    * {@link HistoryReply}. The control plane forwards it to the recorder of its node, after all
-   * earlier events, and the recorder replies. It is dropped until that recorder has subscribed.
+   * earlier events, and the recorder replies. The message is dropped if that recorder has not
+   * subscribed yet.
    */
   record ReadHistory(HistoryQuery query, ActorRef<HistoryReply> replyTo) implements Call {}
 
@@ -242,8 +244,9 @@ public sealed interface SystemMessage extends ProtocolMessage
    * MailboxAdminMessage.UpdateAddress} or {@link MailboxAdminMessage.NoSuchProc}. Each repetition
    * gets a reply.
    *
-   * @param asker the proc that is notified when the address changes, unless it is in {@code user}.
-   *     If its world has stopped, it gets no address in a later world of that name.
+   * @param asker the proc that is notified when the address changes, unless it is in the world
+   *     {@code user}. If the asker's world has stopped, the asker gets no address in a later world
+   *     of the same name.
    */
   record Resolve(ProcStart asker, ProcId proc, ActorRef<ProcMessage> replyTo) implements Request {}
 
@@ -256,7 +259,7 @@ public sealed interface SystemMessage extends ProtocolMessage
 
   /**
    * Reports that an actor has committed a checkpoint. Its proc sends this message once. There is no
-   * reply. If it is lost, so is the {@link WorldEvent.Checkpointed}.
+   * reply. If the message is lost, so is the {@link WorldEvent.Checkpointed}.
    */
   record ReportCheckpoint(ProcStart proc, String checkpoint) implements SystemMessage {}
 
@@ -308,7 +311,7 @@ public sealed interface SystemMessage extends ProtocolMessage
 
     /**
      * The request was refused, because its name belongs to a world that stops with its creator. A
-     * later one succeeds if that creator has died.
+     * later request succeeds if that creator has died.
      *
      * @param silence time since the creator has renewed its lease; empty if it is known to be gone
      */
@@ -333,7 +336,7 @@ public sealed interface SystemMessage extends ProtocolMessage
 
   /** The scope of a Stop. */
   sealed interface StopScope {
-    /** Stops those of these worlds that exist. The system keeps running. */
+    /** Stops the listed worlds, and ignores unknown ones. The system keeps running. */
     record Worlds(List<WorldRef> worlds) implements StopScope {
       public Worlds {
         worlds = List.copyOf(worlds);
@@ -410,7 +413,7 @@ public sealed interface SystemMessage extends ProtocolMessage
     /**
      * Answers a {@link Subscribe}, after all changes that preceded it.
      *
-     * @param request the number of that message
+     * @param request the number in that Subscribe
      */
     record Bookmark(Version version, long request) implements WorldUpdate {}
 
@@ -418,10 +421,12 @@ public sealed interface SystemMessage extends ProtocolMessage
     sealed interface Delta {}
 
     /**
-     * The new state of the ranks that one input has changed. A rank that has passed through several
-     * states is listed with each, those in {@code procs} first.
+     * The new state of the ranks that the control plane has changed in one step. A rank that has
+     * passed through several states is listed once for each. The states in {@code procs} precede
+     * those in {@code pending}.
      *
-     * @param procs they list only the failures of actors that are new, with their whole causes
+     * @param procs the changed procs. Each lists only its new actor failures, with their full
+     *     causes.
      * @param status the world without its hosts and ranks, if its status or problems have changed
      */
     record Changed(

@@ -47,10 +47,13 @@ public record WorldRequest(
     ProcLifecycle lifecycle,
     Duration gracePeriod,
     Optional<ProcAddress> owner) {
-  /** Leaves a quarter of a frame for the rest of a message, such as the ranks to start. */
+  /**
+   * Maximum size of a request. It leaves a quarter of an Artery frame for the rest of a message,
+   * such as the ranks to start.
+   */
   public static final int MAX_BYTES = 192 * 1024;
 
-  /** The labels of procs are repeated for each proc in a snapshot. */
+  /** Maximum size of the labels of all procs together. A snapshot repeats them for each proc. */
   private static final int MAX_PROC_LABEL_BYTES = 256 * 1024 * 1024;
 
   /** Bytes of a serialized text besides its characters, and of a jar besides its name. */
@@ -81,8 +84,9 @@ public record WorldRequest(
   }
 
   /**
-   * Describes how this existing world differs from the wanted one, one line each. Other grace
-   * periods and additional labels are no differences. The lines reveal no variables.
+   * Describes how this existing world differs from the wanted one, with one line per difference.
+   * Ignores the grace period, and additional labels of the existing world. The lines do not reveal
+   * environment variables.
    */
   public List<String> differences(WorldRequest wanted) {
     List<String> lines = new ArrayList<>();
@@ -198,8 +202,8 @@ public record WorldRequest(
   public enum ProcLifecycle {
     /**
      * The loss of the proc has no consequences. A proc that joins with this lifecycle can be
-     * reached by name, but is not supervised and not a member of a world. A world whose procs have
-     * it is never evicted.
+     * reached by name, but is not supervised and not a member of a world. A world of such procs is
+     * never evicted.
      */
     DETACHED,
     /** The proc is supervised and a member of its world. */

@@ -63,8 +63,8 @@ public final class EffectRunner {
   }
 
   /**
-   * Resolves the reference for each message. A reference to a local actor that has not started yet
-   * would stay a dead letter.
+   * Returns the reference of a host's agent. The reference is not cached, because one that was
+   * resolved before a local actor has started would keep pointing to dead letters.
    */
   ActorRef<HostMessage> host(ProcAddress agent) {
     return resolver.resolveActorRef(agent.reference());
@@ -79,7 +79,7 @@ public final class EffectRunner {
     return hasTerminated;
   }
 
-  /** Keeps the state that an earlier control plane has stored out of the log. */
+  /** Marks the restored worlds as already logged, so that only later changes appear in the log. */
   public void onRestored(List<WorldSnapshot> worlds) {
     for (WorldSnapshot world : worlds) {
       logged.apply(
@@ -107,7 +107,7 @@ public final class EffectRunner {
       context.getLog().error("{}", refuse.refusal());
       host(refuse.host().agent()).tell(new HostMessage.Refused(epoch, refuse.refusal()));
     } else if (effect instanceof Effect.TerminateProcs end) {
-      // The reply says nothing: the host reports each exit.
+      // The reply is only an acknowledgement. The host reports each exit separately.
       this.<Ack>ask(end, reply -> new HostMessage.TerminateProcs(epoch, end.procs(), reply));
     } else if (effect instanceof Effect.StopProc stop) {
       stopProc(stop);
@@ -175,7 +175,10 @@ public final class EffectRunner {
                 reply));
   }
 
-  /** A proc outside the cluster is reached through its host, which has a connection to it. */
+  /**
+   * Stops a proc. The request to a proc outside the cluster goes through its host, which already
+   * has a connection to it.
+   */
   private void stopProc(Effect.StopProc stop) {
     ActorRef<ProcMessage> proc = proc(stop.address());
     if (stop.host().isPresent()) {
@@ -193,7 +196,8 @@ public final class EffectRunner {
   }
 
   /**
-   * Asks a host. Akka's Java API would pass the reply through the JVM's common pool, where later
+   * Sends a request to a host, and passes the reply or the timeout to SystemActor. Uses Akka's
+   * Scala ask, because the Java API would pass the reply through the JVM's common pool, where later
    * messages and timers can overtake it. The ask of an ActorContext would log a reply that arrives
    * after the control plane has stopped.
    */
@@ -219,7 +223,7 @@ public final class EffectRunner {
         : setup.settings().spawnReplyTimeout();
   }
 
-  /** Logs an event at INFO, or at DEBUG if it concerns a high rank. */
+  /** Logs an event at INFO. Checkpoints, changed causes and events of high ranks go to DEBUG. */
   private void log(WorldEvent.Change event) {
     boolean isOneOfMany =
         event instanceof WorldEvent.Checkpointed

@@ -40,7 +40,8 @@ import java.util.TreeMap;
 
 /**
  * Passes what the cluster, hosts and procs report to {@link Worlds}. Reports are handled even
- * during a takeover, because they restore the state.
+ * during a takeover, because they restore the state. A handler's {@link Runnable} sends the reply,
+ * and runs once the changes are stored.
  */
 public final class Reports {
   private final ActorContext<SystemCommand> context;
@@ -50,7 +51,7 @@ public final class Reports {
   private final Worlds worlds;
   private final EffectRunner effects;
 
-  /** The timer message of each host that is a member. */
+  /** The timer message that polls each host, for all hosts that are cluster members. */
   private final Map<ClusterNode, PollHost> polls = new HashMap<>();
 
   public Reports(
@@ -79,7 +80,7 @@ public final class Reports {
     return NO_REPLY;
   }
 
-  /** Handles the reports that the port adds. */
+  /** Handles the reports that hyperactor's {@code system_actor.rs} does not have. */
   public Runnable onExtension(SystemMessage message) {
     if (message instanceof SystemMessage.JoinLocal join) {
       return onJoinLocal(join);
@@ -212,8 +213,9 @@ public final class Reports {
   }
 
   /**
-   * Repeated as long as the host is a member, so that its procs are compared with the goals after
-   * any outage, also one that the failure detector has missed.
+   * Asks a host to announce itself and its procs. The poll repeats as long as the host is a member.
+   * Its procs are therefore compared with the desired state after any outage, even one that the
+   * failure detector has missed.
    */
   public void onPollHost(PollHost poll) {
     effects
@@ -225,7 +227,10 @@ public final class Reports {
                 context.messageAdapter(HostMessage.Announcement.class, HostAnnounced::new)));
   }
 
-  /** Ignores the announcement of a node that was removed in the meantime. */
+  /**
+   * Passes a host's announcement to the core, and polls that host less often from now on. Ignores
+   * the announcement of a node that was removed in the meantime.
+   */
   public void onHost(HostMessage.Announcement announcement) {
     HostNode host = announcement.host();
     PollHost poll = polls.get(host.clusterNode());

@@ -28,7 +28,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Passes the requests of clients and procs to {@link Worlds}, and builds the replies. */
+/**
+ * Passes the requests of clients and procs to {@link Worlds}, and builds the replies. A handler's
+ * {@link Runnable} sends the reply, and runs once the changes are stored.
+ */
 public final class Requests {
   private static final Unavailable WRITE_WAITS =
       new Unavailable(
@@ -78,7 +81,7 @@ public final class Requests {
     return () -> replies.send(query.replyTo(), reply);
   }
 
-  /** Handles the requests that the port adds. */
+  /** Handles the requests that hyperactor's {@code system_actor.rs} does not have. */
   public Runnable onExtension(SystemMessage.Request request) {
     if (request instanceof SystemMessage.CompareWorld compare) {
       return tell(compare.replyTo(), worlds.compare(compare.request()));
@@ -104,7 +107,8 @@ public final class Requests {
   }
 
   /**
-   * Defers a request that its sender repeats, so that nothing piles up behind an overdue write.
+   * Drops a request that its sender will repeat, so that nothing piles up behind an overdue write.
+   * A client is told that the control plane is unavailable.
    *
    * @return false if the request is sent only once, and must be handled
    */
@@ -150,8 +154,9 @@ public final class Requests {
   }
 
   /**
-   * A caller that waits for the outcome repeats its request, and learns from each reply that the
-   * stop is in progress. It therefore need not know the grace periods.
+   * Stops worlds or the whole system. A caller that waits for the outcome repeats its request, and
+   * learns from each reply that the stop is in progress. The caller therefore need not know the
+   * grace periods.
    */
   public Runnable onStop(SystemMessage.Stop stop) {
     if (awaitedStops.containsKey(stop)) {
@@ -187,7 +192,10 @@ public final class Requests {
     return () -> replies.send(request.replyTo(), snapshot);
   }
 
-  /** Labels of procs select no ranks here, because the deltas cover all of them. */
+  /**
+   * Starts or renews a subscription. The first state includes all ranks even if the filter has proc
+   * labels, because the later deltas cover all ranks.
+   */
   private Runnable onSubscribe(SystemMessage.Subscribe request) {
     subscriptions.renew(request.subscriber());
     if (subscriptions.contains(request)) {

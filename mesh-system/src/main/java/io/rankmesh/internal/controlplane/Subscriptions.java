@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
  * because subscribers need not be members of the cluster.
  *
  * <p>The lease outlasts a subscription that ends early, so that the worlds of a subscriber keep
- * running while it resubscribes. When it expires, {@link SilentCreators} decides about them.
+ * running while it resubscribes. When the lease expires, {@link SilentCreators} decides whether
+ * these worlds are evicted.
  */
 public final class Subscriptions {
   private static final Logger LOG = LoggerFactory.getLogger(SystemActor.class);
@@ -47,6 +48,8 @@ public final class Subscriptions {
   private final SilentCreators creators;
 
   /**
+   * The filter and the progress of one subscriber.
+   *
    * @param version the version of the subscriber's copy, once it has received all updates
    */
   private record Subscription(SnapshotFilter filter, Version version) {}
@@ -93,7 +96,10 @@ public final class Subscriptions {
     startLease(subscriber);
   }
 
-  /** Returns the time since a creator has renewed its lease, unless it is known to be gone. */
+  /**
+   * Returns the time since a world's creator last renewed its lease; empty if the creator is known
+   * to be gone.
+   */
   Optional<Duration> silence(Predicate<ActorRef<WorldUpdate>> isCreator) {
     return renewedAtNanos.entrySet().stream()
         .filter(renewal -> isCreator.test(renewal.getKey()))
@@ -128,7 +134,7 @@ public final class Subscriptions {
     }
   }
 
-  /** Handles the expiry of a lease. A creator of worlds is probed. */
+  /** Ends a subscription whose lease has expired. Probes the subscriber if it owns worlds. */
   void expire(ActorRef<WorldUpdate> subscriber, boolean isCreator) {
     remove(subscriber);
     if (isCreator) {
@@ -145,7 +151,7 @@ public final class Subscriptions {
     return creators.onProbed(probed.creator(), probed.presence());
   }
 
-  /** Sends a change to its subscribers, except those whose first state has overtaken it. */
+  /** Sends a change to the matching subscribers, unless their first state already includes it. */
   void publish(Effect.Publish change) {
     Version next = change.version();
     subscriptions.replaceAll(
@@ -167,7 +173,8 @@ public final class Subscriptions {
   }
 
   /**
-   * Forwards a query to the local recorder: this node is the oldest, so it has the longest history.
+   * Forwards a query to the recorder on this node. This node is the oldest, so its recorder has the
+   * longest history.
    */
   void forward(ReadHistory query) {
     recorders.stream()

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A message in a {@link Frame}, a part of one, or a notice. Both sides number the messages of an
- * epoch from 1, in the order of their heads. No array is ever modified.
+ * One element of a {@link Frame}: a whole message, the announcement or a fragment of a large
+ * message, or the number of a destination. Sender and receiver number the messages of an epoch from
+ * 1, in the order of their {@linkplain Head heads}. No array is ever modified.
  */
 public sealed interface Chunk {
   /** Returns the number of envelopes in the chunks. A part of a large message counts as one. */
@@ -29,7 +30,8 @@ public sealed interface Chunk {
   record Whole(Head head, byte[] bytes, List<byte[]> attachments) implements Chunk {}
 
   /**
-   * The start of a larger message. Its fragments follow when an ack has granted it.
+   * Announces a message that exceeds a frame. Its fragments follow when the receiver has granted
+   * the memory for them in an ack.
    *
    * @param size total length of its arrays
    * @param arrays number of its arrays: the bytes of the payload, and each attachment
@@ -48,8 +50,8 @@ public sealed interface Chunk {
   record Name(int destination, Target target) implements Chunk {}
 
   /**
-   * Describes the envelopes that share a payload, one for each destination. What the other node
-   * already knows is left out.
+   * The header of a message. Describes the envelopes that share its payload, one for each
+   * destination. What the other node already knows is left out.
    *
    * @param destinations numbers of the destinations in this epoch
    * @param type number of the payload's type in this epoch

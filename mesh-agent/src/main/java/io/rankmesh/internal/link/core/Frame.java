@@ -3,16 +3,18 @@ package io.rankmesh.internal.link.core;
 import java.util.List;
 
 /**
- * A batch of messages and fragments, and an echo of the latest ack.
+ * The unit that a link sends: a batch of chunks, and an echo of the latest ack. The echo renews the
+ * receiver's lease.
  *
  * @param from unique id of the sender's node
  * @param to unique id of the receiver's node, or 0 while the sender does not know it
  * @param echo time of the latest {@link LinkAck} received, by the receiver's clock; {@link
  *     #NO_ECHO} if the sender does not want further messages to be delivered
  * @param ackNumber number of that ack
- * @param number counts the frames with chunks in this epoch, from 1; in a frame without chunks, the
- *     number of the next one
- * @param round counts the retransmissions in this epoch, from 1
+ * @param number sequence number in this epoch, from 1. A frame without chunks takes no number, and
+ *     carries that of the next frame.
+ * @param round transmission round in this epoch; starts at 1, and increases with each
+ *     retransmission
  * @param ackRequested whether the receiver should send an ack immediately
  */
 public record Frame(
@@ -30,12 +32,12 @@ public record Frame(
 
   private static final long ALL_ACKS = Long.MAX_VALUE;
 
-  /** Returns the frame with which a sender says that it needs no further ack, like TCP's FIN. */
+  /** Returns a FIN, which tells the receiver that the sender needs no further ack. */
   static Frame fin(long from, long to, long epoch) {
     return new Frame(from, to, epoch, NO_ECHO, ALL_ACKS, 1, 1, false, List.of());
   }
 
-  /** Returns true if the sender exits, or has received the final ack. */
+  /** Returns true if this frame is a FIN: the sender exits, or has received the final ack. */
   public boolean isFin() {
     return ackNumber == ALL_ACKS;
   }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * The receiving side of a link. Accepts each frame of an epoch once and in order, delivers its
  * messages, and acknowledges progress to the sender.
  *
- * <p>A receiver that is not {@link #isBusy busy} may be discarded two leases after the last frame
- * or ack.
+ * <p>A receiver that is not {@link #isBusy busy} may be discarded two lease periods after the last
+ * frame or ack.
  *
  * <p>Times are values of {@link System#nanoTime}, also in calls to an {@link Inbox}. Not
  * thread-safe.
@@ -57,7 +57,8 @@ public final class Receiver {
    * Creates a receiver that has received nothing.
    *
    * @param wake called on any thread when {@link #poll} should be called without delay
-   * @param now also the start of the ack numbers, so that they exceed those of an earlier receiver
+   * @param now the current time. The ack numbers start from it, so that they exceed those of an
+   *     earlier receiver
    */
   public Receiver(Node node, Runnable wake, long now) {
     this.node = node;
@@ -196,8 +197,9 @@ public final class Receiver {
   }
 
   /**
-   * Returns true while {@link #poll} must be called every few milliseconds. A sender that has been
-   * silent for the delivery timeout is probably gone. If it returns, it probes for the acks.
+   * Returns true while {@link #poll} must be called every few milliseconds. Acks are no longer
+   * repeated for a sender that has been silent for the delivery timeout. That sender is probably
+   * gone, and probes for the acks if it comes back.
    */
   public boolean needsPolling(long now) {
     return !buffer.isEmpty() || (isBusy() && now - frameAt < limits.delivery());
@@ -223,7 +225,7 @@ public final class Receiver {
   /**
    * Stops this receiver for all epochs, because its node exits. Each further ack is final.
    *
-   * @param why the reason for the messages that have not begun
+   * @param why the reason with which the unhandled messages are returned
    */
   public void exit(FailureCause why, long now) {
     awaitsFin = now - frameAt < 2 * limits.lease(); // a sender that waits renews the lease
@@ -234,16 +236,17 @@ public final class Receiver {
   }
 
   /**
-   * Returns true after {@link #exit} if the sender may have outcomes that are unknown without the
-   * final ack. The ack is then repeated, until the sender sends its {@linkplain Frame#isFin FIN}.
+   * Returns true after {@link #exit} if the sender may need the final ack to learn the outcomes of
+   * its messages. The ack is then repeated until the sender's {@linkplain Frame#isFin FIN} arrives.
    */
   public boolean awaitsFin() {
     return awaitsFin;
   }
 
   /**
-   * Lifts the lease after the sender's process has exited, so that complete messages may begin at
-   * any time. An expired lease stays expired, because the messages may have been returned.
+   * Makes the lease unlimited after the sender's process has exited, so that fully received
+   * messages may be handled at any time. An expired lease stays expired, because the messages may
+   * have been returned.
    *
    * @return the number of messages in mailboxes that will not be handled
    */

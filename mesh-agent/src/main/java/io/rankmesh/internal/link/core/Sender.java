@@ -25,20 +25,24 @@ import org.jspecify.annotations.Nullable;
  * The sending side of a link. Each posted message has exactly one outcome: the receiver begins to
  * handle it, or it is returned.
  *
- * <p>Times are in nanoseconds of a monotonic clock, which may leave out {@linkplain #onPaused
- * pauses}: the sender only waits for leases, and holds none. Not thread-safe.
+ * <p>Times are in nanoseconds of a monotonic clock. The clock may leave out {@linkplain #onPaused
+ * pauses}, because the sender holds no lease and only waits for leases to expire. Not thread-safe.
  */
 public final class Sender {
   /**
-   * How long after the last message a link that is down keeps probing. The node of a lost proc does
-   * not return, so only a later message makes the link look for a successor, and only briefly.
+   * How long after the last message a link that is down keeps probing. A link to a lost proc is an
+   * exception, because that node never comes back. Such a link probes for a new node at the address
+   * only briefly, after each further message.
    */
   private static final long PROBED_FOR = TimeUnit.MINUTES.toNanos(10);
 
   /** Time that a node gets to exit after its final ack. A probe would reset its connections. */
   private static final long EXIT_TIME = TimeUnit.SECONDS.toNanos(2);
 
-  /** Bounds the attempts to transfer a large message whose receiver loses the lease each time. */
+  /**
+   * Maximum number of times that the transfer of a large message restarts because the receiver's
+   * lease has expired.
+   */
   private static final int MAX_RESTARTS = 8;
 
   private final String address;
@@ -50,7 +54,7 @@ public final class Sender {
   private final ProbeTimer probes;
   private final Set<Long> formerPeers = new HashSet<>(); // processes at the address that are gone
   private long peer; // unique id of the other node; 0 while it is unknown
-  private boolean isLeaving; // has left the cluster: gone as soon as its lease has expired
+  private boolean isLeaving; // the peer has left the cluster, but its lease may not have expired
 
   private Optional<ProcLost> loss = Optional.empty(); // why the other node is gone or leaving
   private long epoch;
@@ -61,10 +65,10 @@ public final class Sender {
   private boolean mayBeLeased; // whether a frame of this epoch may have given a lease
   private boolean isEchoDue;
   private long finTo; // the node to which a FIN is due, or 0
-  private long lastPeer; // for which the link was closed
+  private long lastPeer; // the node for which the link was last closed for good
   private long lastAckAt;
-  private long movedAt; // when a message last moved on or got its outcome
-  private long healthyAt; // the same, or when the link last waited only for the receiving actors
+  private long movedAt; // when a message last made progress or got its outcome
+  private long healthyAt; // as movedAt, or when the link last waited only for the receiving actors
   private long probedUntil;
 
   /**
@@ -169,7 +173,7 @@ public final class Sender {
     isAcknowledged = true;
     lastAckAt = now;
     if (ack.accepted() < buffer.window().accepted()) {
-      closeForNow(new NodeUnreachable(address), now); // it has lost the state of this link
+      closeForNow(new NodeUnreachable(address), now); // the peer has lost the link's state
       return;
     }
     boolean isLeased = ack.lease() == LeaseState.HELD || ack.lease() == LeaseState.ECHO_DUE;
@@ -188,7 +192,10 @@ public final class Sender {
     }
   }
 
-  /** Closes the link with certain outcomes. The node has accepted nothing of a later epoch. */
+  /**
+   * Closes the link after the final ack of an exiting node, and answers with a FIN. The ack makes
+   * the outcomes certain, because the node has accepted nothing in a later epoch.
+   */
   private void onFinalAck(LinkAck ack, FailureCause why, long now) {
     boolean isCurrent = ack.epoch() == epoch;
     if (peer == 0 && isCurrent && !formerPeers.contains(ack.from())) {
@@ -212,7 +219,9 @@ public final class Sender {
     probes.restart(now);
   }
 
-  /** Records a pause that the clock has left out. For the other node, the link was idle then. */
+  /**
+   * Records a pause that the clock has left out. The other node saw an idle link during the pause.
+   */
   public void onPaused(long length) {
     lastAckAt -= length;
   }
@@ -230,8 +239,9 @@ public final class Sender {
 
   /**
    * Records why a node is lost, as the reason for the messages that {@link #onPeerExited} or {@link
-   * #onRemoved} then return. If no process has responded yet, they are taken to be meant for this
-   * one. No lease was given in that case, so returning them is safe whoever runs at the address.
+   * #onRemoved} then return. If no node has responded yet, the link assumes that its messages were
+   * meant for the lost one. It has granted no lease in that case, so returning the messages is safe
+   * whichever node runs at the address.
    */
   public void onLost(long uid, ProcLost why, long now) {
     if (peer == 0 && !formerPeers.contains(uid)) {
@@ -246,7 +256,7 @@ public final class Sender {
   }
 
   /**
-   * Closes the link because the node's process has definitely exited. It handles no further
+   * Closes the link because the node's process has definitely exited, and so handles no further
    * messages.
    */
   public void onPeerExited(long uid, long now) {
@@ -256,8 +266,8 @@ public final class Sender {
   }
 
   /**
-   * Reopens a closed link when a new node runs at the address. Other links are not affected,
-   * because the notification may be late.
+   * Reopens a closed link when a new node runs at the address. A link in any other state is not
+   * affected, because the notification may be late.
    */
   public void onKnown(long uid) {
     if (state == State.CLOSED && !formerPeers.contains(uid)) {
@@ -294,7 +304,7 @@ public final class Sender {
     return !isLeaving && buffer.isEmpty();
   }
 
-  /** Returns true if the other node was a proc that is lost, so that the link can be discarded. */
+  /** Returns true if the other node belonged to a lost proc, so that the link can be discarded. */
   public boolean isToLostProc() {
     return down instanceof ProcLost;
   }
@@ -348,9 +358,9 @@ public final class Sender {
   }
 
   /**
-   * Closes the link because the other node's process has exited. Its messages are returned to their
-   * senders, and new ones are refused. Replies that it has not accepted are kept, because they may
-   * be meant for its successor.
+   * Closes the link because the other node's process has exited. Pending messages are returned to
+   * their senders, and new ones are refused. Replies that the node has not accepted are kept,
+   * because they may be meant for a new node at the same address.
    */
   private void closeForGood(long now) {
     closeForGood(new NodeRemoved(address), now);
@@ -371,8 +381,8 @@ public final class Sender {
   }
 
   /**
-   * Closes the link until the other node responds. Its messages are returned to their senders, and
-   * new ones are refused.
+   * Closes the link until the other node responds. Pending messages are returned to their senders,
+   * and new ones are refused.
    */
   private void closeForNow(FailureCause why, long now) {
     if (state == State.CLOSED) {
@@ -403,8 +413,8 @@ public final class Sender {
   }
 
   /**
-   * Retransmits all messages in a new epoch after the receiver has sealed the current one. None of
-   * them has begun or will begin in the old epoch.
+   * Retransmits all messages in a new epoch after the receiver has sealed the current one. The
+   * receiver has handled none of them in the old epoch, and never will.
    */
   private void retransmitAll(long now) {
     List<Outgoing> all = buffer.close();

@@ -11,9 +11,10 @@
  * <p>Three limits apply back-pressure, all in bytes:
  *
  * <ul>
- *   <li><b>Window.</b> The frames in flight are limited so that they pass the network well within a
- *       lease.
- *   <li><b>Credit.</b> The receiver limits the messages that are sent and have not begun.
+ *   <li><b>Window.</b> The sender limits the frames in flight, so that they cross the network well
+ *       within one lease period.
+ *   <li><b>Credit.</b> The receiver limits the messages that are sent but whose handling has not
+ *       begun.
  *   <li><b>Grant.</b> A message that exceeds a frame is announced first. Its fragments follow when
  *       the receiver has reserved memory for all of them, so that every reassembly can complete.
  * </ul>
@@ -21,7 +22,8 @@
  * <p>Messages keep their order within a <b>lane</b>. The lanes of a link take turns, like the
  * streams of HTTP/2, so a large message delays only its own lane.
  *
- * <p>The envelopes of a cast to one node share a head and a payload. Each has its own outcome.
+ * <p>The envelopes of a cast to one node share a header and a payload. Each envelope has its own
+ * outcome.
  *
  * <p>Five rules make each outcome final:
  *
@@ -35,13 +37,13 @@
  *       lease is checked at that moment, too. A message whose lease expired while it was in a
  *       mailbox is not handled.
  *   <li><b>Seal.</b> If the lease expires while messages are waiting, the receiver ends the epoch
- *       and reports exactly which messages have begun. The sender retransmits the others in the
- *       next epoch, in the same order.
+ *       and reports exactly which messages it has begun to handle. The sender retransmits the
+ *       others in the next epoch, in the same order.
  *   <li><b>Epoch.</b> Each reopening of the link increases the epoch. Frames and acks of older
  *       epochs have no effect.
- *   <li><b>Final ack.</b> A node that exits seals all epochs, and repeats its last report until the
- *       sender sends a FIN. All other messages to it are then certainly undelivered. So are those
- *       of an epoch in which the sender has given no lease.
+ *   <li><b>Final ack.</b> A node that exits seals all epochs, and repeats its last ack until the
+ *       sender answers with a FIN. A message that this ack does not report as begun is certainly
+ *       undelivered. So is each message of an epoch in which the sender has granted no lease.
  * </ul>
  */
 @InternalApi

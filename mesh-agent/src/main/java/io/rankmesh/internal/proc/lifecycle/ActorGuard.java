@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Intercepts all messages and signals of a user actor. The guard records which thread runs the
  * actor's code, and since when, so that a blocked actor can be reported and interrupted. An {@link
- * Error} that the actor throws becomes a failure of this actor only; Akka would exit the JVM. A
- * message from a link is skipped if it may no longer be handled. After the lease of its host has
- * expired, an actor receives only PostStop, to release its resources.
+ * Error} that the actor throws becomes a failure of this actor only; Akka would exit the JVM. The
+ * guard skips a message that has been returned to its sender or will be retransmitted. After the
+ * lease of its host has expired, an actor receives only PostStop, to release its resources.
  *
  * <p>Each message costs four writes, a compare-and-set and a clock read.
  */
@@ -41,7 +41,7 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
     this.mayRun = mayRun;
   }
 
-  /** Returns the record of the thread that runs the actor's handlers. */
+  /** Returns the tracker of the thread that runs the actor's handlers. */
   public ActorThread thread() {
     return thread;
   }
@@ -56,7 +56,7 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   public Behavior<M> aroundReceive(
       TypedActorContext<Object> context, Object message, ReceiveTarget<M> target) {
     if (!mayRun.getAsBoolean()) {
-      // As for a stopped actor. A delivery is returned when its port closes.
+      // A dead letter, as for a stopped actor. A Delivery is returned when its port closes.
       context.asJava().getSystem().deadLetters().tell(message);
       return Behaviors.same();
     }
@@ -124,7 +124,10 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
     }
   }
 
-  /** Skips the type check, because ports and typed references accept only messages of this type. */
+  /**
+   * Casts a message to the actor's type. The cast is safe, because ports and typed references
+   * accept only messages of this type.
+   */
   @SuppressWarnings("unchecked")
   private M messages(Object message) {
     return (M) message;

@@ -46,7 +46,8 @@ import java.util.function.Function;
 
 /**
  * Sends the messages of one proc to the addresses in its {@link AddressTable}. A message whose
- * address is unknown waits here while the control plane is asked, and so do later ones to its proc.
+ * address is unknown waits here until the control plane has resolved it. Later messages to the same
+ * proc wait behind it.
  *
  * <p>Thread-safe: one lock guards all state. Messages are sent and returned outside the lock,
  * because that may run their listeners. Only the proc's agent calls the public methods, which
@@ -111,7 +112,7 @@ public final class AddressBook {
   /**
    * Returns the body of a message, which is serialized unless its receiver is on this node.
    *
-   * @param to has the {@link #localIncarnation} of the receiver
+   * @param to the target, whose incarnation number comes from {@link #localIncarnation}
    */
   MessageBody body(Target to, Object message) {
     boolean isHere =
@@ -148,7 +149,7 @@ public final class AddressBook {
   }
 
   private synchronized Optional<Located> locate(Outgoing message) {
-    if (isClosed) { // a thread can outlive its proc, and the others may be those of a later world
+    if (isClosed) { // a thread can outlive its proc, and must not reach a later world's procs
       return Optional.of(Located.back(new NoSuchName(setup.proc())));
     }
     PortId port = message.target().port();
@@ -161,7 +162,7 @@ public final class AddressBook {
     }
     LinkedProc here = links.local(to);
     if (here != null || message.envelope().body().payload().isEmpty()) {
-      // If the receiver has gone since the send, its incarnation tells this node why.
+      // If the receiver has gone since the send, its incarnation number determines the reason.
       long incarnation =
           here == null ? message.target().incarnation() : here.incarnation().number();
       return Optional.of(new Located(new Route.ToNode(links.self()), incarnation));
@@ -203,10 +204,10 @@ public final class AddressBook {
   }
 
   /**
-   * Sends the messages that wait for a proc, in order, until one must wait on. A message leaves the
-   * queue only after it was sent, so that no later one of its sender can overtake it.
+   * Sends the messages that wait for a proc, in order, until one has no route yet. A message leaves
+   * the queue only after it was sent, so that no later one of its sender can overtake it.
    *
-   * @param giveUp returns why a message without a route comes back, if it does
+   * @param giveUp gives the reason for returning a message without a route, or empty to let it wait
    */
   private void flush(ProcId to, Function<Waiting, Optional<FailureCause>> giveUp) {
     Optional<Waiting> next = first(to);
@@ -230,7 +231,7 @@ public final class AddressBook {
     return Optional.ofNullable(queues.get(to)).map(Deque::element);
   }
 
-  /** Returns the next message, and removes the queue if there is none. */
+  /** Removes the first message and returns the next one. Removes the queue when it is empty. */
   private synchronized Optional<Waiting> removeFirst(ProcId to) {
     requireNonNull(queues.get(to)).remove();
     queues.computeIfPresent(to, (same, queue) -> queue.isEmpty() ? null : queue);
@@ -253,7 +254,7 @@ public final class AddressBook {
     }
   }
 
-  /** Returns the messages that have waited too long, and requests the missing addresses again. */
+  /** Returns timed-out messages to their senders, and requests the missing addresses again. */
   public void retry() {
     long now = AwakeClock.nanos();
     Duration timeout = Duration.ofNanos(links.settings().delivery());
@@ -271,7 +272,8 @@ public final class AddressBook {
   }
 
   /**
-   * Adds addresses, allows messages to be sent, and sets the control plane that resolves others.
+   * Sets the initial addresses and the control plane that resolves all others. Messages to procs on
+   * other nodes wait until the first call.
    */
   public void configure(ActorRef<SystemMessage> resolver, Map<ProcId, ProcAddress> known) {
     synchronized (this) {
@@ -283,12 +285,15 @@ public final class AddressBook {
     awaited().forEach(this::resolve);
   }
 
-  /** Asks a new control plane about all procs in use, because it notifies only those that have. */
+  /**
+   * Requests all known addresses again after a takeover. The new control plane reports changes only
+   * to procs that have asked it.
+   */
   public synchronized void resolveAgain() {
     table.procs().forEach(this::resolve);
   }
 
-  /** Requests the address of a proc, and notifications of its changes. The agent receives both. */
+  /** Requests the address of a proc, and subscribes to its changes. Replies go to the agent. */
   private synchronized void resolve(ProcId to) {
     if (isConfigured) {
       controlPlane.tell(new SystemMessage.Resolve(setup.start(), to, agent));
@@ -307,7 +312,10 @@ public final class AddressBook {
     flush();
   }
 
-  /** Tells the links under the lock, so that they know the node before a message is sent to it. */
+  /**
+   * Records the new address of a proc. Tells the links while it holds the lock, so that they know
+   * the node before a message is sent to it.
+   */
   private synchronized void onUpdateAddress(UpdateAddress update) {
     Optional<AddressTable.Entry> before = table.get(update.proc());
     long uid = update.incarnation().nodeUid();
@@ -322,7 +330,10 @@ public final class AddressBook {
     }
   }
 
-  /** Returns only the messages that were sent before the answer; later ones get a new request. */
+  /**
+   * Returns the waiting messages for a missing proc to their senders. Messages that were sent after
+   * this answer arrived keep waiting, and the address is requested again for them.
+   */
   private void onNoSuchProc(NoSuchProc missing) {
     long now = AwakeClock.nanos();
     remove(missing.proc(), Optional.empty());
@@ -332,7 +343,7 @@ public final class AddressBook {
     first(missing.proc()).ifPresent(later -> resolve(missing.proc()));
   }
 
-  /** Removes addresses. Returns the one that a lost proc had. */
+  /** Removes the addresses of a proc or world. Returns the lost proc's former address, if any. */
   private synchronized Optional<AddressTable.Entry> remove(MeshName name, Optional<ProcLost> loss) {
     Optional<AddressTable.Entry> lost = loss.map(ProcLost::proc).flatMap(table::get);
     table.remove(name);
@@ -349,7 +360,7 @@ public final class AddressBook {
     unbind.removed().forEach(links::removed);
   }
 
-  /** Closes the link to a lost proc with the cause, if its node ends with it. */
+  /** Closes the link to a lost proc that had its own node, with the loss as the cause. */
   private void closeLink(AddressTable.Entry lost, Unbind unbind) {
     if (lost.incarnation().isEmpty() || !lost.address().hasOwnNode()) {
       return;
@@ -362,7 +373,10 @@ public final class AddressBook {
     }
   }
 
-  /** Learns from a returned message. Reports an unreachable proc to the control plane. */
+  /**
+   * Updates the table after a message was returned. Reports an unreachable proc to the control
+   * plane.
+   */
   synchronized void onReturned(ReturnedMessage message) {
     ProcId to = message.destination().owner().owner();
     if (table.onReturned(to, message.cause()) && isConfigured) {
@@ -375,7 +389,10 @@ public final class AddressBook {
     return !queues.isEmpty();
   }
 
-  /** Returns all waiting and all later messages, when the proc terminates. */
+  /**
+   * Closes the address book when the proc terminates. Waiting and later messages are returned to
+   * their senders.
+   */
   void close() {
     synchronized (this) {
       isClosed = true;

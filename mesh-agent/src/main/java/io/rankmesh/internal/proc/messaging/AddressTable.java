@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Where other procs run, as far as one proc has been told. Sends nothing. Not thread-safe. */
+/** The addresses of other procs that one proc knows. Sends nothing. Not thread-safe. */
 final class AddressTable {
   private final Map<ProcId, Entry> entries = new HashMap<>();
   private final Set<ProcId> reported = new HashSet<>();
@@ -63,10 +63,10 @@ final class AddressTable {
   }
 
   /**
-   * Learns from a message that has come back. Removes the address of a proc that has moved or
-   * terminated, unless it is from a Configure message.
+   * Updates the table after a message was returned. Removes the address of a proc that has moved or
+   * terminated, unless the address came from a Configure message.
    *
-   * @return true if the proc is out of reach, once per address
+   * @return true if the proc is unreachable; at most once per address
    */
   boolean onReturned(ProcId to, FailureCause why) {
     boolean isElsewhere =

@@ -143,7 +143,10 @@ public final class ProcMessaging implements LinkedProc {
     return deliver(sender, destination, message, this::returned);
   }
 
-  /** Like {@link #deliver(ActorId, PortId, Object)}, with a listener in place of the sender's. */
+  /**
+   * Sends a message like {@link #deliver(ActorId, PortId, Object)}. A returned message goes to
+   * {@code onReturned} instead of the sender's listener.
+   */
   CompletableFuture<Done> deliver(
       ActorId sender, PortId destination, Object message, Consumer<ReturnedMessage> onReturned) {
     Target target = target(destination);
@@ -171,15 +174,18 @@ public final class ProcMessaging implements LinkedProc {
     return target;
   }
 
-  /** Returns true if an actor has begun a request that is not long-running, and has not replied. */
+  /**
+   * Returns true if an actor has begun to handle a request and has not replied. Long-running and
+   * timed-out requests do not count.
+   */
   public boolean owesReply(ActorId actor) {
     MailboxPort inbox = ports.get(actor.inbox());
     return inbox != null && inbox.owesReply();
   }
 
   /**
-   * Ends the time after a planned restart in which a message to an actor that has not been spawned
-   * is returned with that restart as the reason.
+   * Stops waiting for owners to spawn their actors again after a planned restart. Until this call,
+   * a message to an actor that has not been spawned yet is returned with the restart as the reason.
    */
   public void stopAwaitingSpawns() {
     awaitsSpawns = false;
@@ -253,7 +259,7 @@ public final class ProcMessaging implements LinkedProc {
     return Optional.of(stop.get());
   }
 
-  /** Returns buffered messages and closes all ports when the proc terminates. */
+  /** Closes all ports when the proc terminates, and returns buffered messages to their senders. */
   public void close() {
     addresses.close();
     members.values().forEach(Rendezvous::end);

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * How one actor and the other members of its mesh find each other's endpoints for direct
+ * Lets one actor and the other members of its mesh find each other's endpoints for direct
  * connections, as processes do through MPI's process manager. The agents answer the requests, so a
  * member also learns why another one is gone. Thread-safe; no method blocks.
  */
@@ -48,15 +48,19 @@ public final class Rendezvous {
     this.spawnId = spawnId;
   }
 
-  /** Returns what the members of one actor mesh have in common, and no other actors of its name. */
+  /**
+   * Returns the id that the members of one actor mesh share. It distinguishes them from other
+   * actors of the same name.
+   */
   public Optional<String> spawnId() {
     return spawnId;
   }
 
   /**
-   * Answers the requests for an endpoint until it is closed. The agent calls both functions.
+   * Opens an endpoint, and answers the requests for it until it is closed. The proc's agent calls
+   * {@code answer} and {@code onEnd}.
    *
-   * @param onEnd called if the actor terminates first
+   * @param onEnd called if the actor terminates before the endpoint is closed
    * @return closes the endpoint
    * @throws IllegalStateException if the actor has used the name before
    */
@@ -93,7 +97,7 @@ public final class Rendezvous {
 
   /**
    * Asks for the endpoint of the member on a rank. Waits while the control plane is down, and never
-   * completes if the own actor terminates first.
+   * completes if the asking actor terminates first.
    *
    * @return fails with {@link io.rankmesh.actor.UndeliverableException} if the proc is lost or
    *     can't be reached
