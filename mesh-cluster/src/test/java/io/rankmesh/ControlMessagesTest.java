@@ -126,7 +126,8 @@ class ControlMessagesTest {
           "another state",
           () -> {
             controlPlane.tell(subscribe);
-            return events.stream().filter(WorldEvent.Current.class::isInstance).count() > 1;
+            return events.stream().filter(SystemMessage.WorldUpdate.State.class::isInstance).count()
+                > 1;
           });
     }
   }

@@ -35,7 +35,7 @@ class AkkaInternalsTest {
           // The list of serialization bindings.
           "io.rankmesh.internal.wire.AkkaSerializers",
           // PriorityMessage, which puts a message on Artery's control stream.
-          "io.rankmesh.internal.host.HostCommand$Heartbeat",
+          "io.rankmesh.internal.host.HostAgentCommand$Heartbeat",
           "io.rankmesh.internal.downing.WaitingNode",
           // FunctionRef and a temporary path of a chosen name, for reply references.
           "io.rankmesh.internal.messaging.ReplyRefs",

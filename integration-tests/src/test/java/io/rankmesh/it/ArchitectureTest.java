@@ -268,8 +268,8 @@ class ArchitectureTest {
   /** Java 17 has no exhaustive switch over a sealed type. */
   @ParameterizedTest
   @CsvSource({
-    "system.SystemActor, internal.controlplane.SystemCommand",
-    "agent.ProcAgent, internal.proc.ProcCommand"
+    "system.SystemActor, internal.controlplane.ControlPlaneCommand",
+    "agent.ProcAgent, internal.proc.ProcAgentCommand"
   })
   void handlesEveryCommand(String actor, String commands) {
     assertThat(MAIN.get(ROOT + actor).getReferencedClassObjects())

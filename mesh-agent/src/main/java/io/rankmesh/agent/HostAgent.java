@@ -14,22 +14,22 @@ import akka.japi.function.Function;
 import io.rankmesh.admin.Inspection.HostProcs;
 import io.rankmesh.internal.host.ChildSupervisor;
 import io.rankmesh.internal.host.ControlPlaneBatcher;
-import io.rankmesh.internal.host.HostCommand;
-import io.rankmesh.internal.host.HostCommand.AgentTerminated;
-import io.rankmesh.internal.host.HostCommand.CheckLease;
-import io.rankmesh.internal.host.HostCommand.ChildExited;
-import io.rankmesh.internal.host.HostCommand.ChildLaunched;
-import io.rankmesh.internal.host.HostCommand.Heartbeat;
-import io.rankmesh.internal.host.HostCommand.JoinTimeout;
-import io.rankmesh.internal.host.HostCommand.KillDue;
-import io.rankmesh.internal.host.HostCommand.NextHeartbeat;
-import io.rankmesh.internal.host.HostCommand.NotifyAgain;
-import io.rankmesh.internal.host.HostCommand.OutputRead;
-import io.rankmesh.internal.host.HostCommand.ProgramReady;
-import io.rankmesh.internal.host.HostCommand.Received;
-import io.rankmesh.internal.host.HostCommand.ShutDown;
-import io.rankmesh.internal.host.HostCommand.StopDue;
-import io.rankmesh.internal.host.HostCommand.StopReplySent;
+import io.rankmesh.internal.host.HostAgentCommand;
+import io.rankmesh.internal.host.HostAgentCommand.AgentTerminated;
+import io.rankmesh.internal.host.HostAgentCommand.CheckLease;
+import io.rankmesh.internal.host.HostAgentCommand.ChildExited;
+import io.rankmesh.internal.host.HostAgentCommand.ChildLaunched;
+import io.rankmesh.internal.host.HostAgentCommand.Heartbeat;
+import io.rankmesh.internal.host.HostAgentCommand.JoinTimeout;
+import io.rankmesh.internal.host.HostAgentCommand.KillDue;
+import io.rankmesh.internal.host.HostAgentCommand.NextHeartbeat;
+import io.rankmesh.internal.host.HostAgentCommand.NotifyAgain;
+import io.rankmesh.internal.host.HostAgentCommand.OutputRead;
+import io.rankmesh.internal.host.HostAgentCommand.ProgramReady;
+import io.rankmesh.internal.host.HostAgentCommand.Received;
+import io.rankmesh.internal.host.HostAgentCommand.ShutDown;
+import io.rankmesh.internal.host.HostAgentCommand.StopDue;
+import io.rankmesh.internal.host.HostAgentCommand.StopReplySent;
 import io.rankmesh.internal.host.HostSetup;
 import io.rankmesh.internal.host.HostStacks;
 import io.rankmesh.internal.host.HostStops;
@@ -76,7 +76,7 @@ import scala.jdk.javaapi.DurationConverters;
  * that the command was ignored.
  */
 public final class HostAgent {
-  private final ActorContext<HostCommand> context;
+  private final ActorContext<HostAgentCommand> context;
   private final HostSetup setup;
   private final ControlTransport transport;
   private final ChildTable table;
@@ -98,7 +98,7 @@ public final class HostAgent {
   private Optional<String> mesh = Optional.empty();
 
   private HostAgent(
-      ActorContext<HostCommand> context, Timers<HostCommand> timers, HostSetup setup) {
+      ActorContext<HostAgentCommand> context, Timers<HostAgentCommand> timers, HostSetup setup) {
     context.setLoggerName(HostAgent.class);
     this.context = context;
     this.setup = setup;
@@ -138,7 +138,7 @@ public final class HostAgent {
    * <p>The application configures the timeout of the shutdown phase. Procs get three quarters of
    * that timeout, which leaves time to kill them and to report their exits.
    */
-  private void stopProcsFirst(CoordinatedShutdown shutdown, ActorRef<HostCommand> self) {
+  private void stopProcsFirst(CoordinatedShutdown shutdown, ActorRef<HostAgentCommand> self) {
     Duration limit =
         DurationConverters.toJava(
                 shutdown.timeout(CoordinatedShutdown.PhaseBeforeClusterShutdown()))
@@ -171,7 +171,7 @@ public final class HostAgent {
 
   /** Creates the behaviour of a host's agent. */
   public static Behavior<HostMessage> create(HostSetup setup) {
-    Behavior<HostCommand> behavior =
+    Behavior<HostAgentCommand> behavior =
         Behaviors.setup(
             context ->
                 Timers.withTimers(timers -> new HostAgent(context, timers, setup).running()));
@@ -179,8 +179,8 @@ public final class HostAgent {
         HostMessage.class, behavior, builder -> builder.match(HostMessage.class, Received::new));
   }
 
-  private Behavior<HostCommand> running() {
-    return Behaviors.receive(HostCommand.class)
+  private Behavior<HostAgentCommand> running() {
+    return Behaviors.receive(HostAgentCommand.class)
         .onMessage(Received.class, then(received -> onReceived(received.message())))
         .onMessage(ChildLaunched.class, then(children::onLaunched))
         .onMessage(ChildExited.class, then(this::onChildExited))
@@ -209,7 +209,7 @@ public final class HostAgent {
     stops.onExited(children.onAgentTerminated(agent.proc()));
   }
 
-  private static <M> Function<M, Behavior<HostCommand>> then(Consumer<M> handler) {
+  private static <M> Function<M, Behavior<HostAgentCommand>> then(Consumer<M> handler) {
     return message -> {
       handler.accept(message);
       return Behaviors.same();
@@ -221,7 +221,7 @@ public final class HostAgent {
     stops.shutDown(shutDown.limit());
   }
 
-  private Behavior<HostCommand> onOutputRead() {
+  private Behavior<HostAgentCommand> onOutputRead() {
     setup.onTerminated().accept(lifecycle.requestedStop().orElseThrow());
     return Behaviors.stopped();
   }
@@ -362,7 +362,7 @@ public final class HostAgent {
         new ProcAddress(resolver.toSerializationFormat(context.getSelf())));
   }
 
-  private Behavior<HostCommand> onPostStop() {
+  private Behavior<HostAgentCommand> onPostStop() {
     for (ProcStarts procs : ProcStarts.of(table.procs())) {
       context
           .getLog()

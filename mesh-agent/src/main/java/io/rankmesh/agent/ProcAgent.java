@@ -14,9 +14,9 @@ import io.rankmesh.admin.Inspection.ProcSnapshot;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.proc.EpochGuard;
-import io.rankmesh.internal.proc.ProcCommand;
-import io.rankmesh.internal.proc.ProcCommand.CloseClient;
-import io.rankmesh.internal.proc.ProcCommand.NewClient;
+import io.rankmesh.internal.proc.ProcAgentCommand;
+import io.rankmesh.internal.proc.ProcAgentCommand.CloseClient;
+import io.rankmesh.internal.proc.ProcAgentCommand.NewClient;
 import io.rankmesh.internal.proc.ProcMode;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
@@ -95,7 +95,7 @@ import java.util.function.Consumer;
  *   <tr><td>{@code resource::KeepaliveGetState}
  *       <td>{@link ResourceMessage.KeepaliveGetState}<td>{@link ActorRequests#onKeepaliveGetState}
  *   <tr><td>{@code SelfCheck}
- *       <td>{@link ProcCommand.SelfCheck}<td>{@link ActorLifecycle#onSelfCheck}
+ *       <td>{@link ProcAgentCommand.SelfCheck}<td>{@link ActorLifecycle#onSelfCheck}
  *   <tr><td>{@code NewClientInstance}
  *       <td>{@link NewClient} †<td>{@link #onNewClient}
  *   <tr><td>{@code GetProc}
@@ -109,8 +109,8 @@ import java.util.function.Consumer;
  * <p>{@link #onExtension} lists the messages that the original does not have.
  */
 public final class ProcAgent {
-  private final ActorContext<ProcCommand> context;
-  private final Timers<ProcCommand> timers;
+  private final ActorContext<ProcAgentCommand> context;
+  private final Timers<ProcAgentCommand> timers;
   private final ActorRef<ProcMessage> self;
   private final ProcSetup setup;
   private final EpochGuard epochs;
@@ -129,8 +129,8 @@ public final class ProcAgent {
   private Epoch newestJoin = new Epoch(0); // of a join request or its reply
 
   private ProcAgent(
-      ActorContext<ProcCommand> context,
-      Timers<ProcCommand> timers,
+      ActorContext<ProcAgentCommand> context,
+      Timers<ProcAgentCommand> timers,
       ActorRef<ProcMessage> self,
       ProcSetup setup,
       Epoch known,
@@ -192,20 +192,20 @@ public final class ProcAgent {
     return Behaviors.setup(
         outer -> {
           ActorRef<ProcMessage> self = outer.getSelf();
-          Behavior<ProcCommand> agent =
+          Behavior<ProcAgentCommand> agent =
               Behaviors.setup(
                   context ->
                       Timers.withTimers(
                           timers ->
                               new ProcAgent(context, timers, self, setup, known, mayRun).start()));
           return Behaviors.transformMessages(
-              ProcMessage.class, agent, cases -> cases.matchAny(ProcCommand.Received::new));
+              ProcMessage.class, agent, cases -> cases.matchAny(ProcAgentCommand.Received::new));
         });
   }
 
   /** Interrupts and stops the actors of a proc in this JVM. The agent stops without a report. */
   public static void kill(ActorRef<ProcMessage> agent) {
-    agent.unsafeUpcast().tell(new ProcCommand.Kill());
+    agent.unsafeUpcast().tell(new ProcAgentCommand.Kill());
   }
 
   /**
@@ -213,43 +213,48 @@ public final class ProcAgent {
    * already stopping.
    */
   public static void stopWithJvm(ActorRef<ProcMessage> agent) {
-    agent.unsafeUpcast().tell(new ProcCommand.JvmExits());
+    agent.unsafeUpcast().tell(new ProcAgentCommand.JvmExits());
   }
 
-  private Behavior<ProcCommand> start() {
+  private Behavior<ProcAgentCommand> start() {
     LocalProcs.get(context.getSystem()).add(handle);
     if (setup.mode() == ProcMode.JOINING) {
       join(epochs.newest());
     }
-    return Behaviors.receive(ProcCommand.class)
-        .onMessage(ProcCommand.Received.class, received -> onReceived(received.message()))
+    return Behaviors.receive(ProcAgentCommand.class)
+        .onMessage(ProcAgentCommand.Received.class, received -> onReceived(received.message()))
         .onMessage(
-            ProcCommand.JoinReplied.class,
+            ProcAgentCommand.JoinReplied.class,
             replied -> isObeyed(replied.reply()) ? onJoined(replied.reply()) : Behaviors.same())
-        .onMessage(ProcCommand.RouteMessages.class, then(route -> messaging.addresses().flush()))
-        .onMessage(ProcCommand.RetryAddresses.class, then(retry -> messaging.addresses().retry()))
-        .onMessage(ProcCommand.SelfCheck.class, then(timer -> actors.onSelfCheck()))
-        .onMessage(ProcCommand.ActorBegan.class, then(actors::onBegan))
-        .onMessage(ProcCommand.StartTimeout.class, then(actors::onStartTimeout))
-        .onMessage(ProcCommand.MailboxDrained.class, then(drained -> context.stop(drained.ref())))
-        .onMessage(ProcCommand.StopTimeout.class, then(actors::onStopTimeout))
-        .onMessage(ProcCommand.AbortTimeout.class, then(actors::onAbortTimeout))
-        .onMessage(ProcCommand.ReportDue.class, then(timer -> supervisor.report()))
-        .onMessage(ProcCommand.ReportAcknowledged.class, then(supervisor::onAcknowledged))
-        .onMessage(ProcCommand.SpawnsOverdue.class, then(timer -> messaging.stopAwaitingSpawns()))
-        .onMessage(ProcCommand.HandedOver.class, then(stop.handover()::onHandedOver))
-        .onMessage(ProcCommand.HandoverTimeout.class, then(timer -> stop.handover().stopActors()))
-        .onMessage(ProcCommand.ProcStopTimeout.class, then(stop::onTimeout))
-        .onMessage(ProcCommand.SpawnLocally.class, this::onSpawnLocally)
+        .onMessage(
+            ProcAgentCommand.RouteMessages.class, then(route -> messaging.addresses().flush()))
+        .onMessage(
+            ProcAgentCommand.RetryAddresses.class, then(retry -> messaging.addresses().retry()))
+        .onMessage(ProcAgentCommand.SelfCheck.class, then(timer -> actors.onSelfCheck()))
+        .onMessage(ProcAgentCommand.ActorBegan.class, then(actors::onBegan))
+        .onMessage(ProcAgentCommand.StartTimeout.class, then(actors::onStartTimeout))
+        .onMessage(
+            ProcAgentCommand.MailboxDrained.class, then(drained -> context.stop(drained.ref())))
+        .onMessage(ProcAgentCommand.StopTimeout.class, then(actors::onStopTimeout))
+        .onMessage(ProcAgentCommand.AbortTimeout.class, then(actors::onAbortTimeout))
+        .onMessage(ProcAgentCommand.ReportDue.class, then(timer -> supervisor.report()))
+        .onMessage(ProcAgentCommand.ReportAcknowledged.class, then(supervisor::onAcknowledged))
+        .onMessage(
+            ProcAgentCommand.SpawnsOverdue.class, then(timer -> messaging.stopAwaitingSpawns()))
+        .onMessage(ProcAgentCommand.HandedOver.class, then(stop.handover()::onHandedOver))
+        .onMessage(
+            ProcAgentCommand.HandoverTimeout.class, then(timer -> stop.handover().stopActors()))
+        .onMessage(ProcAgentCommand.ProcStopTimeout.class, then(stop::onTimeout))
+        .onMessage(ProcAgentCommand.SpawnLocally.class, this::onSpawnLocally)
         .onMessage(NewClient.class, then(this::onNewClient))
         .onMessage(CloseClient.class, then(this::onCloseClient))
         .onMessage(
-            ProcCommand.MessageReturned.class,
+            ProcAgentCommand.MessageReturned.class,
             returned -> onSupervisionEvent(messaging.event(returned.message())))
-        .onMessage(ProcCommand.ProcAbortTimeout.class, timer -> stop.end(0))
-        .onMessage(ProcCommand.CheckStopped.class, timer -> stop.terminateIfStopped())
-        .onMessage(ProcCommand.JvmExits.class, exits -> stop.onJvmExits())
-        .onMessage(ProcCommand.Kill.class, kill -> stop.kill())
+        .onMessage(ProcAgentCommand.ProcAbortTimeout.class, timer -> stop.end(0))
+        .onMessage(ProcAgentCommand.CheckStopped.class, timer -> stop.terminateIfStopped())
+        .onMessage(ProcAgentCommand.JvmExits.class, exits -> stop.onJvmExits())
+        .onMessage(ProcAgentCommand.Kill.class, kill -> stop.kill())
         .onSignal(ChildFailed.class, this::onActorTerminated)
         .onSignal(Terminated.class, this::onActorTerminated)
         .onSignal(PostStop.class, signal -> onPostStop())
@@ -257,7 +262,7 @@ public final class ProcAgent {
   }
 
   /** Dispatches a message. The cases follow the order of hyperactor's {@code proc_agent.rs}. */
-  private Behavior<ProcCommand> onReceived(ProcMessage message) {
+  private Behavior<ProcAgentCommand> onReceived(ProcMessage message) {
     if (message instanceof Configure request) {
       onConfigure(request);
     } else if (message instanceof MeshAgentMessage.Gspawn request) {
@@ -287,7 +292,7 @@ public final class ProcAgent {
   }
 
   /** Handles the messages of the control plane and the host, and the queries of tools and peers. */
-  private Behavior<ProcCommand> onExtension(ProcMessage message) {
+  private Behavior<ProcAgentCommand> onExtension(ProcMessage message) {
     if (message instanceof ProcMessage.Stop request) {
       return stop.onStop(request);
     } else if (message instanceof ProcMessage.HandOver request) {
@@ -315,7 +320,7 @@ public final class ProcAgent {
     return Behaviors.same();
   }
 
-  private static <M> Function<M, Behavior<ProcCommand>> then(Consumer<M> handler) {
+  private static <M> Function<M, Behavior<ProcAgentCommand>> then(Consumer<M> handler) {
     return message -> {
       handler.accept(message);
       return Behaviors.same();
@@ -366,7 +371,7 @@ public final class ProcAgent {
    * Starts sending messages and reporting failures after the proc has joined. After a takeover, the
    * new control plane receives all failures again. Routes are kept.
    */
-  private Behavior<ProcCommand> onJoined(JoinReply reply) {
+  private Behavior<ProcAgentCommand> onJoined(JoinReply reply) {
     if (reply instanceof JoinReply.Refused refused) {
       if (setup.pid() == ProcessHandle.current().pid()) {
         context.getLog().error("{}", refused.refusal());
@@ -395,7 +400,7 @@ public final class ProcAgent {
   private void awaitSpawns() {
     if (setup.isPlannedRestart()) {
       Duration timeout = Duration.ofNanos(Links.get(context.getSystem()).settings().delivery());
-      timers.startSingleTimer(new ProcCommand.SpawnsOverdue(), timeout);
+      timers.startSingleTimer(new ProcAgentCommand.SpawnsOverdue(), timeout);
     }
   }
 
@@ -420,7 +425,7 @@ public final class ProcAgent {
     query.replyTo().tell(introspection.query(query.name(), setup.now()));
   }
 
-  private Behavior<ProcCommand> onSpawnLocally(ProcCommand.SpawnLocally<?> spawn) {
+  private Behavior<ProcAgentCommand> onSpawnLocally(ProcAgentCommand.SpawnLocally<?> spawn) {
     requests.onSpawnLocally(spawn);
     return Behaviors.same();
   }
@@ -470,14 +475,14 @@ public final class ProcAgent {
         introspection.actors(setup.now()));
   }
 
-  private Behavior<ProcCommand> onActorTerminated(Terminated signal) {
+  private Behavior<ProcAgentCommand> onActorTerminated(Terminated signal) {
     return actors.onActorTerminated(signal, this::supervise)
         ? stop.terminateIfStopped()
         : stop.end(1);
   }
 
   /** Handles an event that was not caused by the termination of an actor of this proc. */
-  private Behavior<ProcCommand> onSupervisionEvent(ActorSupervisionEvent event) {
+  private Behavior<ProcAgentCommand> onSupervisionEvent(ActorSupervisionEvent event) {
     boolean continues = supervise(event);
     if (event.isError()) {
       ledger.reportedFailed(event.actor(), setup.now());
@@ -493,7 +498,7 @@ public final class ProcAgent {
     return supervisor.on(event, configuration) || event.cause() instanceof Cause.Stopped;
   }
 
-  private Behavior<ProcCommand> onPostStop() {
+  private Behavior<ProcAgentCommand> onPostStop() {
     actors.interruptAll();
     messaging.close();
     LocalProcs.get(context.getSystem()).remove(handle);

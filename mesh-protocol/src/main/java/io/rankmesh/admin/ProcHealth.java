@@ -80,7 +80,7 @@ public sealed interface ProcHealth {
     @Override
     public String toString() {
       return "is unreachable: its "
-          + host.map(text -> "host " + RankFailure.address(text)).orElse("node")
+          + host.map(node -> "host " + RankFailure.address(node)).orElse("node")
           + " does not respond";
     }
   }
@@ -100,7 +100,7 @@ public sealed interface ProcHealth {
     @Override
     public String toString() {
       return "was on "
-          + host.map(text -> "host " + RankFailure.address(text) + ", which").orElse("a node that")
+          + host.map(node -> "host " + RankFailure.address(node) + ", which").orElse("a node that")
           + " was removed from the cluster";
     }
   }

@@ -17,8 +17,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * The state of one world at the time of the query.
@@ -99,17 +97,6 @@ public record WorldSnapshot(
 
   public WorldRef ref() {
     return new WorldRef(world, uid);
-  }
-
-  /** Returns the health of each rank that has ended without having joined, in rank order. */
-  public SortedMap<ProcId, ProcHealth> endedWithoutJoin() {
-    SortedMap<ProcId, ProcHealth> ended = new TreeMap<>();
-    for (PendingRanks run : pending) {
-      for (int i = 0; run.end().isPresent() && i < run.count(); i++) {
-        ended.put(world.proc(run.first().rank().value() + i), run.end().get());
-      }
-    }
-    return ended;
   }
 
   /** Returns a part of the same world, with these hosts and ranks and without its problems. */

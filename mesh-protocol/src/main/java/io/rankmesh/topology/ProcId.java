@@ -63,7 +63,7 @@ public record ProcId(WorldId world, Rank rank) implements MeshName {
   public record Incarnation(long number, long nodeUid) {
     public Incarnation {
       if (number < 0) {
-        throw new IllegalArgumentException("start must be >= 0, was " + number);
+        throw new IllegalArgumentException("the incarnation number must be >= 0, was " + number);
       }
     }
 

@@ -35,6 +35,6 @@ class IncarnationTest {
     assertThat(new Incarnation(0, -1).nodeUid()).isEqualTo(-1);
     assertThatThrownBy(() -> new Incarnation(-1, 0))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("start must be >= 0, was -1");
+        .hasMessage("the incarnation number must be >= 0, was -1");
   }
 }

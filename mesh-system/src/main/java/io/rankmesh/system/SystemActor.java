@@ -1,6 +1,6 @@
 package io.rankmesh.system;
 
-import static io.rankmesh.internal.controlplane.SystemCommand.NO_REPLY;
+import static io.rankmesh.internal.controlplane.ControlPlaneCommand.NO_REPLY;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -9,6 +9,24 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.ReceiveBuilder;
 import akka.actor.typed.javadsl.StashBuffer;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.CreatorProbed;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.DeadlineExpired;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.HostAnnounced;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.HostReplied;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.HostTimedOut;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.Load;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.LoadFailed;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.Loaded;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.MembershipChanged;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.PollHost;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.ProcStopped;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.Received;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.RestoreTimeout;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.Stored;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.SubscriptionExpired;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.UpdateReturned;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.WriteOverdue;
 import io.rankmesh.internal.controlplane.ControlPlaneSetup;
 import io.rankmesh.internal.controlplane.EffectRunner;
 import io.rankmesh.internal.controlplane.Failover;
@@ -16,24 +34,6 @@ import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.internal.controlplane.Reports;
 import io.rankmesh.internal.controlplane.Requests;
 import io.rankmesh.internal.controlplane.Subscriptions;
-import io.rankmesh.internal.controlplane.SystemCommand;
-import io.rankmesh.internal.controlplane.SystemCommand.CreatorProbed;
-import io.rankmesh.internal.controlplane.SystemCommand.DeadlineExpired;
-import io.rankmesh.internal.controlplane.SystemCommand.EventReturned;
-import io.rankmesh.internal.controlplane.SystemCommand.HostAnnounced;
-import io.rankmesh.internal.controlplane.SystemCommand.HostReplied;
-import io.rankmesh.internal.controlplane.SystemCommand.HostTimedOut;
-import io.rankmesh.internal.controlplane.SystemCommand.Load;
-import io.rankmesh.internal.controlplane.SystemCommand.LoadFailed;
-import io.rankmesh.internal.controlplane.SystemCommand.Loaded;
-import io.rankmesh.internal.controlplane.SystemCommand.MembershipChanged;
-import io.rankmesh.internal.controlplane.SystemCommand.PollHost;
-import io.rankmesh.internal.controlplane.SystemCommand.ProcStopped;
-import io.rankmesh.internal.controlplane.SystemCommand.Received;
-import io.rankmesh.internal.controlplane.SystemCommand.RestoreTimeout;
-import io.rankmesh.internal.controlplane.SystemCommand.Stored;
-import io.rankmesh.internal.controlplane.SystemCommand.SubscriptionExpired;
-import io.rankmesh.internal.controlplane.SystemCommand.WriteOverdue;
 import io.rankmesh.internal.controlplane.WorldStore;
 import io.rankmesh.internal.controlplane.core.DurableCommits;
 import io.rankmesh.internal.controlplane.core.Worlds;
@@ -97,9 +97,9 @@ import org.slf4j.LoggerFactory;
 public final class SystemActor {
   private static final Logger LOG = LoggerFactory.getLogger(SystemActor.class);
 
-  private final ActorContext<SystemCommand> context;
-  private final Timers<SystemCommand> timers;
-  private final StashBuffer<SystemCommand> waiting;
+  private final ActorContext<ControlPlaneCommand> context;
+  private final Timers<ControlPlaneCommand> timers;
+  private final StashBuffer<ControlPlaneCommand> waiting;
   private final ControlPlaneSetup setup;
   private final ActorRef<Failover.Poisoned> failover;
   private final WorldStore.StoredState previous;
@@ -112,9 +112,9 @@ public final class SystemActor {
   private boolean isRestoring = true;
 
   private SystemActor(
-      ActorContext<SystemCommand> context,
-      Timers<SystemCommand> timers,
-      StashBuffer<SystemCommand> waiting,
+      ActorContext<ControlPlaneCommand> context,
+      Timers<ControlPlaneCommand> timers,
+      StashBuffer<ControlPlaneCommand> waiting,
       ControlPlaneSetup setup,
       ActorRef<Failover.Poisoned> failover,
       WorldStore.StoredState previous) {
@@ -137,7 +137,7 @@ public final class SystemActor {
     return Failover.create(setup, failover -> epoch(setup, failover));
   }
 
-  private static Behavior<SystemCommand> epoch(
+  private static Behavior<ControlPlaneCommand> epoch(
       ControlPlaneSetup setup, ActorRef<Failover.Poisoned> failover) {
     return Behaviors.setup(
         context ->
@@ -148,15 +148,15 @@ public final class SystemActor {
                         waiting -> loading(context, timers, waiting, setup, failover))));
   }
 
-  private static Behavior<SystemCommand> loading(
-      ActorContext<SystemCommand> context,
-      Timers<SystemCommand> timers,
-      StashBuffer<SystemCommand> waiting,
+  private static Behavior<ControlPlaneCommand> loading(
+      ActorContext<ControlPlaneCommand> context,
+      Timers<ControlPlaneCommand> timers,
+      StashBuffer<ControlPlaneCommand> waiting,
       ControlPlaneSetup setup,
       ActorRef<Failover.Poisoned> failover) {
     timers.startSingleTimer(new WriteOverdue(), setup.settings().slowWriteThreshold());
     load(context, setup);
-    return ReceiveBuilder.<SystemCommand>create()
+    return ReceiveBuilder.<ControlPlaneCommand>create()
         .onMessage(
             Loaded.class,
             loaded ->
@@ -183,8 +183,8 @@ public final class SystemActor {
         .build();
   }
 
-  private static Behavior<SystemCommand> load(
-      ActorContext<SystemCommand> context, ControlPlaneSetup setup) {
+  private static Behavior<ControlPlaneCommand> load(
+      ActorContext<ControlPlaneCommand> context, ControlPlaneSetup setup) {
     context.pipeToSelf(
         setup.store().takeOver(),
         (state, error) -> error == null ? new Loaded(state) : new LoadFailed());
@@ -195,8 +195,8 @@ public final class SystemActor {
    * Stashes a message until the takeover is complete. Drops the message if the stash is full; any
    * failover can lose messages.
    */
-  private static Behavior<SystemCommand> stash(
-      StashBuffer<SystemCommand> waiting, Received received) {
+  private static Behavior<ControlPlaneCommand> stash(
+      StashBuffer<ControlPlaneCommand> waiting, Received received) {
     if (!waiting.isFull() && waiting.stash(received).isFull()) {
       LOG.warn(
           "system: {} messages wait for the takeover, and further ones are dropped; raise"
@@ -206,7 +206,7 @@ public final class SystemActor {
     return Behaviors.same();
   }
 
-  private Behavior<SystemCommand> start() {
+  private Behavior<ControlPlaneCommand> start() {
     context.getLog().info("system: the control plane has started, epoch {}", previous.epoch());
     timers.cancel(new WriteOverdue());
     worlds.restore(previous.worlds(), setup.now());
@@ -221,8 +221,8 @@ public final class SystemActor {
     return running();
   }
 
-  private Behavior<SystemCommand> running() {
-    return ReceiveBuilder.<SystemCommand>create()
+  private Behavior<ControlPlaneCommand> running() {
+    return ReceiveBuilder.<ControlPlaneCommand>create()
         .onMessage(Received.class, this::onReceived)
         .onMessage(ProcStopped.class, this::onProcStopped)
         .onMessage(HostReplied.class, m -> handle(() -> reports.onHostReplied(m)))
@@ -233,14 +233,14 @@ public final class SystemActor {
         .onMessage(HostAnnounced.class, m -> handle(() -> reports.onHost(m.announcement())))
         .onMessage(SubscriptionExpired.class, m -> handle(() -> requests.onSubscriptionExpired(m)))
         .onMessage(CreatorProbed.class, m -> handle(() -> requests.onCreatorProbed(m)))
-        .onMessage(EventReturned.class, m -> handle(() -> subscriptions.onReturned(m)))
+        .onMessage(UpdateReturned.class, m -> handle(() -> subscriptions.onReturned(m)))
         .onMessage(RestoreTimeout.class, m -> handle(this::onRestoreTimeout))
         .onMessage(Stored.class, this::onStored)
         .onMessage(WriteOverdue.class, m -> handle(commits::overdue))
         .build();
   }
 
-  private Behavior<SystemCommand> onReceived(Received received) {
+  private Behavior<ControlPlaneCommand> onReceived(Received received) {
     try {
       if (!(received.message() instanceof SystemMessage.Request request)) {
         return commit(dispatch(received.message()));
@@ -252,7 +252,7 @@ public final class SystemActor {
         commits.bypass(dispatch(request), setup.now());
         return Behaviors.same();
       }
-      return commits.isOverdue() && requests.defer(request)
+      return commits.isOverdue() && requests.reject(request)
           ? Behaviors.same()
           : commitRequest(dispatch(request));
     } catch (RuntimeException e) {
@@ -286,7 +286,7 @@ public final class SystemActor {
     return reports.onExtension(message);
   }
 
-  private Behavior<SystemCommand> onProcStopped(ProcStopped stopped) {
+  private Behavior<ControlPlaneCommand> onProcStopped(ProcStopped stopped) {
     worlds.procStopped(stopped.result());
     return commit(NO_REPLY);
   }
@@ -294,7 +294,7 @@ public final class SystemActor {
   /**
    * Evicts a world that has stayed unhealthy, takes the next step of a stop, or retries a command.
    */
-  private Behavior<SystemCommand> onDeadlineExpired(DeadlineExpired expired) {
+  private Behavior<ControlPlaneCommand> onDeadlineExpired(DeadlineExpired expired) {
     commits.expired(expired.start(), setup.now());
     return commit(NO_REPLY);
   }
@@ -307,17 +307,17 @@ public final class SystemActor {
   }
 
   /** Handles an input that has no reply. */
-  private Behavior<SystemCommand> handle(Runnable input) {
+  private Behavior<ControlPlaneCommand> handle(Runnable input) {
     input.run();
     return commit(NO_REPLY);
   }
 
-  private Behavior<SystemCommand> commit(Runnable reply) {
+  private Behavior<ControlPlaneCommand> commit(Runnable reply) {
     commits.submit(reply, setup.now());
     return next();
   }
 
-  private Behavior<SystemCommand> commitRequest(Runnable reply) {
+  private Behavior<ControlPlaneCommand> commitRequest(Runnable reply) {
     commits.submitRequest(reply, setup.now());
     return next();
   }
@@ -335,7 +335,7 @@ public final class SystemActor {
    * probably taken over. The usual reason is that the cluster has removed this node, and the node
    * has not noticed yet.
    */
-  private Behavior<SystemCommand> onStored(Stored stored) {
+  private Behavior<ControlPlaneCommand> onStored(Stored stored) {
     if (stored.error().isPresent()) {
       String error = stored.error().get().toString();
       context
@@ -352,7 +352,7 @@ public final class SystemActor {
   /**
    * Returns the behaviour after an input. Releases the stashed requests once the state is restored.
    */
-  private Behavior<SystemCommand> next() {
+  private Behavior<ControlPlaneCommand> next() {
     if (isRestoring && worlds.isRestored()) {
       isRestoring = false;
       context.getLog().info("system: the control plane is ready");

@@ -18,8 +18,8 @@ import io.rankmesh.internal.code.CodePolicy;
 import io.rankmesh.internal.code.CodeSettings;
 import io.rankmesh.internal.code.ProgramFiles;
 import io.rankmesh.internal.error.Throwables;
-import io.rankmesh.internal.host.HostCommand.ChildExited;
-import io.rankmesh.internal.host.HostCommand.ChildLaunched;
+import io.rankmesh.internal.host.HostAgentCommand.ChildExited;
+import io.rankmesh.internal.host.HostAgentCommand.ChildLaunched;
 import io.rankmesh.internal.host.RunningChild.LocalChild;
 import io.rankmesh.internal.host.RunningChild.ProcessChild;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
@@ -79,7 +79,7 @@ final class ChildLauncher {
       new ProcExit(
           new Outcome.Abandoned(), List.of("one of its actors does not release its thread"));
 
-  private final ActorContext<HostCommand> context;
+  private final ActorContext<HostAgentCommand> context;
   private final HostSetup setup;
   private final ActorRef<SystemMessage> controlPlane;
   private final ProcLauncher processes;
@@ -96,7 +96,7 @@ final class ChildLauncher {
    * @param controlPlane the {@link ControlPlaneBatcher}
    */
   ChildLauncher(
-      ActorContext<HostCommand> context,
+      ActorContext<HostAgentCommand> context,
       HostSetup setup,
       ActorRef<SystemMessage> controlPlane,
       LeasedProcs leased,
@@ -128,7 +128,7 @@ final class ChildLauncher {
    */
   LocalChild startLocal(Launch launch, Epoch epoch) {
     ProcStart proc = launch.proc();
-    ActorRef<HostCommand> host = context.getSelf();
+    ActorRef<HostAgentCommand> host = context.getSelf();
     host.tell(new ChildLaunched(proc, setup.pid(), Optional.empty()));
     ActorRef<ProcMessage> agent =
         startAgent(
@@ -153,7 +153,7 @@ final class ChildLauncher {
    */
   private ActorRef<ProcMessage> startAgent(
       ProcStart proc, long pid, boolean isPlannedRestart, Epoch epoch, IntConsumer onTerminated) {
-    ActorRef<HostCommand> host = context.getSelf();
+    ActorRef<HostAgentCommand> host = context.getSelf();
     ProcSetup procSetup =
         new ProcSetup(
             proc.proc(),
@@ -178,7 +178,7 @@ final class ChildLauncher {
             ProcAgent.create(procSetup, epoch, mayRun),
             proc.agentName(),
             ProcSettings.AGENT_DISPATCHER);
-    context.watchWith(agent, new HostCommand.AgentTerminated(proc));
+    context.watchWith(agent, new HostAgentCommand.AgentTerminated(proc));
     return agent;
   }
 

@@ -7,10 +7,10 @@ import io.rankmesh.admin.Inspection.ChildState;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
-import io.rankmesh.internal.host.HostCommand.ChildExited;
-import io.rankmesh.internal.host.HostCommand.ChildLaunched;
-import io.rankmesh.internal.host.HostCommand.JoinTimeout;
-import io.rankmesh.internal.host.HostCommand.ProgramReady;
+import io.rankmesh.internal.host.HostAgentCommand.ChildExited;
+import io.rankmesh.internal.host.HostAgentCommand.ChildLaunched;
+import io.rankmesh.internal.host.HostAgentCommand.JoinTimeout;
+import io.rankmesh.internal.host.HostAgentCommand.ProgramReady;
 import io.rankmesh.internal.host.RunningChild.LocalChild;
 import io.rankmesh.internal.host.RunningChild.ProcessChild;
 import io.rankmesh.internal.host.RunningChild.WaitingChild;
@@ -65,8 +65,8 @@ public final class ChildSupervisor {
   /** Clean exits of this and higher ranks are logged at DEBUG, to keep the log short. */
   private static final int LOGGED = 100;
 
-  private final ActorContext<HostCommand> context;
-  private final Timers<HostCommand> timers;
+  private final ActorContext<HostAgentCommand> context;
+  private final Timers<HostAgentCommand> timers;
   private final HostSetup setup;
   private final ChildTable table;
   private final HostLifecycle lifecycle;
@@ -84,8 +84,8 @@ public final class ChildSupervisor {
    * @param controlPlane the {@link ControlPlaneBatcher}
    */
   public ChildSupervisor(
-      ActorContext<HostCommand> context,
-      Timers<HostCommand> timers,
+      ActorContext<HostAgentCommand> context,
+      Timers<HostAgentCommand> timers,
       HostSetup setup,
       ChildTable table,
       HostLifecycle lifecycle,
@@ -199,8 +199,8 @@ public final class ChildSupervisor {
 
   /** Stops a proc, which a newer incarnation replaces as soon as it has exited. */
   private void replace(ProcStart older) {
-    context.getLog().info("proc {}: start {} is replaced", older.proc(), older.incarnation());
-    stopper.stop(older, "a newer start replaces it");
+    context.getLog().info("proc {}: incarnation {} is replaced", older.proc(), older.incarnation());
+    stopper.stop(older, "a newer incarnation replaces it");
   }
 
   public void onLaunched(ChildLaunched launched) {

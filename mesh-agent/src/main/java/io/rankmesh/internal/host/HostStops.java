@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
-import io.rankmesh.internal.host.HostCommand.OutputRead;
-import io.rankmesh.internal.host.HostCommand.StopReplySent;
+import io.rankmesh.internal.host.HostAgentCommand.OutputRead;
+import io.rankmesh.internal.host.HostAgentCommand.StopReplySent;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.core.ChildTable.StopDone;
 import io.rankmesh.internal.host.core.HostLifecycle;
@@ -28,7 +28,7 @@ import java.util.concurrent.CompletionStage;
  * plane, or the shutdown of the host's process.
  */
 public final class HostStops {
-  private final ActorContext<HostCommand> context;
+  private final ActorContext<HostAgentCommand> context;
   private final HostSetup setup;
   private final ChildTable table;
   private final HostLifecycle lifecycle;
@@ -42,7 +42,7 @@ public final class HostStops {
    * @param controlPlane the {@link ControlPlaneBatcher}
    */
   public HostStops(
-      ActorContext<HostCommand> context,
+      ActorContext<HostAgentCommand> context,
       HostSetup setup,
       ChildTable table,
       HostLifecycle lifecycle,
@@ -96,7 +96,7 @@ public final class HostStops {
   private void reply(StopDone done) {
     HostStopResult result = HostStopResult.of(setup.node(), done.exited());
     ActorRef<HostStopResult> caller = requireNonNull(callers.get(done.stop()));
-    ActorRef<HostCommand> self = context.getSelf();
+    ActorRef<HostAgentCommand> self = context.getSelf();
     ControlTransport transport = LinkTransport.get(context.getSystem());
     controlPlane.tell(
         new ControlPlaneBatcher.AfterReports(

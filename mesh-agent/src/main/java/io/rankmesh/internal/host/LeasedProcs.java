@@ -6,7 +6,7 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.agent.HostAgent;
-import io.rankmesh.internal.host.HostCommand.CheckLease;
+import io.rankmesh.internal.host.HostAgentCommand.CheckLease;
 import io.rankmesh.internal.process.LeaseTerm;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.system.HostReport.ProcLoading;
@@ -46,7 +46,7 @@ final class LeasedProcs {
   /** Reports for thousands of waiting LOCAL procs would overflow the queue of the connection. */
   private static final int MAX_REPORTED = 100;
 
-  private final Timers<HostCommand> timers;
+  private final Timers<HostAgentCommand> timers;
   private final HostSetup setup;
   private final ActorRef<SystemMessage> controlPlane;
   private final Consumer<ProcStart> kill;
@@ -59,7 +59,7 @@ final class LeasedProcs {
    * @param kill kills a proc whose term has expired
    */
   LeasedProcs(
-      Timers<HostCommand> timers,
+      Timers<HostAgentCommand> timers,
       HostSetup setup,
       ActorRef<SystemMessage> controlPlane,
       Consumer<ProcStart> kill) {

@@ -2,7 +2,7 @@ package io.rankmesh.internal.host;
 
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcExit;
-import io.rankmesh.internal.host.HostCommand.NextHeartbeat;
+import io.rankmesh.internal.host.HostAgentCommand.NextHeartbeat;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.core.Heartbeats;
 import io.rankmesh.internal.process.ChildProcess;
@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * and killed if it stays unresponsive.
  */
 public final class ProcMonitor {
-  private final Timers<HostCommand> timers;
+  private final Timers<HostAgentCommand> timers;
   private final FailureDetection detection;
   private final ActorRef<SystemMessage> controlPlane;
   private final ChildTable table;
@@ -35,7 +35,7 @@ public final class ProcMonitor {
    * @param kill kills a proc that stays unresponsive
    */
   ProcMonitor(
-      Timers<HostCommand> timers,
+      Timers<HostAgentCommand> timers,
       FailureDetection detection,
       ActorRef<SystemMessage> controlPlane,
       ChildTable table,

@@ -7,8 +7,8 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
 import io.rankmesh.agent.ProcAgent;
-import io.rankmesh.internal.host.HostCommand.KillDue;
-import io.rankmesh.internal.host.HostCommand.StopDue;
+import io.rankmesh.internal.host.HostAgentCommand.KillDue;
+import io.rankmesh.internal.host.HostAgentCommand.StopDue;
 import io.rankmesh.internal.host.RunningChild.LocalChild;
 import io.rankmesh.internal.host.RunningChild.ProcessChild;
 import io.rankmesh.internal.host.core.ChildTable;
@@ -40,7 +40,7 @@ import java.util.function.UnaryOperator;
  * effect.
  */
 public final class ProcStopper {
-  private final Timers<HostCommand> timers;
+  private final Timers<HostAgentCommand> timers;
   private final Duration exitTimeout;
   private final ChildTable table;
   private final RejoinCoordinator rejoins;
@@ -69,7 +69,7 @@ public final class ProcStopper {
    * @param children finds a proc that has not exited
    */
   ProcStopper(
-      Timers<HostCommand> timers,
+      Timers<HostAgentCommand> timers,
       Duration exitTimeout,
       ChildTable table,
       RejoinCoordinator rejoins,

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.host;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.internal.host.HostCommand.NotifyAgain;
+import io.rankmesh.internal.host.HostAgentCommand.NotifyAgain;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.Epoch;
@@ -18,7 +18,7 @@ import java.util.Optional;
  * one. Repeats the notification until each proc has rejoined.
  */
 public final class RejoinCoordinator {
-  private final Timers<HostCommand> timers;
+  private final Timers<HostAgentCommand> timers;
   private final ProcSettings settings;
   private final Map<ProcStart, Joined> joined = new HashMap<>();
   private Epoch newest = new Epoch(0);
@@ -26,7 +26,7 @@ public final class RejoinCoordinator {
   /** The agent of a running proc, and the epoch of the control plane that the proc has joined. */
   private record Joined(ActorRef<ProcMessage> agent, Epoch epoch) {}
 
-  public RejoinCoordinator(Timers<HostCommand> timers, ProcSettings settings) {
+  public RejoinCoordinator(Timers<HostAgentCommand> timers, ProcSettings settings) {
     this.timers = timers;
     this.settings = settings;
   }

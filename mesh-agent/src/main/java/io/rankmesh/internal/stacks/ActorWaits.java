@@ -61,7 +61,7 @@ public final class ActorWaits {
     stacks.activities().stream() // a busy thread outweighs the other threads of its actor
         .sorted(Comparator.comparing(ActorWaits::isBusy))
         .forEach(this::applyState);
-    debtors.forEach((actor, set) -> awaited.merge(actor, set, ActorWaits::union));
+    debtors.forEach((actor, ranks) -> awaited.merge(actor, ranks, ActorWaits::union));
   }
 
   private static boolean isBusy(RankActivity one) {
@@ -177,8 +177,8 @@ public final class ActorWaits {
     Map<Set<ActorId>, List<ActorId>> others = byAwaited(awaited.keySet().stream(), awaited);
     List<Set<ActorId>> reached;
     do {
-      reached = others.keySet().stream().filter(set -> overlap(set, holders)).toList();
-      reached.forEach(set -> holders.addAll(others.remove(set)));
+      reached = others.keySet().stream().filter(ranks -> overlap(ranks, holders)).toList();
+      reached.forEach(ranks -> holders.addAll(others.remove(ranks)));
     } while (!reached.isEmpty());
     peers.actors(one).forEach(holders::remove);
     return new TreeSet<>(holders);
@@ -197,8 +197,8 @@ public final class ActorWaits {
     Map<Set<ActorId>, List<ActorId>> waits = byAwaited(stuck.stream(), awaited);
     List<Set<ActorId>> outside;
     do { // removing actors that only wait for others outside the set leaves the cycles
-      outside = waits.keySet().stream().filter(set -> !overlap(set, stuck)).toList();
-      outside.forEach(set -> requireNonNull(waits.remove(set)).forEach(stuck::remove));
+      outside = waits.keySet().stream().filter(ranks -> !overlap(ranks, stuck)).toList();
+      outside.forEach(ranks -> requireNonNull(waits.remove(ranks)).forEach(stuck::remove));
     } while (!outside.isEmpty());
     Set<ActorId> path = new LinkedHashSet<>();
     Optional<ActorId> next = stuck.stream().min(Comparator.naturalOrder());

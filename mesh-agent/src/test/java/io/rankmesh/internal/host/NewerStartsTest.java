@@ -43,7 +43,8 @@ class NewerStartsTest extends HostTest {
 
   @ParameterizedTest
   @CsvSource({"exec sleep 600, 15", "trap '' TERM; echo; while :; do sleep 600; done, 9"})
-  @DisplayName("SA-14: a newer start begins after the older program was terminated, or killed")
+  @DisplayName(
+      "SA-14: a newer incarnation begins after the older program was terminated, or killed")
   void theOlderProcessEndsFirst(String script, int signal) {
     host = new TestHost(kit, signal == 9 ? SHORT : TestHost.LONG, Duration.ZERO);
     ProcessHandle older = host.running(TestHost.sh(script), TRAIN);
@@ -83,7 +84,7 @@ class NewerStartsTest extends HostTest {
     spawn(TestHost.START, TestHost.sleep());
     spawn(NEXT, TestHost.sleep());
     spawn(NEXT + 1, TestHost.sleep());
-    host.exits.expectMessage(notStarted("start 9 has replaced start 8"));
+    host.exits.expectMessage(notStarted("incarnation 9 has replaced incarnation 8"));
     assertThat(host.procs()).containsExactly(start(TestHost.START));
 
     release.countDown();

@@ -83,7 +83,7 @@ class SilentProcsTest extends HostTest {
     start(TestHost.LONG);
     host.answers.expectMessage(new ProcResponsiveness(PROC.proc(), PROC.incarnation(), false));
 
-    host.agent.<Object>unsafeUpcast().tell(new HostCommand.Heartbeat(PROC));
+    host.agent.<Object>unsafeUpcast().tell(new HostAgentCommand.Heartbeat(PROC));
 
     ProcResponsiveness last = host.answers.receiveMessage();
     while (!last.isResponsive()) { // repeated while the proc is silent

@@ -284,9 +284,9 @@ final class Run {
     Optional<String> ofDriver =
         jobExitCode
             .filter(
-                number ->
-                    number != ExitCode.OK && job.driver().isPresent() && stopRequest.isEmpty())
-            .map(number -> "its driver " + ProcExit.Outcome.of(number));
+                status ->
+                    status != ExitCode.OK && job.driver().isPresent() && stopRequest.isEmpty())
+            .map(status -> "its driver " + ProcExit.Outcome.of(status));
     CompletableFuture<?> stopped =
         worlds
             .stop(mesh())

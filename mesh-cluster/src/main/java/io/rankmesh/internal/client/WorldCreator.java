@@ -80,7 +80,7 @@ public record WorldCreator(ControlPlaneClient client) {
         .thenApply(live -> watch)
         .exceptionallyCompose(
             failure -> {
-              CompletableFuture<?> stopped = client.stop(watch.ref()).exceptionally(any -> null);
+              CompletableFuture<?> stopped = stop(watch.ref(), Optional.of(watch));
               return goal.hasTimedOutInSilence()
                   ? CompletableFuture.failedFuture(failure)
                   : stopped.thenCompose(any -> CompletableFuture.failedFuture(failure));
@@ -115,12 +115,25 @@ public record WorldCreator(ControlPlaneClient client) {
               boolean isInTime =
                   failure == null ? inTime.complete(reply) : inTime.completeExceptionally(failure);
               if (!(reply instanceof UpsertWorldReply.Accepted)) {
-                owner.ifPresent(WorldWatch::close);
+                owner.ifPresent(WorldWatch::abandon);
               } else if (!isInTime) {
-                client.stop(ref);
+                stop(ref, owner);
               }
             });
     return inTime;
+  }
+
+  /**
+   * Stops a world whose creation has failed, or else gives up its watch. The result never fails.
+   */
+  private CompletableFuture<?> stop(WorldRef world, Optional<WorldWatch> watch) {
+    return client
+        .stop(world)
+        .exceptionally(
+            silence -> {
+              watch.ifPresent(WorldWatch::abandon);
+              return null;
+            });
   }
 
   private static Done requireAccepted(UpsertWorldReply reply) {

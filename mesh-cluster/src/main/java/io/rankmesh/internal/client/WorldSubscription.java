@@ -42,6 +42,7 @@ public final class WorldSubscription {
   private final Listener listener;
   private final WorldCache cache = new WorldCache();
   private final NavigableMap<Long, CompletableFuture<Done>> syncs = new TreeMap<>();
+  private Optional<String> unavailable = Optional.empty(); // during the current silence
   private long requests;
 
   /** Receives what a subscription learns, on the actor's thread. Must not block. */
@@ -176,14 +177,15 @@ public final class WorldSubscription {
     return onContact();
   }
 
+  /** Notes that the control plane runs, but can't answer yet. The renewals go on. */
   private Behavior<Object> onUnavailable(Unavailable notice) {
-    failSyncs(
-        new MeshException(
-            "system: the control plane can't serve a subscription: " + notice.reason()));
-    return onContact();
+    unavailable = Optional.of(notice.reason());
+    client.outage().onContact();
+    return Behaviors.same();
   }
 
   private Behavior<Object> onContact() {
+    unavailable = Optional.empty();
     if (timers.isTimerActive(Silence.class)) {
       timers.cancel(Silence.class);
       client.outage().onContact();
@@ -201,6 +203,13 @@ public final class WorldSubscription {
   }
 
   private Behavior<Object> onSilence(Silence silence) {
+    if (unavailable.isPresent()) {
+      failSyncs(
+          new MeshException(
+              "system: the control plane can't serve a subscription: " + unavailable.get()));
+      unavailable = Optional.empty();
+      return renew();
+    }
     client
         .outage()
         .onSilence(silence.length())

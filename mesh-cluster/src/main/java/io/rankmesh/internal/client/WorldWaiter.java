@@ -44,6 +44,7 @@ final class WorldWaiter<S, T> {
   private Optional<Object> progress = Optional.empty();
   private Optional<Timeout> expired = Optional.empty();
   private Optional<String> failing = Optional.empty();
+  private Optional<S> judged = Optional.empty();
   private boolean isReading;
   private boolean hasRead;
 
@@ -125,13 +126,19 @@ final class WorldWaiter<S, T> {
     restartIdleDeadline();
     read();
     return Behaviors.receive(Command.class)
-        .onMessage(Changed.class, changed -> hasRead ? judge(changed.state()) : Behaviors.same())
+        .onMessage(Changed.class, this::onChanged)
         .onMessage(ReadDue.class, due -> read())
         .onMessage(StateRead.class, this::onRead)
         .onMessage(Expired.class, this::onExpired)
         .onMessage(ReportsOverdue.class, overdue -> fail(failing.orElseThrow()))
         .onMessage(ResultCompleted.class, completed -> Behaviors.stopped())
         .build();
+  }
+
+  /** Judges the latest state, unless that has happened. A burst of changes thus costs little. */
+  private Behavior<Command> onChanged(Changed changed) {
+    boolean isJudged = judged.filter(last -> last.equals(source.latest().apply(last))).isPresent();
+    return hasRead && !isJudged ? judge(changed.state()) : Behaviors.same();
   }
 
   private Behavior<Command> read() {
@@ -167,6 +174,7 @@ final class WorldWaiter<S, T> {
   private Behavior<Command> judge(Object known) {
     @SuppressWarnings("unchecked") // it comes from the source
     S state = source.latest().apply((S) known);
+    judged = Optional.of(state);
     Verdict<T> verdict = goal.judge(state, WallClock.now());
     if (verdict instanceof Verdict.Reached<T> reached) {
       result.complete(reached.result());

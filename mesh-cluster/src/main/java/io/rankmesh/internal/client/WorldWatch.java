@@ -4,6 +4,9 @@ import akka.Done;
 import akka.actor.Cancellable;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
@@ -51,8 +54,10 @@ public final class WorldWatch implements WorldSubscription.Listener {
 
   /** Subscribes to the world. */
   void start() {
+    Behavior<Object> behavior = WorldSubscription.create(client, SnapshotFilter.world(ref), this);
     subscription.complete(
-        client.start(WorldSubscription.create(client, SnapshotFilter.world(ref), this), "watch"));
+        client.start(
+            Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume()), "watch"));
   }
 
   public ControlPlaneClient client() {
@@ -103,6 +108,8 @@ public final class WorldWatch implements WorldSubscription.Listener {
     CompletableFuture<Done> synced = client.pending();
     subscriber().tell(new WorldSubscription.Sync(synced));
     return CompletableFuture.anyOf(terminated, synced)
+        // The caller's stages must not run on the subscription's thread, which they could block.
+        .whenCompleteAsync((any, failure) -> {}, client.system().executionContext())
         .thenApply(
             any -> {
               synced.complete(Done.getInstance());
@@ -197,8 +204,13 @@ public final class WorldWatch implements WorldSubscription.Listener {
         });
   }
 
-  /** Ends the subscription. */
-  void close() {
+  /** Gives up a world whose creation has failed. If it stops with its creator, it then does. */
+  void abandon() {
+    terminate(new TerminationCause.Unobservable("its creation has failed"));
+    close();
+  }
+
+  private void close() {
     subscription.thenAccept(actor -> actor.tell(new WorldSubscription.Close()));
   }
 

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 
 /**
  * Periodically asks other members to confirm that this node is still a member, and replies to their
- * requests. The replies renew the {@link HostLease}. They also show which members this node can
+ * requests. The replies renew the {@link LeaseExpiry}. They also show which members this node can
  * reach, which Akka's failure detectors do not, because each node watches only nine others.
  */
 final class LeaseAgent {
@@ -45,7 +45,7 @@ final class LeaseAgent {
   private final Consumer<Leases.State> publish;
   private final String self;
   private final boolean isStandalone;
-  private final HostLease lease;
+  private final LeaseExpiry lease;
   private final ActorRef subscriber;
 
   /** Counts rounds instead of time, so that a node that was paused does not blame the others. */
@@ -92,7 +92,7 @@ final class LeaseAgent {
     this.publish = publish;
     this.self = ClusterView.name(cluster.selfUniqueAddress());
     this.isStandalone = cluster.downingProvider() instanceof MeshDowning;
-    this.lease = new HostLease(settings, System.nanoTime());
+    this.lease = new LeaseExpiry(settings, System.nanoTime());
     this.view = ClusterView.of(cluster.state());
     this.subscriber = Adapter.toClassic(context.messageAdapter(Object.class, ClusterChanged::new));
     cluster.subscribe(

@@ -7,7 +7,7 @@ import akka.actor.ActorSelection;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.agent.ProcAgent;
-import io.rankmesh.internal.host.HostCommand.Heartbeat;
+import io.rankmesh.internal.host.HostAgentCommand.Heartbeat;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.os.Signals;
 import io.rankmesh.internal.proc.ActorTypes;

@@ -8,7 +8,7 @@ import java.time.Instant;
  * One start of a member, as its owner sees it.
  *
  * @param startedAt start time on the clock of its proc; earlier failures are those of a predecessor
- * @param incarnation incarnation number of its proc's incarnation
+ * @param incarnation the incarnation number of its proc
  */
 record MeshMember(ActorId actor, Instant startedAt, long incarnation) {
   ProcId proc() {

@@ -15,14 +15,17 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
+import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.cache.CachedRank;
+import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.cache.WorldDiff;
+import io.rankmesh.internal.protocol.Unavailable;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.StopReply;
 import java.time.Duration;
@@ -185,6 +188,25 @@ class WorldWatchTest {
 
     assertThat(watch.state().end().orElseThrow().how())
         .isEqualTo("was evicted: train[0] is gone; train[1] too");
+  }
+
+  @Test
+  @DisplayName(
+      "SA-19: a wait for the state outlasts a slow write, and fails with the reason if that goes on")
+  void aSlowWriteIsNoOutage() {
+    ActorRef<Object> subscriber = watch.subscriber();
+    controlPlane.isSilent(true);
+    CompletableFuture<CachedWorld> state = watch.sync();
+    subscriber.tell(new Unavailable("its disk is full"));
+    assertThat(state).isNotDone();
+
+    for (int step = 0; step < 100; step++) {
+      time.timePasses(Duration.ofSeconds(10));
+      subscriber.tell(new Unavailable("its disk is full"));
+    }
+
+    assertThatThrownBy(() -> get(state)).hasMessageContaining("its disk is full");
+    assertThat(watch.state().end()).isEmpty();
   }
 
   private List<WorldEvent.ProcLost> ends() {

@@ -144,7 +144,7 @@ class ExhaustiveSafetyTest {
 
   /** Returns whether these nodes can extend a lease that was granted before the partition. */
   private static boolean renews(Roster roster, Set<String> side) {
-    HostLease lease = new HostLease(Rosters.LEASES, 0);
+    LeaseExpiry lease = new LeaseExpiry(Rosters.LEASES, 0);
     lease.confirmed("s0", 0, Rosters.LEASES, Rosters.of("s0"), 0);
     long before = lease.expiryNs();
     side.forEach(node -> lease.confirmed(node, 1, Rosters.LEASES, roster, 1));

@@ -29,7 +29,7 @@ public record CachedRank(
   /** Limits the memory for a long-lived proc whose actors keep failing. */
   public static final int MAX_FAILURES = 1_000;
 
-  /** How the incarnation with an incarnation number has ended. */
+  /** How an incarnation has ended. */
   public record End(long incarnation, ProcHealth health) {}
 
   static CachedRank unknown(ProcId id) {
@@ -55,9 +55,7 @@ public record CachedRank(
         .isPresent();
   }
 
-  /**
-   * Returns how the incarnation with this incarnation number has ended; empty if it may still run.
-   */
+  /** Returns how the incarnation with this number has ended; empty if it may still run. */
   public Optional<ProcHealth> endOf(long incarnation) {
     long ended = lastEnd.map(End::incarnation).orElse(-1L);
     if (ended == incarnation) {
@@ -78,13 +76,8 @@ public record CachedRank(
   /** Returns the rank after the control plane has listed it as joined. */
   CachedRank with(ProcInfo now) {
     long incarnation = now.incarnation().number();
-    // A proc that was given up after a failover may still rejoin.
-    Optional<End> end =
-        now.health().hasEnded()
-            ? lastEnd
-                .filter(known -> known.incarnation() == incarnation)
-                .or(() -> Optional.of(new End(incarnation, now.health())))
-            : lastEnd.filter(known -> known.incarnation() < incarnation);
+    boolean isNewEnd = now.health().hasEnded() && endOf(incarnation).isEmpty();
+    Optional<End> end = isNewEnd ? Optional.of(new End(incarnation, now.health())) : lastEnd;
     boolean isSame =
         proc.filter(known -> known.incarnation().equals(now.incarnation())).isPresent();
     List<FailedActor> all = new ArrayList<>(isSame ? failures : List.of());

@@ -66,9 +66,8 @@ public record WorldDiff(CachedWorld before, CachedWorld after, RankSet ranks) {
 
   private static void addEvents(CachedRank before, CachedRank after, List<Change> events) {
     ProcId id = after.id();
-    boolean isNewProc =
+    boolean hasJoined =
         !after.proc().map(ProcInfo::incarnation).equals(before.proc().map(ProcInfo::incarnation));
-    boolean hasJoined = isNewProc || (before.live().isEmpty() && after.live().isPresent());
     replaced(before, after).ifPresent(end -> events.add(endEvent(id, end)));
     if (hasJoined) {
       ProcInfo proc = after.proc().orElseThrow();

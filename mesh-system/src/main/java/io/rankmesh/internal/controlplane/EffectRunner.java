@@ -8,7 +8,7 @@ import akka.util.Timeout;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.cache.WorldCache;
-import io.rankmesh.internal.controlplane.SystemCommand.DeadlineExpired;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.DeadlineExpired;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.Epoch;
@@ -35,8 +35,8 @@ public final class EffectRunner {
   /** Events of this rank and higher ones are logged at DEBUG, to keep the log short. */
   private static final int LOGGED = 100;
 
-  private final ActorContext<SystemCommand> context;
-  private final Timers<SystemCommand> timers;
+  private final ActorContext<ControlPlaneCommand> context;
+  private final Timers<ControlPlaneCommand> timers;
   private final ControlPlaneSetup setup;
   private final Epoch epoch;
   private final Subscriptions subscriptions;
@@ -45,8 +45,8 @@ public final class EffectRunner {
   private boolean hasTerminated;
 
   public EffectRunner(
-      ActorContext<SystemCommand> context,
-      Timers<SystemCommand> timers,
+      ActorContext<ControlPlaneCommand> context,
+      Timers<ControlPlaneCommand> timers,
       ControlPlaneSetup setup,
       Epoch epoch,
       Subscriptions subscriptions) {
@@ -191,7 +191,7 @@ public final class EffectRunner {
               stop.incarnation(),
               stop.timeout(),
               REASON,
-              context.messageAdapter(ProcStopResult.class, SystemCommand.ProcStopped::new)));
+              context.messageAdapter(ProcStopResult.class, ControlPlaneCommand.ProcStopped::new)));
     }
   }
 
@@ -203,15 +203,15 @@ public final class EffectRunner {
    */
   private <R extends ProtocolMessage> void ask(
       Effect.HostRequest request, Function<ActorRef<R>, HostMessage> message) {
-    ActorRef<SystemCommand> self = context.getSelf();
+    ActorRef<ControlPlaneCommand> self = context.getSelf();
     new AskPattern.Askable<>(host(request.host().agent()))
         .<R>ask(message::apply, Timeout.create(timeout(request)), context.getSystem().scheduler())
         .onComplete(
             reply -> {
               self.tell(
                   reply.isSuccess()
-                      ? new SystemCommand.HostReplied(request, reply.get())
-                      : new SystemCommand.HostTimedOut(request));
+                      ? new ControlPlaneCommand.HostReplied(request, reply.get())
+                      : new ControlPlaneCommand.HostTimedOut(request));
               return request;
             },
             ExecutionContext.fromExecutor(Runnable::run));

@@ -31,12 +31,12 @@ public final class Failover {
 
   private final ActorContext<Object> context;
   private final ControlPlaneSetup setup;
-  private final Function<ActorRef<Poisoned>, Behavior<SystemCommand>> newEpoch;
+  private final Function<ActorRef<Poisoned>, Behavior<ControlPlaneCommand>> newEpoch;
 
   /** The exceptions that each {@linkplain #content content} has caused. */
   private final Map<Object, List<RuntimeException>> poisoned = new LinkedHashMap<>();
 
-  private Optional<ActorRef<SystemCommand>> epoch = Optional.empty();
+  private Optional<ActorRef<ControlPlaneCommand>> epoch = Optional.empty();
 
   /** A message has caused an exception. Its repetitions must not end every epoch. */
   public record Poisoned(SystemMessage message, RuntimeException cause) {}
@@ -46,20 +46,21 @@ public final class Failover {
   private Failover(
       ActorContext<Object> context,
       ControlPlaneSetup setup,
-      Function<ActorRef<Poisoned>, Behavior<SystemCommand>> newEpoch) {
+      Function<ActorRef<Poisoned>, Behavior<ControlPlaneCommand>> newEpoch) {
     this.context = context;
     this.setup = setup;
     this.newEpoch = newEpoch;
   }
 
   public static Behavior<SystemMessage> create(
-      ControlPlaneSetup setup, Function<ActorRef<Poisoned>, Behavior<SystemCommand>> newEpoch) {
+      ControlPlaneSetup setup,
+      Function<ActorRef<Poisoned>, Behavior<ControlPlaneCommand>> newEpoch) {
     return Behaviors.<Object>setup(context -> new Failover(context, setup, newEpoch).begin())
         .narrow();
   }
 
   private Behavior<Object> begin() {
-    ActorRef<SystemCommand> child =
+    ActorRef<ControlPlaneCommand> child =
         context.spawnAnonymous(
             newEpoch.apply(context.getSelf().narrow()), DispatcherSelector.sameAsParent());
     context.watch(child);
@@ -83,7 +84,7 @@ public final class Failover {
     if (message instanceof SystemMessage.Call call && !causes.isEmpty()) {
       refuse(call, causes.get(0));
     } else if (causes.size() < MAX_FAILURES) {
-      epoch.ifPresent(child -> child.tell(new SystemCommand.Received(message)));
+      epoch.ifPresent(child -> child.tell(new ControlPlaneCommand.Received(message)));
     }
     return Behaviors.same();
   }

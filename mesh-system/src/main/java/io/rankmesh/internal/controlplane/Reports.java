@@ -1,10 +1,10 @@
 package io.rankmesh.internal.controlplane;
 
-import static io.rankmesh.internal.controlplane.SystemCommand.NO_REPLY;
+import static io.rankmesh.internal.controlplane.ControlPlaneCommand.NO_REPLY;
 
 import akka.actor.typed.javadsl.ActorContext;
-import io.rankmesh.internal.controlplane.SystemCommand.HostAnnounced;
-import io.rankmesh.internal.controlplane.SystemCommand.PollHost;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.HostAnnounced;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.PollHost;
 import io.rankmesh.internal.controlplane.core.Supervision;
 import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -44,8 +44,8 @@ import java.util.TreeMap;
  * and runs once the changes are stored.
  */
 public final class Reports {
-  private final ActorContext<SystemCommand> context;
-  private final Timers<SystemCommand> timers;
+  private final ActorContext<ControlPlaneCommand> context;
+  private final Timers<ControlPlaneCommand> timers;
   private final ControlPlaneSetup setup;
   private final WorldStore.StoredState term;
   private final Worlds worlds;
@@ -55,8 +55,8 @@ public final class Reports {
   private final Map<ClusterNode, PollHost> polls = new HashMap<>();
 
   public Reports(
-      ActorContext<SystemCommand> context,
-      Timers<SystemCommand> timers,
+      ActorContext<ControlPlaneCommand> context,
+      Timers<ControlPlaneCommand> timers,
       ControlPlaneSetup setup,
       WorldStore.StoredState term,
       Worlds worlds,
@@ -170,7 +170,7 @@ public final class Reports {
     return new ProcStarts(join.procs().world(), RankSet.of(ranks), join.procs().incarnation());
   }
 
-  public void onHostReplied(SystemCommand.HostReplied replied) {
+  public void onHostReplied(ControlPlaneCommand.HostReplied replied) {
     Effect.HostRequest request = replied.request();
     if (request instanceof Effect.FindPort find) {
       worlds.procs().portReplied(find, (FindPortReply) replied.reply(), setup.now());
@@ -182,7 +182,7 @@ public final class Reports {
     }
   }
 
-  public void onHostTimedOut(SystemCommand.HostTimedOut timeout) {
+  public void onHostTimedOut(ControlPlaneCommand.HostTimedOut timeout) {
     if (timeout.request() instanceof Effect.StopRequest) {
       context.getLog().warn("system: no reply to {}", timeout.request());
     } else {

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.controlplane;
 
-import static io.rankmesh.internal.controlplane.SystemCommand.NO_REPLY;
+import static io.rankmesh.internal.controlplane.ControlPlaneCommand.NO_REPLY;
 
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ShutdownReport;
@@ -8,8 +8,8 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.SystemSnapshot.EndedWorld;
 import io.rankmesh.admin.WorldProblems;
-import io.rankmesh.internal.controlplane.SystemCommand.CreatorProbed;
-import io.rankmesh.internal.controlplane.SystemCommand.SubscriptionExpired;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.CreatorProbed;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.SubscriptionExpired;
 import io.rankmesh.internal.controlplane.core.DurableCommits;
 import io.rankmesh.internal.controlplane.core.StoredWorlds;
 import io.rankmesh.internal.controlplane.core.Worlds;
@@ -112,7 +112,7 @@ public final class Requests {
    *
    * @return false if the request is sent only once, and must be handled
    */
-  public boolean defer(SystemMessage.Request request) {
+  public boolean reject(SystemMessage.Request request) {
     if (request instanceof SystemMessage.Subscribe subscribe) {
       subscriptions.renew(subscribe.subscriber());
       subscribe.subscriber().unsafeUpcast().tell(WRITE_WAITS);

@@ -1,8 +1,8 @@
 package io.rankmesh.internal.controlplane;
 
 import akka.actor.typed.ActorRef;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.CreatorProbed;
 import io.rankmesh.internal.controlplane.Membership.Presence;
-import io.rankmesh.internal.controlplane.SystemCommand.CreatorProbed;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.system.SystemActor;
 import java.time.Duration;
@@ -20,7 +20,7 @@ final class SilentCreators {
   private static final String TERMINATED = "has terminated";
   private static final Logger LOG = LoggerFactory.getLogger(SystemActor.class);
 
-  private final ActorRef<SystemCommand> self;
+  private final ActorRef<ControlPlaneCommand> self;
   private final Membership membership;
   private final SystemSettings settings;
   private final Map<ActorRef<WorldUpdate>, Creator> creators = new HashMap<>();
@@ -36,7 +36,8 @@ final class SilentCreators {
     }
   }
 
-  SilentCreators(ActorRef<SystemCommand> self, Membership membership, SystemSettings settings) {
+  SilentCreators(
+      ActorRef<ControlPlaneCommand> self, Membership membership, SystemSettings settings) {
     this.self = self;
     this.membership = membership;
     this.settings = settings;

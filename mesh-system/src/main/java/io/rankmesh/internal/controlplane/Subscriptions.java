@@ -3,9 +3,9 @@ package io.rankmesh.internal.controlplane;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.internal.controlplane.SystemCommand.CreatorProbed;
-import io.rankmesh.internal.controlplane.SystemCommand.EventReturned;
-import io.rankmesh.internal.controlplane.SystemCommand.SubscriptionExpired;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.CreatorProbed;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.SubscriptionExpired;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.UpdateReturned;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.protocol.ControlTransport;
 import io.rankmesh.internal.protocol.MeshShutDown;
@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
 public final class Subscriptions {
   private static final Logger LOG = LoggerFactory.getLogger(SystemActor.class);
 
-  private final ActorRef<SystemCommand> self;
-  private final Timers<SystemCommand> timers;
+  private final ActorRef<ControlPlaneCommand> self;
+  private final Timers<ControlPlaneCommand> timers;
   private final ControlTransport transport;
   private final Duration lease;
   private final Map<ActorRef<WorldUpdate>, Subscription> subscriptions = new LinkedHashMap<>();
@@ -55,7 +55,9 @@ public final class Subscriptions {
   private record Subscription(SnapshotFilter filter, Version version) {}
 
   public Subscriptions(
-      ActorRef<SystemCommand> self, Timers<SystemCommand> timers, ControlPlaneSetup setup) {
+      ActorRef<ControlPlaneCommand> self,
+      Timers<ControlPlaneCommand> timers,
+      ControlPlaneSetup setup) {
     this.self = self;
     this.timers = timers;
     this.transport = setup.transport();
@@ -124,7 +126,7 @@ public final class Subscriptions {
     return subscriptions.remove(subscriber) != null;
   }
 
-  public void onReturned(EventReturned returned) {
+  public void onReturned(UpdateReturned returned) {
     if (remove(returned.subscriber())) {
       LOG.warn(
           "system: an update did not reach a subscriber on {}: {}. It receives the current"
@@ -188,7 +190,7 @@ public final class Subscriptions {
         .whenComplete(
             (delivered, why) -> {
               if (why != null) {
-                self.tell(new EventReturned(subscriber, why));
+                self.tell(new UpdateReturned(subscriber, why));
               }
             });
   }

@@ -178,7 +178,11 @@ public final class SpawnPlanner {
   }
 
   private static Exited replaced(Launch launch, ProcStart by) {
-    String why = "start " + by.incarnation() + " has replaced start " + launch.proc().incarnation();
+    String why =
+        "incarnation "
+            + by.incarnation()
+            + " has replaced incarnation "
+            + launch.proc().incarnation();
     return notRunning(launch, new Outcome.NotStarted(why));
   }
 

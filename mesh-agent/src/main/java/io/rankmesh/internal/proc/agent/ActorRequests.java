@@ -6,7 +6,7 @@ import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.actor.Status;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.proc.ActorTypes;
-import io.rankmesh.internal.proc.ProcCommand.SpawnLocally;
+import io.rankmesh.internal.proc.ProcAgentCommand.SpawnLocally;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLeases;
 import io.rankmesh.internal.proc.core.ActorLedger;

@@ -5,7 +5,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.proc.ProcCommand;
+import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
@@ -29,8 +29,8 @@ public final class Handover {
   /** Interval of the checks for outstanding replies and messages. */
   static final Duration POLL = Duration.ofMillis(20);
 
-  private final ActorContext<ProcCommand> context;
-  private final Timers<ProcCommand> timers;
+  private final ActorContext<ProcAgentCommand> context;
+  private final Timers<ProcAgentCommand> timers;
   private final ProcSetup setup;
   private final ActorLifecycle actors;
   private final ProcMessaging messaging;
@@ -38,8 +38,8 @@ public final class Handover {
   private boolean isWaiting;
 
   public Handover(
-      ActorContext<ProcCommand> context,
-      Timers<ProcCommand> timers,
+      ActorContext<ProcAgentCommand> context,
+      Timers<ProcAgentCommand> timers,
       ProcSetup setup,
       ActorLifecycle actors,
       ProcMessaging messaging) {
@@ -58,14 +58,15 @@ public final class Handover {
     isWaiting = true;
     messaging.closeInboxes(why);
     for (GuardedActor actor : actors.running()) {
-      ProcCommand finished = new ProcCommand.HandedOver(actor.id(), actor.ref());
+      ProcAgentCommand finished = new ProcAgentCommand.HandedOver(actor.id(), actor.ref());
       actor.ref().tell(new MailboxMarker(context.getSelf(), finished, OptionalLong.empty()));
     }
-    timers.startSingleTimer(new ProcCommand.HandoverTimeout(), request.gracePeriod().dividedBy(2));
+    timers.startSingleTimer(
+        new ProcAgentCommand.HandoverTimeout(), request.gracePeriod().dividedBy(2));
   }
 
   /** Stops the actor when it has replied to its asks. */
-  public void onHandedOver(ProcCommand.HandedOver done) {
+  public void onHandedOver(ProcAgentCommand.HandedOver done) {
     if (isWaiting && messaging.owesReply(done.actor())) {
       timers.startSingleTimer(done, POLL);
     } else {

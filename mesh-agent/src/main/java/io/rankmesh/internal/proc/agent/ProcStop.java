@@ -6,7 +6,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.internal.proc.EpochGuard;
-import io.rankmesh.internal.proc.ProcCommand;
+import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
@@ -28,8 +28,8 @@ import java.util.concurrent.CompletionStage;
  * terminates, even if actors are still running.
  */
 public record ProcStop(
-    ActorContext<ProcCommand> context,
-    Timers<ProcCommand> timers,
+    ActorContext<ProcAgentCommand> context,
+    Timers<ProcAgentCommand> timers,
     ProcSetup setup,
     ActorLedger ledger,
     ActorLifecycle actors,
@@ -43,7 +43,7 @@ public record ProcStop(
   /** Maximum time to wait for an acknowledgement from the control plane. */
   private static final Duration ACK_TIMEOUT = Duration.ofSeconds(2);
 
-  public Behavior<ProcCommand> onStop(ProcMessage.Stop stop) {
+  public Behavior<ProcAgentCommand> onStop(ProcMessage.Stop stop) {
     Optional<String> refusal = refusal(stop);
     if (refusal.isPresent()) {
       context.getLog().warn("{}: Stop is ignored: {}", setup.proc(), refusal.get());
@@ -65,17 +65,17 @@ public record ProcStop(
         : Optional.empty();
   }
 
-  public Behavior<ProcCommand> onStopAll(ResourceMessage.StopAll stop) {
+  public Behavior<ProcAgentCommand> onStopAll(ResourceMessage.StopAll stop) {
     return begin(stop.timeout().orElse(setup.settings().stopActorTimeout()), stop.reason());
   }
 
-  public Behavior<ProcCommand> onJvmExits() {
+  public Behavior<ProcAgentCommand> onJvmExits() {
     return ledger.isStopping()
         ? Behaviors.same()
         : begin(setup.settings().stopActorTimeout(), "another proc of its JVM has terminated");
   }
 
-  public Behavior<ProcCommand> onHandOver(ProcMessage.HandOver request) {
+  public Behavior<ProcAgentCommand> onHandOver(ProcMessage.HandOver request) {
     if (!ledger.isStopping()) {
       handover.begin(request);
       markStopping(request.gracePeriod(), request.reason());
@@ -84,7 +84,7 @@ public record ProcStop(
   }
 
   /** Stops the actors now, even if they are still finishing their mailboxes. */
-  private Behavior<ProcCommand> begin(Duration stopTimeout, String reason) {
+  private Behavior<ProcAgentCommand> begin(Duration stopTimeout, String reason) {
     supervisor.stopping();
     if (!ledger.isStopping()) {
       markStopping(stopTimeout, reason);
@@ -96,27 +96,27 @@ public record ProcStop(
   private void markStopping(Duration stopTimeout, String reason) {
     context.getLog().debug("{}: stopping: {}", setup.proc(), reason);
     ledger.stopAll(reason, setup.now());
-    timers.startSingleTimer(new ProcCommand.ProcStopTimeout(stopTimeout), stopTimeout);
+    timers.startSingleTimer(new ProcAgentCommand.ProcStopTimeout(stopTimeout), stopTimeout);
   }
 
   /** Interrupts the actors that are still running. */
-  public void onTimeout(ProcCommand.ProcStopTimeout timeout) {
+  public void onTimeout(ProcAgentCommand.ProcStopTimeout timeout) {
     actors.abortAll(timeout.after());
-    timers.startSingleTimer(new ProcCommand.ProcAbortTimeout(), setup.settings().abortGrace());
+    timers.startSingleTimer(new ProcAgentCommand.ProcAbortTimeout(), setup.settings().abortGrace());
   }
 
-  public Behavior<ProcCommand> kill() {
+  public Behavior<ProcAgentCommand> kill() {
     actors.interruptAll();
     actors.abandon();
     return Behaviors.stopped();
   }
 
-  public Behavior<ProcCommand> terminateIfStopped() {
+  public Behavior<ProcAgentCommand> terminateIfStopped() {
     if (!ledger.isStopped()) {
       return Behaviors.same();
     }
     if (handover.isSending()) {
-      timers.startSingleTimer(new ProcCommand.CheckStopped(), Handover.POLL);
+      timers.startSingleTimer(new ProcAgentCommand.CheckStopped(), Handover.POLL);
       return Behaviors.same();
     }
     return end(0);
@@ -126,7 +126,7 @@ public record ProcStop(
    * Terminates the proc. Actors that are still running die with the process, or stop when they next
    * yield. The exit code is then 1.
    */
-  public Behavior<ProcCommand> end(int exitCode) {
+  public Behavior<ProcAgentCommand> end(int exitCode) {
     if (ledger.aborted().isEmpty()) {
       actors.abortAll(Duration.ZERO);
     }

@@ -7,7 +7,7 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.internal.proc.ProcCommand;
+import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcMode;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.SupervisionEvents;
@@ -34,11 +34,11 @@ public final class Supervisor {
   /** Maximum number of failures that are kept, so that another control plane can receive them. */
   private static final int MAX_KEPT = 1000;
 
-  private final ActorContext<ProcCommand> context;
-  private final Timers<ProcCommand> timers;
+  private final ActorContext<ProcAgentCommand> context;
+  private final Timers<ProcAgentCommand> timers;
   private final ProcSetup setup;
   private final SupervisionEvents events;
-  private final ProcCommand report = new ProcCommand.ReportDue();
+  private final ProcAgentCommand report = new ProcAgentCommand.ReportDue();
   private final List<ActorSupervisionEvent> failures = new ArrayList<>(); // oldest first
   private int acknowledged; // number of failures that the control plane has received
   private int inFlight;
@@ -47,8 +47,8 @@ public final class Supervisor {
   private Optional<ActorRef<Ack>> ackReceiver = Optional.empty();
 
   public Supervisor(
-      ActorContext<ProcCommand> context,
-      Timers<ProcCommand> timers,
+      ActorContext<ProcAgentCommand> context,
+      Timers<ProcAgentCommand> timers,
       ProcSetup setup,
       SupervisionEvents events) {
     this.context = context;
@@ -128,7 +128,7 @@ public final class Supervisor {
   /**
    * Continues with the next failures. Acknowledgements from an earlier control plane are ignored.
    */
-  public void onAcknowledged(ProcCommand.ReportAcknowledged ack) {
+  public void onAcknowledged(ProcAgentCommand.ReportAcknowledged ack) {
     if (ack.joins() != joins) {
       return;
     }
@@ -147,8 +147,8 @@ public final class Supervisor {
    */
   private ActorRef<Ack> ackReceiver() {
     if (ackReceiver.isEmpty()) {
-      ActorRef<ProcCommand> agent = context.getSelf();
-      ProcCommand acknowledged = new ProcCommand.ReportAcknowledged(joins);
+      ActorRef<ProcAgentCommand> agent = context.getSelf();
+      ProcAgentCommand acknowledged = new ProcAgentCommand.ReportAcknowledged(joins);
       Behavior<Ack> behavior =
           Behaviors.receiveMessage(
               ack -> {

@@ -5,7 +5,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.internal.proc.EpochGuard;
-import io.rankmesh.internal.proc.ProcCommand;
+import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.Epoch;
@@ -30,7 +30,7 @@ public final class SystemJoin {
   private final ProcSetup setup;
   private final EpochGuard epochs;
   private final ActorRef<ProcMessage> agent;
-  private final ActorRef<ProcCommand> parent;
+  private final ActorRef<ProcAgentCommand> parent;
   private Runnable request; // resent until the reply arrives
   private boolean hasJoined;
 
@@ -42,7 +42,7 @@ public final class SystemJoin {
       ProcSetup setup,
       Epoch atLeast,
       ActorRef<ProcMessage> agent,
-      ActorRef<ProcCommand> parent) {
+      ActorRef<ProcAgentCommand> parent) {
     this.context = context;
     this.timers = timers;
     this.setup = setup;
@@ -71,7 +71,10 @@ public final class SystemJoin {
    * @param parent receives the reply
    */
   public static Behavior<Object> create(
-      ProcSetup setup, Epoch atLeast, ActorRef<ProcMessage> agent, ActorRef<ProcCommand> parent) {
+      ProcSetup setup,
+      Epoch atLeast,
+      ActorRef<ProcMessage> agent,
+      ActorRef<ProcAgentCommand> parent) {
     return Behaviors.setup(
         context -> {
           context.getSelf().tell(new Ask(setup.settings().joinInterval()));
@@ -104,7 +107,7 @@ public final class SystemJoin {
       context.getLog().warn("{}: a reply to its Join is ignored: {}", setup.proc(), why);
       return Behaviors.same();
     }
-    parent.tell(new ProcCommand.JoinReplied(reply));
+    parent.tell(new ProcAgentCommand.JoinReplied(reply));
     if (reply instanceof JoinReply.Refused || setup.host().isEmpty()) {
       return Behaviors.stopped();
     }

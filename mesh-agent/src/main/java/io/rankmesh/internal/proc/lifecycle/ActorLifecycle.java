@@ -14,8 +14,8 @@ import io.rankmesh.actor.FailureCause.LeaseExpired;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.admin.Inspection.ActorChildren;
 import io.rankmesh.internal.error.Throwables;
-import io.rankmesh.internal.proc.ProcCommand;
-import io.rankmesh.internal.proc.ProcCommand.StopRequest;
+import io.rankmesh.internal.proc.ProcAgentCommand;
+import io.rankmesh.internal.proc.ProcAgentCommand.StopRequest;
 import io.rankmesh.internal.proc.ProcMode;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLeases;
@@ -61,8 +61,8 @@ public final class ActorLifecycle {
 
   private static final String LOGBACK = "ch.qos.logback.classic.LoggerContext";
 
-  private final ActorContext<ProcCommand> context;
-  private final Timers<ProcCommand> timers;
+  private final ActorContext<ProcAgentCommand> context;
+  private final Timers<ProcAgentCommand> timers;
   private final ProcSetup setup;
   private final ActorLedger ledger;
   private final ActorLeases leases;
@@ -118,8 +118,8 @@ public final class ActorLifecycle {
   }
 
   public ActorLifecycle(
-      ActorContext<ProcCommand> context,
-      Timers<ProcCommand> timers,
+      ActorContext<ProcAgentCommand> context,
+      Timers<ProcAgentCommand> timers,
       ProcSetup setup,
       ActorLedger ledger,
       ActorLeases leases,
@@ -139,7 +139,7 @@ public final class ActorLifecycle {
     if (!orphanTimeout.isZero()) {
       boolean isTiny = orphanTimeout.compareTo(Duration.ofMillis(2)) < 0;
       timers.startTimerWithFixedDelay(
-          new ProcCommand.SelfCheck(), isTiny ? orphanTimeout : orphanTimeout.dividedBy(2));
+          new ProcAgentCommand.SelfCheck(), isTiny ? orphanTimeout : orphanTimeout.dividedBy(2));
     }
   }
 
@@ -178,7 +178,7 @@ public final class ActorLifecycle {
     Child child = new Child(ref, guard, runtime, messages, begun, refusal, new ArrayList<>());
     children.put(actor, child);
     timers.startSingleTimer(
-        actor, new ProcCommand.StartTimeout(actor), setup.settings().startActorTimeout());
+        actor, new ProcAgentCommand.StartTimeout(actor), setup.settings().startActorTimeout());
     return begun;
   }
 
@@ -205,21 +205,21 @@ public final class ActorLifecycle {
   }
 
   private <M> Behavior<M> begin(ActorId actor, Class<M> messages, Supplier<Behavior<M>> behavior) {
-    ActorRef<ProcCommand> agent = context.getSelf();
+    ActorRef<ProcAgentCommand> agent = context.getSelf();
     return Behaviors.setup(
         child -> {
           messaging.openInbox(actor, messages, child.getSelf()); // before the actor can send
           Behavior<M> created = behavior.get();
           Behavior<M> begun = Behavior.validateAsInitial(Behavior.start(created, child));
           if (Behavior.isAlive(begun)) {
-            agent.tell(new ProcCommand.ActorBegan(actor, child.getSelf()));
+            agent.tell(new ProcAgentCommand.ActorBegan(actor, child.getSelf()));
           }
           return begun;
         });
   }
 
   /** Has no effect if the actor has terminated or its start has timed out. */
-  public void onBegan(ProcCommand.ActorBegan began) {
+  public void onBegan(ProcAgentCommand.ActorBegan began) {
     ActorId actor = began.actor();
     Child child = children.get(actor);
     if (child != null && child.ref().equals(began.ref()) && !child.begun().isDone()) {
@@ -230,7 +230,7 @@ public final class ActorLifecycle {
   }
 
   /** Stops and interrupts an actor whose behaviour was not created in time. */
-  public void onStartTimeout(ProcCommand.StartTimeout timeout) {
+  public void onStartTimeout(ProcAgentCommand.StartTimeout timeout) {
     ActorId actor = timeout.actor();
     Child child = requireNonNull(children.get(actor));
     String doing = child.guard().thread().activity().orElse("waiting for a thread");
@@ -263,7 +263,7 @@ public final class ActorLifecycle {
       Child child = beginStop(stop);
       long arrivedAt = AwakeClock.nanos() - IN_AGENTS_MAILBOX.toNanos();
       // Skipped messages come again, behind the marker. The timeout then stops the actor.
-      ProcCommand drained = new ProcCommand.MailboxDrained(child.ref());
+      ProcAgentCommand drained = new ProcAgentCommand.MailboxDrained(child.ref());
       child.ref().tell(new MailboxMarker(context.getSelf(), drained, OptionalLong.of(arrivedAt)));
     } else {
       stop.replyTo().tell(new StopActorResult.NotFound(actor));
@@ -276,7 +276,7 @@ public final class ActorLifecycle {
     Child child = requireNonNull(children.get(actor));
     StopRequest request = new StopRequest(stopRequests++, stop);
     child.stops().add(request);
-    timers.startSingleTimer(request, new ProcCommand.StopTimeout(request), stop.timeout());
+    timers.startSingleTimer(request, new ProcAgentCommand.StopTimeout(request), stop.timeout());
     ledger.stop(actor, stop.reason(), setup.now());
     leases.release(actor);
     return child;
@@ -296,7 +296,7 @@ public final class ActorLifecycle {
    * Interrupts the actor. After a grace period, replies with a timeout to this caller. Other
    * callers may have longer timeouts.
    */
-  public void onStopTimeout(ProcCommand.StopTimeout timeout) {
+  public void onStopTimeout(ProcAgentCommand.StopTimeout timeout) {
     StopRequest request = timeout.request();
     StopActor stop = request.stop();
     Child child = requireNonNull(children.get(stop.actor()));
@@ -304,10 +304,10 @@ public final class ActorLifecycle {
     context.stop(child.ref());
     interrupt(stop.actor());
     timers.startSingleTimer(
-        request, new ProcCommand.AbortTimeout(request), setup.settings().abortGrace());
+        request, new ProcAgentCommand.AbortTimeout(request), setup.settings().abortGrace());
   }
 
-  public void onAbortTimeout(ProcCommand.AbortTimeout timeout) {
+  public void onAbortTimeout(ProcAgentCommand.AbortTimeout timeout) {
     StopRequest request = timeout.request();
     requireNonNull(children.get(request.stop().actor())).stops().remove(request);
     replyTimeout(request.stop());

@@ -4,10 +4,10 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.internal.proc.ProcAgentCommand;
+import io.rankmesh.internal.proc.ProcAgentCommand.NewClient;
+import io.rankmesh.internal.proc.ProcAgentCommand.SpawnLocally;
 import io.rankmesh.internal.proc.ProcClient;
-import io.rankmesh.internal.proc.ProcCommand;
-import io.rankmesh.internal.proc.ProcCommand.NewClient;
-import io.rankmesh.internal.proc.ProcCommand.SpawnLocally;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.TerminatedActor;
 import io.rankmesh.protocol.proc.ProcMessage;
@@ -27,7 +27,7 @@ import java.util.function.Function;
 public final class LocalProc {
   private final ProcId id;
   private final ActorRef<ProcMessage> agent;
-  private final ActorRef<ProcCommand> commands;
+  private final ActorRef<ProcAgentCommand> commands;
   private final ActorLifecycle actors;
   private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
   private final WaitedTime waited = new WaitedTime();
@@ -36,7 +36,7 @@ public final class LocalProc {
   public LocalProc(
       ProcId id,
       ActorRef<ProcMessage> agent,
-      ActorRef<ProcCommand> commands,
+      ActorRef<ProcAgentCommand> commands,
       ActorLifecycle actors) {
     this.id = id;
     this.agent = agent;
@@ -90,7 +90,7 @@ public final class LocalProc {
   }
 
   @SuppressWarnings("UndefinedEquals") // futures are compared by identity
-  private <T> CompletionStage<T> request(Function<CompletableFuture<T>, ProcCommand> command) {
+  private <T> CompletionStage<T> request(Function<CompletableFuture<T>, ProcAgentCommand> command) {
     CompletableFuture<T> reply = new CompletableFuture<>();
     pending.add(reply);
     reply.whenComplete((result, failure) -> pending.remove(reply));

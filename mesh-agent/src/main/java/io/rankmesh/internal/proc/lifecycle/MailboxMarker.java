@@ -2,7 +2,7 @@ package io.rankmesh.internal.proc.lifecycle;
 
 import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
-import io.rankmesh.internal.proc.ProcCommand;
+import io.rankmesh.internal.proc.ProcAgentCommand;
 import java.util.OptionalLong;
 
 /**
@@ -13,5 +13,5 @@ import java.util.OptionalLong;
  *     the actor has since left a message to its link, which will send it again or return it.
  */
 public record MailboxMarker(
-    ActorRef<ProcCommand> agent, ProcCommand reached, OptionalLong unlessSkippedSince)
+    ActorRef<ProcAgentCommand> agent, ProcAgentCommand reached, OptionalLong unlessSkippedSince)
     implements DeadLetterSuppression {}

@@ -17,7 +17,7 @@ import io.rankmesh.internal.messaging.MailboxPort;
 import io.rankmesh.internal.messaging.Port;
 import io.rankmesh.internal.messaging.Route;
 import io.rankmesh.internal.messaging.Router;
-import io.rankmesh.internal.proc.ProcCommand;
+import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.time.AwakeClock;
@@ -65,7 +65,7 @@ public final class AddressBook {
   private final Links links;
   private final LinkedProc self;
   private final ActorRef<ProcMessage> agent;
-  private final ActorRef<ProcCommand> commands;
+  private final ActorRef<ProcAgentCommand> commands;
   private final AddressTable table = new AddressTable();
   private final Map<ProcId, Deque<Waiting>> queues = new LinkedHashMap<>();
   private ActorRef<SystemMessage> controlPlane;
@@ -92,7 +92,7 @@ public final class AddressBook {
       ProcSetup setup,
       LinkedProc self,
       ActorRef<ProcMessage> agent,
-      ActorRef<ProcCommand> commands) {
+      ActorRef<ProcAgentCommand> commands) {
     this.system = system;
     this.setup = setup;
     this.router = Router.get(system);
@@ -215,7 +215,7 @@ public final class AddressBook {
       Waiting waiting = next.get();
       Optional<Located> route = locate(waiting.message());
       if (route.isPresent() && sent >= MAX_BATCH && !isClosed()) {
-        commands.tell(new ProcCommand.RouteMessages());
+        commands.tell(new ProcAgentCommand.RouteMessages());
         return;
       }
       route = route.or(() -> giveUp.apply(waiting).map(Located::back));
@@ -249,7 +249,7 @@ public final class AddressBook {
           .scheduler()
           .scheduleOnce(
               setup.settings().retryInterval(),
-              () -> commands.tell(new ProcCommand.RetryAddresses()),
+              () -> commands.tell(new ProcAgentCommand.RetryAddresses()),
               system.dispatchers().lookup(ProcSettings.AGENT_DISPATCHER));
     }
   }

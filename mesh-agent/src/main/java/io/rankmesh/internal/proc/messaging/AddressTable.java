@@ -58,7 +58,11 @@ final class AddressTable {
 
   /** Removes the address of a proc, or those of all procs of a world. */
   void remove(MeshName name) {
-    entries.keySet().removeIf(name::contains);
+    if (name instanceof ProcId proc) {
+      entries.remove(proc);
+    } else {
+      entries.keySet().removeIf(name::contains);
+    }
     reported.retainAll(entries.keySet());
   }
 

@@ -24,8 +24,8 @@ import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.messaging.MailboxPort;
 import io.rankmesh.internal.messaging.Outcome;
 import io.rankmesh.internal.messaging.Router;
+import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcClient;
-import io.rankmesh.internal.proc.ProcCommand;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLeases;
@@ -68,7 +68,7 @@ public final class ProcMessaging implements LinkedProc {
   private final ProcSetup setup;
   private final Links links;
   private final ActorLeases leases;
-  private final ActorRef<ProcCommand> commands;
+  private final ActorRef<ProcAgentCommand> commands;
   private final Map<PortId, MailboxPort> ports = new ConcurrentHashMap<>();
   private final Map<ActorId, ActorRef<Undeliverable>> listeners = new ConcurrentHashMap<>();
   private final Map<ActorId, Rendezvous> members = new ConcurrentHashMap<>();
@@ -85,7 +85,7 @@ public final class ProcMessaging implements LinkedProc {
       ActorSystem<?> system,
       ProcSetup setup,
       ActorRef<ProcMessage> agent,
-      ActorRef<ProcCommand> commands,
+      ActorRef<ProcAgentCommand> commands,
       ActorLeases leases) {
     this.leases = leases;
     this.system = system;
@@ -312,7 +312,7 @@ public final class ProcMessaging implements LinkedProc {
       listener.tell(message);
     } else if (events.incrementAndGet() <= MAX_EVENTS) {
       links.undelivered().add(message);
-      commands.tell(new ProcCommand.MessageReturned(message));
+      commands.tell(new ProcAgentCommand.MessageReturned(message));
     } else {
       events.decrementAndGet();
       links.lost(message);
@@ -357,7 +357,7 @@ public final class ProcMessaging implements LinkedProc {
 
     @Override
     public void close() {
-      commands.tell(new ProcCommand.CloseClient(id()));
+      commands.tell(new ProcAgentCommand.CloseClient(id()));
     }
   }
 }

@@ -101,7 +101,7 @@ class SpawnPlannerTest {
   }
 
   @Test
-  @DisplayName("SA-14: a newer start begins when the older one has ended")
+  @DisplayName("SA-14: a newer incarnation begins when the older one has ended")
   void aNewerStartBeginsWhenTheOlderHasEnded() {
     running(train(5));
 
@@ -124,7 +124,7 @@ class SpawnPlannerTest {
   void theNewestStartReplacesAWaitingOne() {
     running(train(5));
     spawn(train(6));
-    String why = "start 8 has replaced start ";
+    String why = "incarnation 8 has replaced incarnation ";
 
     Plan newer = spawn(train(8));
     assertThat(newer.replace()).isEmpty();

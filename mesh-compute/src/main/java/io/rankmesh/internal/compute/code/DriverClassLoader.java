@@ -77,7 +77,7 @@ final class DriverClassLoader extends ClassLoader {
         expected.keySet().stream()
             .filter(
                 type ->
-                    own.of(type).filter(number -> !number.equals(expected.get(type))).isPresent())
+                    own.of(type).filter(digest -> !digest.equals(expected.get(type))).isPresent())
             .sorted()
             .limit(5)
             .toList();

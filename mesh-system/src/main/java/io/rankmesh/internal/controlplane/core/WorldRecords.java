@@ -137,10 +137,10 @@ record WorldRecords(MeshState state) {
   private static void load(WorldState world, int rank, Assignment stored) {
     int own = rank / world.procsPerHost();
     Optional<Integer> hostRank =
-        Optional.of(stored.movedTo().orElse(own)).filter(number -> stored.hasHost());
+        Optional.of(stored.movedTo().orElse(own)).filter(any -> stored.hasHost());
     // A host that has replaced a lost one knows nothing of the lost incarnations.
     boolean isHostLost = stored.exit().filter(ProcHealth.Expired.class::isInstance).isPresent();
-    Optional<HostNode> host = hostRank.flatMap(world.hosts()::at).filter(knownHost -> !isHostLost);
+    Optional<HostNode> host = hostRank.flatMap(world.hosts()::at).filter(any -> !isHostLost);
     RankState observed =
         switch (stored.phase()) {
           case PENDING -> new Pending();

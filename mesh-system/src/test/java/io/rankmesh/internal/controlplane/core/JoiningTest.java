@@ -115,7 +115,8 @@ class JoiningTest {
     scene.poolHosts("p");
     scene.create(TRAIN, 1, 1);
 
-    assertThat(refused(request(PROC, scene.startOf(PROC) - 1, "old"))).contains("newer start");
+    assertThat(refused(request(PROC, scene.startOf(PROC) - 1, "old")))
+        .contains("newer incarnation");
     assertThat(scene.worlds.lookup(PROC)).isEmpty();
   }
 

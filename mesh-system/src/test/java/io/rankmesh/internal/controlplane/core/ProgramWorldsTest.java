@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -92,7 +94,15 @@ class ProgramWorldsTest {
     scene.poolHosts(P, Q);
     scene.exits(LAST, 3);
 
-    assertThat(scene.snapshot(TRAIN).endedWithoutJoin())
+    Map<ProcId, ProcHealth> ends = new HashMap<>();
+    for (WorldSnapshot.PendingRanks run : scene.snapshot(TRAIN).pending()) {
+      IntStream.range(0, run.count())
+          .forEach(
+              i ->
+                  run.end()
+                      .ifPresent(end -> ends.put(TRAIN.proc(run.first().rank().value() + i), end)));
+    }
+    assertThat(ends)
         .isEqualTo(
             Map.of(
                 TRAIN.proc(0),

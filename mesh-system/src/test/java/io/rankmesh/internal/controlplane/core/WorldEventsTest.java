@@ -120,6 +120,47 @@ class WorldEventsTest {
     assertThat(scene.events()).containsExactly(joined(FIRST, 5), new WorldEvent.Stopped(TRAIN));
   }
 
+  @Test
+  @DisplayName("SA-26: a proc that leaves the cluster during its planned stop has not failed")
+  void aStoppingProcMayLeaveTheCluster() {
+    scene.poolHosts("p");
+    scene.create(TRAIN, 1, 1);
+    scene.join(TRAIN, 1);
+    scene.restart(TRAIN, 0);
+    scene.forgetEffects();
+
+    scene.unreachable(ownNode(FIRST));
+    scene.removed(ownNode(FIRST));
+    assertThat(scene.snapshot(TRAIN).procs()).noneMatch(proc -> proc.health().hasEnded());
+    scene.exits(FIRST, 0);
+
+    assertThat(scene.events())
+        .containsExactly(
+            new WorldEvent.ProcLost(FIRST, new ProcHealth.Restarting()),
+            new WorldEvent.Updating(TRAIN));
+  }
+
+  @Test
+  @DisplayName(
+      "SA-19: a proc that was given up after a takeover is lost once, even if it joins late")
+  void aLateJoinDoesNotReviveALostProc() {
+    scene.poolHosts("p");
+    scene.create(Given.respawning(TRAIN, 1, 1));
+    scene.join(TRAIN, 1);
+    long incarnation = scene.startOf(FIRST);
+    scene.movesControlPlane();
+    scene.restoreTimeIsOver();
+
+    scene.join(FIRST, incarnation);
+    assertThat(scene.snapshot(TRAIN).procs()).isEmpty();
+    scene.exits(FIRST, incarnation, 143);
+
+    assertThat(scene.events())
+        .noneMatch(WorldEvent.ProcJoined.class::isInstance)
+        .filteredOn(WorldEvent.ProcLost.class::isInstance)
+        .hasSize(1);
+  }
+
   private static WorldEvent.ProcJoined joined(ProcId proc, long start) {
     return joined(proc, start, Optional.empty());
   }

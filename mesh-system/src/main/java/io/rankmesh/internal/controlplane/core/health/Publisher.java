@@ -51,7 +51,7 @@ public final class Publisher {
   }
 
   private void capture(WorldState world, ProcSlot slot, List<FailedActor> failed, Captured into) {
-    if (slot.joined().isPresent()) {
+    if (slot.listed().isPresent()) {
       into.procs().add(new Snapshots(state).joined(world, slot, failed));
     } else {
       PendingRuns.append(into.pending(), Snapshots.pending(slot));

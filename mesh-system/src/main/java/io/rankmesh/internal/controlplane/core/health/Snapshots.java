@@ -52,8 +52,8 @@ public record Snapshots(MeshState state) {
     PendingRuns pending = new PendingRuns(world.id());
     for (ProcSlot slot : world.ranks().all()) {
       pending.add(
-          slot.rank(), slot.joined().isPresent() ? Optional.empty() : Optional.of(pending(slot)));
-      if (slot.joined().isPresent()) {
+          slot.rank(), slot.listed().isPresent() ? Optional.empty() : Optional.of(pending(slot)));
+      if (slot.listed().isPresent()) {
         procs.add(
             joined(
                 world,
@@ -91,6 +91,12 @@ public record Snapshots(MeshState state) {
   ProcInfo joined(WorldState world, ProcSlot slot, List<FailedActor> failed) {
     JoinRequest proc = slot.joined().orElseThrow();
     Optional<ProcSupervisionState> known = state.ledger().state(proc.proc());
+    // A proc that is stopping may leave the cluster before its host reports the exit.
+    ProcHealth health =
+        known
+            .map(ProcSupervisionState::health)
+            .filter(now -> !(now.hasEnded() && slot.state() instanceof RankState.Stopping))
+            .orElseGet(ProcHealth.Alive::new);
     return new ProcInfo(
         proc.proc(),
         proc.incarnation(),
@@ -98,7 +104,7 @@ public record Snapshots(MeshState state) {
         proc.pid(),
         proc.address(),
         world.request().map(WorldRequest::procLabels).orElse(Labels.none()).and(proc.labels()),
-        known.map(ProcSupervisionState::health).orElseGet(ProcHealth.Alive::new),
+        health,
         known.flatMap(Causes::failure),
         failed,
         slot.lostIncarnation(),
@@ -111,8 +117,8 @@ public record Snapshots(MeshState state) {
         slot.state() instanceof RankState.Ended ended
             ? Optional.of(ended.health())
             : Optional.empty();
-    long endedStart = slot.hasProcess() ? ProcSlot.NEVER : slot.incarnation();
+    long endedIncarnation = slot.hasProcess() ? ProcSlot.NEVER : slot.incarnation();
     return new PendingRanks(
-        slot.proc(), 1, slot.state().doing(), end, slot.lostIncarnation(), endedStart);
+        slot.proc(), 1, slot.state().doing(), end, slot.lostIncarnation(), endedIncarnation);
   }
 }

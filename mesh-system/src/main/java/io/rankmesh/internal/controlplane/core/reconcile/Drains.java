@@ -205,7 +205,9 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
     state.cancelDrain(host);
   }
 
-  /** Cancels the drains whose ranks have lost their room, and checks the others again later. */
+  /**
+   * Cancels the drains whose ranks no longer fit on other hosts, and checks the others again later.
+   */
   public void stalled() {
     for (HostNode host : List.copyOf(state.hosts().drains().keySet())) {
       if (!isForced(host) && !shutdowns.isShuttingDown(host)) {

@@ -117,7 +117,7 @@ final class Placement {
     for (HostNode host : candidates()) {
       Optional<Integer> hostRank =
           world.hosts().rankOf(host).or(() -> Optional.ofNullable(addedHostRanks.get(host)));
-      if (isPermitted.test(host) && hostRank.filter(number -> !hasRoom(number, rank)).isEmpty()) {
+      if (isPermitted.test(host) && hostRank.filter(known -> !hasRoom(known, rank)).isEmpty()) {
         add(rank, hostRank.orElseGet(this::freeHostRank), host);
         return true;
       }

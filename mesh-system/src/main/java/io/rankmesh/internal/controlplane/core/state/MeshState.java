@@ -47,11 +47,7 @@ public final class MeshState {
   private final Limits limits;
   private final Map<WorldId, WorldState> worlds = new TreeMap<>();
   private final Map<WorldId, WorldShutdown> shutdowns = new TreeMap<>();
-  private final SupervisionLedger ledger =
-      new SupervisionLedger(
-          proc ->
-              world(proc.world())
-                  .ifPresent(world -> world.unpublished().rank(proc.rank().value())));
+  private final SupervisionLedger ledger = new SupervisionLedger(this::onHealthChanged);
   private final HostPool hosts = new HostPool();
   private final Map<ClusterNode, Boolean> removedNodes = new Latest<>();
   private final Map<WorldId, Tombstone> stoppedWorlds = new Latest<>();
@@ -131,7 +127,7 @@ public final class MeshState {
     for (ProcSlot slot : slots) {
       if (slot.host().filter(hosts::contains).isPresent()) {
         byHost
-            .computeIfAbsent(slot.host().get(), knownHost -> new ArrayList<>())
+            .computeIfAbsent(slot.host().get(), first -> new ArrayList<>())
             .add(new ProcStart(slot.proc(), slot.incarnation()));
       }
     }
@@ -169,6 +165,15 @@ public final class MeshState {
   }
 
   // Subscribers
+
+  /**
+   * Marks a rank for subscribers, unless it is stopping and is therefore expected to fall silent.
+   */
+  private void onHealthChanged(ProcId proc) {
+    if (slot(proc).filter(slot -> !(slot.state() instanceof RankState.Stopping)).isPresent()) {
+      world(proc.world()).orElseThrow().unpublished().rank(proc.rank().value());
+    }
+  }
 
   /** Notes that a world has unpublished changes. Returns false if it is stopping, and does not. */
   boolean markUnpublished(WorldState world) {

@@ -66,7 +66,7 @@ public record ProcSlot(
                   ? new ProcHealth.Exited(exited.exit().untimed())
                   : ended.health());
     }
-    Optional<Integer> movedTo = hostRank.filter(number -> number != rank() / procsPerHost);
+    Optional<Integer> movedTo = hostRank.filter(other -> other != rank() / procsPerHost);
     return new Assignment(hostRank.isPresent(), movedTo, incarnation, lostIncarnation, phase, exit);
   }
 
@@ -136,5 +136,13 @@ public record ProcSlot(
   /** Returns whether this incarnation of the proc is the one that runs. */
   public boolean isRunningAs(Incarnation incarnation) {
     return state instanceof Running running && running.join().incarnation().equals(incarnation);
+  }
+
+  /**
+   * Returns the proc that snapshots list. A lost proc that is being stopped stays lost, even if it
+   * joins late.
+   */
+  public Optional<JoinRequest> listed() {
+    return joined().filter(any -> !(state instanceof Stopping && lostIncarnation == incarnation));
   }
 }

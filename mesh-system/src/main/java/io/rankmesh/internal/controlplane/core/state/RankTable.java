@@ -172,8 +172,7 @@ public final class RankTable {
   public void adopt(JoinRequest join) {
     ProcSlot before = world.slot(join.proc()).orElse(ProcSlot.pending(join.proc()));
     long incarnation = join.incarnation().number();
-    Optional<HostNode> host =
-        before.host().filter(knownHost -> incarnation == before.incarnation());
+    Optional<HostNode> host = before.host().filter(any -> incarnation == before.incarnation());
     put(
         new ProcSlot(
             join.proc(),
@@ -191,11 +190,8 @@ public final class RankTable {
     int rank = slot.rank();
     Optional<ProcSlot> before = Optional.ofNullable(slots.put(rank, slot));
     byState.update(
-        rank,
-        before.map(knownSlot -> knownSlot.state().getClass()),
-        Optional.of(slot.state().getClass()));
-    Optional<Assignment> stored =
-        before.map(knownSlot -> knownSlot.toAssignment(world.procsPerHost()));
+        rank, before.map(old -> old.state().getClass()), Optional.of(slot.state().getClass()));
+    Optional<Assignment> stored = before.map(old -> old.toAssignment(world.procsPerHost()));
     Optional<Assignment> toStore = Optional.of(slot.toAssignment(world.procsPerHost()));
     if (!stored.equals(toStore)) {
       byAssignment.update(rank, stored, toStore);

@@ -65,7 +65,7 @@ public final class WorldState {
 
   /** Marks the world's record to be stored. A world that is not created yet has none. */
   public void changed() {
-    request.ifPresent(knownRequest -> mesh.changed(id));
+    request.ifPresent(any -> mesh.changed(id));
   }
 
   /** Returns what subscribers have not been told yet. */

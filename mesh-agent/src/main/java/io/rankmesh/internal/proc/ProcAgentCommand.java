@@ -15,37 +15,37 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** All messages that a proc's agent handles. Only {@link Received} can originate in another JVM. */
-public sealed interface ProcCommand extends DeadLetterSuppression {
+public sealed interface ProcAgentCommand extends DeadLetterSuppression {
 
   /** A message of the agent's public protocol. */
-  record Received(ProcMessage message) implements ProcCommand {}
+  record Received(ProcMessage message) implements ProcAgentCommand {}
 
   /** The control plane has accepted or refused the proc's request to join. */
-  record JoinReplied(JoinReply reply) implements ProcCommand {}
+  record JoinReplied(JoinReply reply) implements ProcAgentCommand {}
 
   /** The next check for actors whose lease has expired is due. */
-  record SelfCheck() implements ProcCommand {}
+  record SelfCheck() implements ProcAgentCommand {}
 
   /** The behaviour of an actor has been created. */
-  record ActorBegan(ActorId actor, ActorRef<?> ref) implements ProcCommand {}
+  record ActorBegan(ActorId actor, ActorRef<?> ref) implements ProcAgentCommand {}
 
   /** The time for an actor to create its behaviour has expired. */
-  record StartTimeout(ActorId actor) implements ProcCommand {}
+  record StartTimeout(ActorId actor) implements ProcAgentCommand {}
 
   /** An actor has handled the messages that were ahead of its stop. */
-  record MailboxDrained(ActorRef<?> ref) implements ProcCommand {}
+  record MailboxDrained(ActorRef<?> ref) implements ProcAgentCommand {}
 
   /** The timeout of a request to stop an actor has expired. */
-  record StopTimeout(StopRequest request) implements ProcCommand {}
+  record StopTimeout(StopRequest request) implements ProcAgentCommand {}
 
   /** The grace period of an actor that was interrupted for this request has expired. */
-  record AbortTimeout(StopRequest request) implements ProcCommand {}
+  record AbortTimeout(StopRequest request) implements ProcAgentCommand {}
 
   /** A request to stop an actor; the number distinguishes equal requests. */
   record StopRequest(long number, StopActor stop) {}
 
   /** Failures must be reported to the control plane, for the first time or again. */
-  record ReportDue() implements ProcCommand {}
+  record ReportDue() implements ProcAgentCommand {}
 
   /**
    * A control plane has received a report of failures.
@@ -53,31 +53,31 @@ public sealed interface ProcCommand extends DeadLetterSuppression {
    * @param joins how often the proc had joined when it sent the report, which identifies the
    *     control plane
    */
-  record ReportAcknowledged(int joins) implements ProcCommand {}
+  record ReportAcknowledged(int joins) implements ProcAgentCommand {}
 
   /** After a planned restart, the time for the owners to spawn their actors has expired. */
-  record SpawnsOverdue() implements ProcCommand {}
+  record SpawnsOverdue() implements ProcAgentCommand {}
 
   /** During a handover, an actor has finished its mailbox. It may still owe replies. */
-  record HandedOver(ActorId actor, ActorRef<?> ref) implements ProcCommand {}
+  record HandedOver(ActorId actor, ActorRef<?> ref) implements ProcAgentCommand {}
 
   /** The time for the actors to finish their mailboxes in a handover has expired. */
-  record HandoverTimeout() implements ProcCommand {}
+  record HandoverTimeout() implements ProcAgentCommand {}
 
   /** The time for all actors of a stopping proc has expired. */
-  record ProcStopTimeout(Duration after) implements ProcCommand {}
+  record ProcStopTimeout(Duration after) implements ProcAgentCommand {}
 
   /** The grace period of the proc's interrupted actors has expired. */
-  record ProcAbortTimeout() implements ProcCommand {}
+  record ProcAbortTimeout() implements ProcAgentCommand {}
 
   /** The actors of a stopping proc have stopped, and their last messages may have been sent. */
-  record CheckStopped() implements ProcCommand {}
+  record CheckStopped() implements ProcAgentCommand {}
 
   /** Another proc of this shared JVM has terminated. */
-  record JvmExits() implements ProcCommand {}
+  record JvmExits() implements ProcAgentCommand {}
 
   /** The proc has lost its permission to run. */
-  record Kill() implements ProcCommand {}
+  record Kill() implements ProcAgentCommand {}
 
   /** Starts an actor without a registered type. */
   record SpawnLocally<M>(
@@ -85,19 +85,19 @@ public sealed interface ProcCommand extends DeadLetterSuppression {
       Class<M> messages,
       Function<Ports, Behavior<M>> behavior,
       CompletableFuture<ActorRef<M>> begun)
-      implements ProcCommand {}
+      implements ProcAgentCommand {}
 
   record NewClient(ActorRef<Undeliverable> returned, CompletableFuture<ProcClient> created)
-      implements ProcCommand {}
+      implements ProcAgentCommand {}
 
-  record CloseClient(ActorId client) implements ProcCommand {}
+  record CloseClient(ActorId client) implements ProcAgentCommand {}
 
   /** More messages are waiting than the agent has sent in one batch. */
-  record RouteMessages() implements ProcCommand {}
+  record RouteMessages() implements ProcAgentCommand {}
 
   /** Messages have waited for an address for the retry interval. */
-  record RetryAddresses() implements ProcCommand {}
+  record RetryAddresses() implements ProcAgentCommand {}
 
   /** A message was returned to an actor that has no listener for returned messages. */
-  record MessageReturned(ReturnedMessage message) implements ProcCommand {}
+  record MessageReturned(ReturnedMessage message) implements ProcAgentCommand {}
 }

@@ -14,42 +14,43 @@ import java.util.concurrent.CompletableFuture;
 /**
  * All messages that a host's agent handles: its protocol, the events of its procs, and its timers.
  */
-public sealed interface HostCommand extends DeadLetterSuppression {
-  record Received(HostMessage message) implements HostCommand {}
+public sealed interface HostAgentCommand extends DeadLetterSuppression {
+  record Received(HostMessage message) implements HostAgentCommand {}
 
   /** A proc is running; {@code process} is empty for a proc inside this JVM. */
   record ChildLaunched(ProcStart proc, long pid, Optional<ChildProcess> process)
-      implements HostCommand {}
+      implements HostAgentCommand {}
 
   /** A proc has exited, or could not be started. */
-  record ChildExited(ProcStart proc, ProcExit exit) implements HostCommand {}
+  record ChildExited(ProcStart proc, ProcExit exit) implements HostAgentCommand {}
 
   /** A program is ready, so that its rank can join. */
-  record ProgramReady(ProcStart proc) implements HostCommand {}
+  record ProgramReady(ProcStart proc) implements HostAgentCommand {}
 
   /** The agent of a program or LOCAL proc has terminated, and so have all its actors. */
-  record AgentTerminated(ProcStart proc) implements HostCommand {}
+  record AgentTerminated(ProcStart proc) implements HostAgentCommand {}
 
   /** The time for a proc to join has expired. */
-  record JoinTimeout(ProcStart proc) implements HostCommand {}
+  record JoinTimeout(ProcStart proc) implements HostAgentCommand {}
 
   /** The readers of a stopped host have had the time to fetch the rest of their output. */
-  record OutputRead() implements HostCommand {}
+  record OutputRead() implements HostAgentCommand {}
 
   /** The control plane's request to stop has had enough time to reach a proc. */
-  record StopDue(ProcStart proc) implements HostCommand {}
+  record StopDue(ProcStart proc) implements HostAgentCommand {}
 
   /** The time of a stopping proc is up. The earliest of these messages kills it. */
-  record KillDue(ProcStart proc, Duration after) implements HostCommand {}
+  record KillDue(ProcStart proc, Duration after) implements HostAgentCommand {}
 
   /** The result of a stop has been sent to its caller. */
-  record StopReplySent(long stop) implements HostCommand {}
+  record StopReplySent(long stop) implements HostAgentCommand {}
 
   /** The host's process is exiting, because of a signal or because its node leaves the cluster. */
-  record ShutDown(Duration limit, CompletableFuture<Boolean> isHandled) implements HostCommand {}
+  record ShutDown(Duration limit, CompletableFuture<Boolean> isHandled)
+      implements HostAgentCommand {}
 
   /** The next heartbeats to JVM procs are due. */
-  record NextHeartbeat() implements HostCommand {}
+  record NextHeartbeat() implements HostAgentCommand {}
 
   /**
    * The heartbeat of a JVM proc, sent for each request that the proc reads from its pipe. There is
@@ -59,11 +60,11 @@ public sealed interface HostCommand extends DeadLetterSuppression {
    * stream, as it does with the heartbeats of Akka Cluster, so that user messages can neither delay
    * nor displace it.
    */
-  record Heartbeat(ProcStart proc) implements HostCommand, ProtocolMessage, PriorityMessage {}
+  record Heartbeat(ProcStart proc) implements HostAgentCommand, ProtocolMessage, PriorityMessage {}
 
   /** The next check of the lease is due. */
-  record CheckLease() implements HostCommand {}
+  record CheckLease() implements HostAgentCommand {}
 
   /** Procs that have not rejoined yet must be notified again. */
-  record NotifyAgain(Duration thenWait) implements HostCommand {}
+  record NotifyAgain(Duration thenWait) implements HostAgentCommand {}
 }

@@ -8,8 +8,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-class HostLeaseTest {
-  private final HostLease lease = new HostLease(Rosters.LEASES, 0);
+class LeaseExpiryTest {
+  private final LeaseExpiry lease = new LeaseExpiry(Rosters.LEASES, 0);
   private Roster roster = Rosters.of("s1 h1 h2 h3");
 
   @Test

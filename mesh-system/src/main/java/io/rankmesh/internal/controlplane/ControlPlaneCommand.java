@@ -12,55 +12,57 @@ import io.rankmesh.system.SystemActor;
 import java.util.Optional;
 
 /** All messages that {@link SystemActor} handles: its protocol, replies to it, and its timers. */
-public sealed interface SystemCommand extends DeadLetterSuppression {
+public sealed interface ControlPlaneCommand extends DeadLetterSuppression {
   /** The reply of a handler that has nothing to send. */
   Runnable NO_REPLY = () -> {};
 
   /** A message of the control plane's public protocol. */
-  record Received(SystemMessage message) implements SystemCommand {}
+  record Received(SystemMessage message) implements ControlPlaneCommand {}
 
-  record MembershipChanged(MembershipEvent event) implements SystemCommand {}
+  record MembershipChanged(MembershipEvent event) implements ControlPlaneCommand {}
 
   /** A host's reply to {@link PollHost}. */
-  record HostAnnounced(HostMessage.Announcement announcement) implements SystemCommand {}
+  record HostAnnounced(HostMessage.Announcement announcement) implements ControlPlaneCommand {}
 
-  record DeadlineExpired(Effect.StartDeadline start) implements SystemCommand {}
+  record DeadlineExpired(Effect.StartDeadline start) implements ControlPlaneCommand {}
 
   /** A host has replied to a request. */
-  record HostReplied(Effect.HostRequest request, ProtocolMessage reply) implements SystemCommand {}
+  record HostReplied(Effect.HostRequest request, ProtocolMessage reply)
+      implements ControlPlaneCommand {}
 
   /** A host has not replied to a request in time. */
-  record HostTimedOut(Effect.HostRequest request) implements SystemCommand {}
+  record HostTimedOut(Effect.HostRequest request) implements ControlPlaneCommand {}
 
   /** A proc without a host has replied to its stop. */
-  record ProcStopped(ProcStopResult result) implements SystemCommand {}
+  record ProcStopped(ProcStopResult result) implements ControlPlaneCommand {}
 
   /** The state of the previous control plane. */
-  record Loaded(WorldStore.StoredState state) implements SystemCommand {}
+  record Loaded(WorldStore.StoredState state) implements ControlPlaneCommand {}
 
   /** The store did not answer; another attempt may succeed. */
-  record LoadFailed() implements SystemCommand {}
+  record LoadFailed() implements ControlPlaneCommand {}
 
-  record Load() implements SystemCommand {}
+  record Load() implements ControlPlaneCommand {}
 
   /** Asks a host to announce itself and its procs. */
-  record PollHost(MembershipEvent.HostUp host) implements SystemCommand {}
+  record PollHost(MembershipEvent.HostUp host) implements ControlPlaneCommand {}
 
-  record RestoreTimeout() implements SystemCommand {}
+  record RestoreTimeout() implements ControlPlaneCommand {}
 
   /** A write takes so long that requests must not wait for it. */
-  record WriteOverdue() implements SystemCommand {}
+  record WriteOverdue() implements ControlPlaneCommand {}
 
   /** The result of storing records. */
-  record Stored(Optional<Throwable> error) implements SystemCommand {}
+  record Stored(Optional<Throwable> error) implements ControlPlaneCommand {}
 
   /** The subscriber has not renewed its subscription in time. */
-  record SubscriptionExpired(ActorRef<WorldUpdate> subscriber) implements SystemCommand {}
+  record SubscriptionExpired(ActorRef<WorldUpdate> subscriber) implements ControlPlaneCommand {}
 
   /** The result of probing a creator whose subscription has expired. */
   record CreatorProbed(ActorRef<WorldUpdate> creator, Membership.Presence presence)
-      implements SystemCommand {}
+      implements ControlPlaneCommand {}
 
   /** An event may not have reached its subscriber. */
-  record EventReturned(ActorRef<WorldUpdate> subscriber, Throwable why) implements SystemCommand {}
+  record UpdateReturned(ActorRef<WorldUpdate> subscriber, Throwable why)
+      implements ControlPlaneCommand {}
 }

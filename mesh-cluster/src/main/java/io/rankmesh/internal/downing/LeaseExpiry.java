@@ -17,7 +17,7 @@ import java.util.Set;
  * nodes with a {@linkplain Roster#hasVeto veto} extend one that has not expired, until the grace
  * period after the last grant has expired. Not thread-safe.
  */
-final class HostLease {
+final class LeaseExpiry {
   private final Map<String, Confirmation> confirmations = new HashMap<>();
   private final LeaseSettings own;
   private LeaseSettings granted;
@@ -27,7 +27,7 @@ final class HostLease {
   private record Confirmation(long askedNs, LeaseSettings settings) {}
 
   /** Creates a lease that is not held. */
-  HostLease(LeaseSettings settings, long nowNs) {
+  LeaseExpiry(LeaseSettings settings, long nowNs) {
     this.own = settings;
     this.granted = settings;
     this.grantedNs = nowNs;
