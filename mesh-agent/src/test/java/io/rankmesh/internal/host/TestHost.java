@@ -255,10 +255,11 @@ final class TestHost implements AutoCloseable {
     return stopWorld(world, Long.MAX_VALUE, timeout);
   }
 
-  TestProbe<HostStopResult> stopWorld(WorldId world, long newestStart, Duration timeout) {
+  TestProbe<HostStopResult> stopWorld(WorldId world, long newestIncarnation, Duration timeout) {
     TestProbe<HostStopResult> caller = probe(HostStopResult.class);
     agent.tell(
-        new HostMessage.StopWorld(EPOCH, world, newestStart, timeout, "a test", caller.getRef()));
+        new HostMessage.StopWorld(
+            EPOCH, world, newestIncarnation, timeout, "a test", caller.getRef()));
     return caller;
   }
 

@@ -14,6 +14,7 @@ import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.cache.WorldDiff;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId.WorldRef;
@@ -140,7 +141,8 @@ public final class WorldWatch implements WorldSubscription.Listener {
   public void onEnded(Optional<MeshException> outage) {
     terminate(
         outage
-            .<TerminationCause>map(error -> new TerminationCause.Unobservable(error.getMessage()))
+            .<TerminationCause>map(
+                error -> new TerminationCause.Unobservable(Throwables.message(error)))
             .orElse(TerminationCause.STOPPED));
   }
 

@@ -113,7 +113,7 @@ final class HostPoll {
   /**
    * Expects a rank that is placed on this host, unless its output is known to be complete.
    *
-   * @param start the start that has joined, if any
+   * @param start the number of the incarnation that has joined, if any
    */
   void onPlaced(ProcId proc, Optional<Long> start) {
     Long last = ended.get(proc);

@@ -37,8 +37,8 @@ public sealed interface WorldRecord extends ProtocolMessage {
    * A world that was created and has not terminated.
    *
    * @param request the request that created the world
-   * @param newestStartOfStopped the {@link Ended#newestStart} of the previous world of this name,
-   *     or -1
+   * @param newestStoppedIncarnation the {@link Ended#newestIncarnation} of the previous world of
+   *     this name, or -1
    * @param restarts the goals of the ranks that must restart
    * @param changes its recent changes, oldest first
    * @param hosts the host of each host rank, in rank order
@@ -51,7 +51,7 @@ public sealed interface WorldRecord extends ProtocolMessage {
   record Created(
       RecordVersion version,
       WorldRequest request,
-      long newestStartOfStopped,
+      long newestStoppedIncarnation,
       List<Restart> restarts,
       List<ChangeRecord> changes,
       WorldStatus status,

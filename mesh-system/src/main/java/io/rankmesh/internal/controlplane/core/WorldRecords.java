@@ -54,7 +54,7 @@ record WorldRecords(MeshState state) {
           version,
           id,
           state.lastStopped(id),
-          state.newestStartOfStopped(id),
+          state.newestStoppedIncarnation(id),
           now,
           changes,
           Optional.ofNullable(state.unconfirmedStops().get(id)));
@@ -65,7 +65,7 @@ record WorldRecords(MeshState state) {
     return new WorldRecord.Created(
         version,
         world.request().orElseThrow(),
-        state.newestStartOfStopped(id),
+        state.newestStoppedIncarnation(id),
         world.goal().toRecord(),
         changes,
         world.status(),
@@ -109,7 +109,8 @@ record WorldRecords(MeshState state) {
   }
 
   private void load(WorldRecord.Created record, Instant now) {
-    state.worldStopped(new WorldRef(record.world(), WorldUid.NONE), record.newestStartOfStopped());
+    state.worldStopped(
+        new WorldRef(record.world(), WorldUid.NONE), record.newestStoppedIncarnation());
     WorldState world = state.worldOrAwaiting(record.world());
     world.request(record.request());
     world.status(record.status());

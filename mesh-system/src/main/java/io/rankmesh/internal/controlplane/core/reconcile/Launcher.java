@@ -144,7 +144,7 @@ public record Launcher(MeshState state) {
    * rejoin.
    */
   private boolean isWanted(WorldState world, int rank, long incarnation) {
-    return incarnation > state.newestStartOfStopped(world.id())
+    return incarnation > state.newestStoppedIncarnation(world.id())
         && world.hasRank(rank)
         && world.ranks().get(rank).stream()
             .allMatch(

@@ -307,7 +307,8 @@ public final class Shutdowns {
     for (WorldId world : state.unconfirmedStopsOn(node)) {
       Duration gracePeriod = state.unconfirmedStop(world).gracePeriod();
       state.emit(
-          new Effect.StopWorldOnHost(host, world, state.newestStartOfStopped(world), gracePeriod));
+          new Effect.StopWorldOnHost(
+              host, world, state.newestStoppedIncarnation(world), gracePeriod));
     }
   }
 
@@ -329,7 +330,8 @@ public final class Shutdowns {
   public void hostReplied(Effect.StopRequest request, HostStopResult result) {
     ClusterNode node = request.host().clusterNode();
     for (WorldId world : state.unconfirmedStopsOn(node)) {
-      if (result.ignored().isEmpty() && request.covers(world, state.newestStartOfStopped(world))) {
+      if (result.ignored().isEmpty()
+          && request.covers(world, state.newestStoppedIncarnation(world))) {
         state.unconfirmedStop(world, state.unconfirmedStop(world).without(node));
       }
     }

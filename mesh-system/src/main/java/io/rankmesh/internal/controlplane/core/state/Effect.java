@@ -46,9 +46,9 @@ public sealed interface Effect {
     Duration longest();
 
     /** Returns whether it stops the procs of a world that has this newest incarnation number. */
-    default boolean covers(WorldId world, long newestStart) {
+    default boolean covers(WorldId world, long newestIncarnation) {
       return !(this instanceof StopWorldOnHost stop)
-          || (stop.world().equals(world) && stop.newestIncarnation() >= newestStart);
+          || (stop.world().equals(world) && stop.newestIncarnation() >= newestIncarnation);
     }
   }
 
@@ -97,7 +97,7 @@ public sealed interface Effect {
 
   /**
    * Asks the host to stop its procs of this world, which have incarnation numbers up to {@code
-   * newestStart}.
+   * newestIncarnation}.
    */
   record StopWorldOnHost(HostNode host, WorldId world, long newestIncarnation, Duration gracePeriod)
       implements StopRequest {

@@ -399,20 +399,20 @@ public final class MeshState {
   }
 
   /** Records that a world has stopped, with the newest incarnation number of its procs. */
-  public void worldStopped(WorldRef ref, long newestStart) {
+  public void worldStopped(WorldRef ref, long newestIncarnation) {
     WorldId world = ref.name();
     stoppedUids.put(ref.uid(), true);
-    long newest = Math.max(newestStart, newestStartOfStopped(world));
+    long newest = Math.max(newestIncarnation, newestStoppedIncarnation(world));
     stoppedWorlds.put(
         world, new Tombstone(ref.uid(), newest, changes(world).orElseGet(() -> newLog(world))));
-    numberUsed(newestStart);
+    numberUsed(newestIncarnation);
   }
 
   /** Returns the newest incarnation number of this world and of the earlier ones with its name. */
   public long newestIncarnation(WorldState world) {
     long own =
         world.ranks().all().stream().mapToLong(ProcSlot::incarnation).max().orElse(ProcSlot.NEVER);
-    return Math.max(own, newestStartOfStopped(world.id()));
+    return Math.max(own, newestStoppedIncarnation(world.id()));
   }
 
   public boolean hasStopped(WorldUid world) {
@@ -426,11 +426,11 @@ public final class MeshState {
 
   /** Returns whether the proc belongs to a world that has stopped, whichever has its name now. */
   public boolean isOfStoppedWorld(ProcStart proc) {
-    return proc.incarnation() <= newestStartOfStopped(proc.proc().world());
+    return proc.incarnation() <= newestStoppedIncarnation(proc.proc().world());
   }
 
   /** Returns the newest incarnation number of the stopped worlds with this name, or -1. */
-  public long newestStartOfStopped(WorldId world) {
+  public long newestStoppedIncarnation(WorldId world) {
     return stoppedWorlds.containsKey(world) ? stoppedWorlds.get(world).newestIncarnation() : -1;
   }
 
