@@ -270,10 +270,11 @@ public final class Mesh implements Extension, AutoCloseable {
    *
    * <p>The subscription is a lease that is renewed every {@code
    * mesh.client.advanced.subscription-renewal}. Each event is delivered at most once, and events
-   * arrive in order. After a control plane failover or a network failure, the changes since the
-   * last event are delivered as events. These cover only the latest incarnation of each proc, and
-   * the end of each world that no longer exists. The full state is delivered again only if the
-   * whole mesh was restarted.
+   * arrive in the order in which the control plane has learned of them. A checkpoint can therefore
+   * follow the loss of its rank. After a control plane failover or a network failure, the changes
+   * since the last event are delivered as events. These cover only the latest incarnation of each
+   * proc, and the end of each world that no longer exists. The full state is delivered again only
+   * if the whole mesh was restarted.
    *
    * @param consumer called sequentially, on an actor's thread; must not block. If it throws, the
    *     subscription is cancelled.

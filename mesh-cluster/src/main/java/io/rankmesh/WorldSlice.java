@@ -220,9 +220,7 @@ public sealed class WorldSlice permits World {
 
   private CompletableFuture<List<ProcInfo>> restart(BiFunction<WorldRef, RankSet, Change> change) {
     Ranks ranks = new Ranks(slice.baseRanks().boxed().toList());
-    return new Rollouts(client.controlPlaneClient())
-        .restart(ref(), ranks, change)
-        .thenCompose(procs -> client.watch().sync().handle((state, silence) -> procs));
+    return new Rollouts(client.controlPlaneClient()).restart(client.watch(), ranks, change);
   }
 
   /**

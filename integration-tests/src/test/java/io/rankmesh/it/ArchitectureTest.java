@@ -95,6 +95,7 @@ class ArchitectureTest {
                     "akka.annotation",
                     "io.rankmesh.protocol..",
                     "io.rankmesh.internal.protocol",
+                    "io.rankmesh.internal.cache",
                     "io.rankmesh.internal.error",
                     "io.rankmesh.internal.settings",
                     "io.rankmesh.internal.time",

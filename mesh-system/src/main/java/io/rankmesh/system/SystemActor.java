@@ -8,7 +8,6 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.ReceiveBuilder;
 import akka.actor.typed.javadsl.StashBuffer;
-import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.CreatorProbed;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.DeadlineExpired;
@@ -127,7 +126,7 @@ public final class SystemActor {
     this.worlds = new Worlds(previous.epoch(), setup.settings().limits());
     this.subscriptions = new Subscriptions(context.getSelf(), timers, setup);
     this.effects = new EffectRunner(context, timers, setup, previous.epoch(), subscriptions);
-    this.commits = new DurableCommits(worlds, this::store, effects::run);
+    this.commits = new DurableCommits(worlds, this::store, effects::run, effects::log);
     this.reports = new Reports(context, timers, setup, previous, worlds, effects);
     this.requests = new Requests(setup, previous, worlds, commits, effects, subscriptions);
   }
@@ -210,7 +209,7 @@ public final class SystemActor {
     context.getLog().info("system: the control plane has started, epoch {}", previous.epoch());
     timers.cancel(new WriteOverdue());
     worlds.restore(previous.worlds(), setup.now());
-    effects.onRestored(worlds.snapshot(SnapshotFilter.all()));
+    commits.stored().restored();
     timers.startSingleTimer(new RestoreTimeout(), setup.settings().restoreTime());
     setup
         .membership()

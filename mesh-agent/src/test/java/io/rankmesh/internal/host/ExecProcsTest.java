@@ -76,10 +76,10 @@ class ExecProcsTest extends HostTest {
         .containsExactly(
             "MESH_BOOTSTRAP_ADDR=" + TestHost.NODE,
             "MESH_HOST_UID=" + TestHost.INCARNATION.nodeUid(),
+            "MESH_INCARNATION=7",
             "MESH_LOCAL_RANK=0",
             "MESH_PROC_ID=train[2]",
             "MESH_RANK=2",
-            "MESH_INCARNATION=7",
             "MESH_WORLD_ID=train",
             "MESH_WORLD_SHAPE=host=2,gpu=4",
             "MESH_WORLD_SIZE=8");

@@ -86,7 +86,9 @@ public record RankLocations(CachedWorld world) {
 
   private Route route(ProcInfo proc) {
     return lossOfNode(proc)
-        .<Route>map(node -> new Route.Back(node.why()))
+        .map(NodeLost::why)
+        .or(() -> lossWithWorld(proc))
+        .<Route>map(Route.Back::new)
         .orElseGet(() -> new Route.ToNode(proc.node()));
   }
 
@@ -98,7 +100,7 @@ public record RankLocations(CachedWorld world) {
   /**
    * Returns why the node of a proc is gone, if it has ended with the proc. The node of a host
    * outlives its procs, and returns their messages itself. A proc that has not rejoined since a
-   * failover may still do so, and a world that this client can't observe may still run.
+   * failover may still do so.
    */
   Optional<NodeLost> lossOfNode(ProcInfo proc) {
     if (!proc.address().hasOwnNode()) {
@@ -111,10 +113,15 @@ public record RankLocations(CachedWorld world) {
       return Optional.of(
           new NodeLost(proc.node(), uid, end.get().loss(proc.proc()), end.get().hasExited()));
     }
+    return lossWithWorld(proc).map(why -> new NodeLost(proc.node(), uid, why, false));
+  }
+
+  /** Returns the end of the world as a proc's loss. An unobservable world may still run. */
+  private Optional<ProcLost> lossWithWorld(ProcInfo proc) {
     return world
         .end()
         .filter(cause -> !(cause instanceof TerminationCause.Unobservable))
         .map(cause -> "is gone: its world " + cause.how().lines().findFirst().orElseThrow())
-        .map(why -> new NodeLost(proc.node(), uid, new ProcLost(proc.proc(), why), false));
+        .map(why -> new ProcLost(proc.proc(), why));
   }
 }

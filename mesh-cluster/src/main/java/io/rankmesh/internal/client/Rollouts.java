@@ -5,6 +5,7 @@ import io.rankmesh.MeshException;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.Change.ChangeReply;
@@ -33,8 +34,21 @@ public record Rollouts(ControlPlaneClient client) {
 
   /** Restarts or moves ranks. Returns the new procs of all ranks that were restarted. */
   public CompletableFuture<List<ProcInfo>> restart(
-      WorldRef world, Ranks ranks, BiFunction<WorldRef, RankSet, Change> change) {
-    return new WorldLookup(client).find(world).thenCompose(found -> restart(found, ranks, change));
+      WorldWatch world, Ranks ranks, BiFunction<WorldRef, RankSet, Change> change) {
+    return current(world).thenCompose(state -> restart(state.summary(), ranks, change));
+  }
+
+  /** Returns the current state of a world. Fails if the world has terminated. */
+  private static CompletableFuture<CachedWorld> current(WorldWatch world) {
+    return world
+        .sync()
+        .thenApply(
+            state -> {
+              if (state.end().isPresent()) {
+                throw new MeshException("world " + state.id() + ": it " + state.end().get().how());
+              }
+              return state;
+            });
   }
 
   private CompletableFuture<List<ProcInfo>> restart(
@@ -46,8 +60,12 @@ public record Rollouts(ControlPlaneClient client) {
     String noun = edit instanceof Change.Move ? "move" : "restart";
     String watch = client.commands().line("world show", world.name());
     return apply(edit, new Rollout(subject, noun, watch, idleTimeout(List.of(before))))
-        .thenApply(restarted -> new Ranks(restarted.stream().boxed().toList()))
-        .thenCompose(restarted -> new WorldLookup(client).find(world).thenApply(restarted::joined));
+        .thenCompose(
+            restarted -> current(client.watch(world)).thenApply(state -> procs(state, restarted)));
+  }
+
+  private static List<ProcInfo> procs(CachedWorld world, RankSet ranks) {
+    return ranks.stream().mapToObj(world::rank).flatMap(rank -> rank.proc().stream()).toList();
   }
 
   /** Drains a host, and waits until it has shut down. */

@@ -20,6 +20,8 @@ final class WorldAcquisition implements Goal<WorldAcquisition.State, Optional<Wo
   private final WorldSpec spec;
   private final ClientSettings settings;
   private List<String> awaited = List.of();
+  private List<String> logged = List.of();
+  private Optional<Instant> logFrom = Optional.empty();
 
   /**
    * How the world of the name compares with the specification.
@@ -51,11 +53,11 @@ final class WorldAcquisition implements Goal<WorldAcquisition.State, Optional<Wo
     }
     return state
         .world()
-        .map(this::onWorld)
-        .orElseGet(() -> await(List.of("the previous world of this name is being stopped")));
+        .map(world -> onWorld(world, now))
+        .orElseGet(() -> await(List.of("the previous world of this name is being stopped"), now));
   }
 
-  private Verdict<Optional<WorldSnapshot>> onWorld(WorldSnapshot world) {
+  private Verdict<Optional<WorldSnapshot>> onWorld(WorldSnapshot world, Instant now) {
     List<String> missing = Ranks.ALL.missing(world);
     if (missing.isEmpty()) {
       return new Reached<>(Optional.of(world));
@@ -63,11 +65,18 @@ final class WorldAcquisition implements Goal<WorldAcquisition.State, Optional<Wo
     Optional<String> obstacle =
         RunningRanks.obstacle(
             world, Ranks.ALL, world.procs().stream().map(WorldSnapshot.ProcInfo::health));
-    return obstacle.isPresent() ? new Failed<>(error(obstacle.get(), missing)) : await(missing);
+    return obstacle.isPresent()
+        ? new Failed<>(error(obstacle.get(), missing))
+        : await(missing, now);
   }
 
-  private Verdict<Optional<WorldSnapshot>> await(List<String> what) {
-    awaited = WorldCreation.logProgress(spec.id(), awaited, what);
+  /** Logs what the wait is for, unless it is short. */
+  private Verdict<Optional<WorldSnapshot>> await(List<String> what, Instant now) {
+    awaited = what;
+    logFrom = logFrom.or(() -> Optional.of(now.plus(settings.retryInterval())));
+    if (now.isAfter(logFrom.get())) {
+      logged = WorldCreation.logProgress(spec.id(), logged, what);
+    }
     return new Pending<>(what);
   }
 

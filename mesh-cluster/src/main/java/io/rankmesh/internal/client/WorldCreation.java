@@ -41,7 +41,7 @@ final class WorldCreation implements Goal<CachedWorld, Done> {
     boolean isReady =
         status instanceof WorldStatus.Live
             || status instanceof WorldStatus.Completed
-            || (isReadyOnceStarted() && world.haveAllJoined());
+            || (isReadyOnceStarted() && world.haveAllStarted());
     if (world.end().isPresent()) {
       return new Verdict.Failed<>(error(describe(world.end().get(), isReady)));
     } else if (isReady) {
@@ -75,7 +75,7 @@ final class WorldCreation implements Goal<CachedWorld, Done> {
     return !world.summary().restartsLostRanks()
         && world
             .notAlive()
-            .filter(rank -> !isReadyOnceStarted() || rank.proc().isEmpty())
+            .filter(rank -> !isReadyOnceStarted() || !rank.hasStarted())
             .anyMatch(rank -> rank.loss().filter(RunningRanks::isFailure).isPresent());
   }
 

@@ -8,11 +8,9 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.cache.CachedRank;
 import io.rankmesh.internal.cache.CachedWorld;
-import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.client.WaitLimits.Timeout;
 import io.rankmesh.internal.error.ErrorText;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldRef;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -69,26 +67,6 @@ public record WorldLookup(ControlPlaneClient client) {
                     .orElseGet(() -> missing(world).thenCompose(CompletableFuture::failedFuture)));
   }
 
-  /** Returns the world's snapshot. Fails with {@link MeshException} if the world has terminated. */
-  CompletableFuture<WorldSnapshot> find(WorldRef world) {
-    return client
-        .snapshot(SnapshotFilter.world(world))
-        .thenApply(
-            state ->
-                state.worlds().stream()
-                    .findFirst()
-                    .orElseThrow(
-                        () ->
-                            new MeshException(
-                                "world " + world + ": it " + whyMissing(world, state).how())));
-  }
-
-  private TerminationCause whyMissing(WorldRef world, SystemSnapshot state) {
-    return state.ended().isEmpty()
-        ? client.whyMissing(world)
-        : TerminationCause.of(state.ended().get(0).event());
-  }
-
   private CompletableFuture<MeshException> missing(WorldId world) {
     return client
         .snapshot(SnapshotFilter.all())
@@ -129,7 +107,9 @@ public record WorldLookup(ControlPlaneClient client) {
     String remedy =
         world.status() instanceof WorldStatus.Updating
             ? "try again when its ranks have restarted"
-            : "wait for it, or stop it and create it again";
+            : world.status().isOver()
+                ? "its programs have exited, so stop it and create it again"
+                : "wait for it, or stop it and create it again";
     return "world %s: it is %s, not LIVE; %s%s"
         .formatted(
             world.world(), world.status(), remedy, ErrorText.indented(Ranks.ALL.missing(world)));

@@ -5,6 +5,7 @@ import static io.rankmesh.internal.client.Events.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
@@ -88,6 +89,20 @@ class RankLocationsTest {
     assertThat(lost.procs().get(0).health()).isEqualTo(Events.KILLED);
     assertThat(replaced.group("a", IntStream.of(0)).byRoute())
         .containsOnlyKeys(new Route.ToNode("akka://new"));
+  }
+
+  @Test
+  @DisplayName(
+      "SA-16: messages to a stopped world are returned with that cause, even if a host has its procs")
+  void aStoppedWorldHasNoRoutes() {
+    WorldScript world = world();
+
+    world.apply(Events.stopped());
+
+    assertThat(new RankLocations(world.state()).group("a", IntStream.of(0)).byRoute())
+        .containsOnlyKeys(
+            new Route.Back(
+                new FailureCause.ProcLost(TRAIN.proc(0), "is gone: its world was stopped")));
   }
 
   private static WorldEvent.ProcJoined joined(int rank, long start, String node) {

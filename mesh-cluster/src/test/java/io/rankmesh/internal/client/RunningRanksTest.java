@@ -8,6 +8,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.SynchronousKits;
+import io.rankmesh.protocol.system.Change;
 import io.rankmesh.testing.Waiting;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,7 +52,7 @@ class RunningRanksTest {
         .failsWithin(Waiting.LIMIT)
         .withThrowableThat()
         .withMessageContainingAll("evicted", "no gpus");
-    assertThat(new WorldLookup(client).find(RUNNING.ref()))
+    assertThat(new Rollouts(client).restart(world.watch(), Ranks.ALL, Change.Restart::new))
         .failsWithin(Waiting.LIMIT)
         .withThrowableThat()
         .withMessageContainingAll("evicted", "no gpus");

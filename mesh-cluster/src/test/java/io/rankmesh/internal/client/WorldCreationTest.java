@@ -104,7 +104,7 @@ class WorldCreationTest {
     controlPlane.publish(Events.joined(0), new WorldEvent.Live(TRAIN));
     accept();
 
-    assertThat(get(result).state().haveAllJoined()).isTrue();
+    assertThat(get(result).state().haveAllStarted()).isTrue();
   }
 
   @Test
@@ -349,6 +349,17 @@ class WorldCreationTest {
         .forEach(controlPlane::publish);
 
     assertThat(get(result).state().summary().status()).isEqualTo(new WorldStatus.Failed());
+  }
+
+  @Test
+  @DisplayName("SA-19: a program that has exited during a failover has started")
+  void aProgramMayExitUnseen() {
+    begin(SPEC.withShape("slot=2").withProgram("false"));
+
+    lose(Events.causes(0, LOST.health()));
+    controlPlane.publish(Events.joined(1));
+
+    assertThat(result).isCompleted();
   }
 
   @Test

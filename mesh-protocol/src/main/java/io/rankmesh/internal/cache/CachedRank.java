@@ -46,6 +46,12 @@ public record CachedRank(
     return lastEnd.filter(end -> live().isEmpty()).map(End::health);
   }
 
+  /** Returns whether a process of the rank has run. One may exit unseen during a failover. */
+  public boolean hasStarted() {
+    return proc.isPresent()
+        || loss().filter(end -> end.hasExited() || end instanceof ProcHealth.Completed).isPresent();
+  }
+
   /** Returns whether the rank is alive, or its program has completed. */
   public boolean isHealthy() {
     return pending

@@ -33,19 +33,19 @@ public final class CachedWorld {
   private final WorldSnapshot summary;
   private final TreeMap<Integer, CachedRank> ranks;
   private final TreeMap<Integer, CachedRank> notAlive;
-  private final int joined;
+  private final int started;
   private final Optional<TerminationCause> end;
 
   private CachedWorld(
       WorldSnapshot summary,
       TreeMap<Integer, CachedRank> ranks,
       TreeMap<Integer, CachedRank> notAlive,
-      int joined,
+      int started,
       Optional<TerminationCause> end) {
     this.summary = summary;
     this.ranks = ranks;
     this.notAlive = notAlive;
-    this.joined = joined;
+    this.started = started;
     this.end = end;
   }
 
@@ -91,7 +91,7 @@ public final class CachedWorld {
         .orElseGet(() -> CachedRank.unknown(id().proc(rank)));
   }
 
-  /** Returns the ranks that have got a host or have joined, in order. */
+  /** Returns the ranks that have got a host or have started, in order. */
   public Stream<CachedRank> ranks() {
     return CollectionConverters.asJava(ranks).values().stream();
   }
@@ -103,41 +103,46 @@ public final class CachedWorld {
         : CollectionConverters.asJava(notAlive).values().stream();
   }
 
-  /** Returns whether each rank has joined at some time. */
-  public boolean haveAllJoined() {
-    return isCreated() && joined == summary.shape().size();
+  /** Returns whether each rank {@linkplain CachedRank#hasStarted has started}. */
+  public boolean haveAllStarted() {
+    return isCreated() && started == summary.shape().size();
   }
 
   /** Returns the world as a snapshot without hosts, in O(n) time. */
   public WorldSnapshot toSnapshot() {
+    return toSnapshot(List.of());
+  }
+
+  /** Returns the world as a snapshot with these hosts. */
+  public WorldSnapshot toSnapshot(List<WorldSnapshot.HostInfo> hosts) {
     PendingRuns pending = new PendingRuns(id());
     ranks().forEach(rank -> pending.add(rank.id().rank().value(), rank.pending()));
     List<ProcInfo> procs =
         ranks().filter(rank -> rank.pending().isEmpty()).flatMap(r -> r.proc().stream()).toList();
     List<PendingRanks> runs = isCreated() ? pending.upTo(summary.shape().size()) : List.of();
-    return summary.with(List.of(), procs, runs).with(summary.problems());
+    return summary.with(hosts, procs, runs).with(summary.problems());
   }
 
   /** Returns this world after its termination. */
   public CachedWorld terminated(TerminationCause cause) {
-    return new CachedWorld(summary, ranks, notAlive, joined, Optional.of(cause));
+    return new CachedWorld(summary, ranks, notAlive, started, Optional.of(cause));
   }
 
   CachedWorld with(WorldSnapshot status) {
     WorldSnapshot next = status.with(List.of(), List.of(), List.of()).with(status.problems());
-    return new CachedWorld(next, ranks, notAlive, joined, end);
+    return new CachedWorld(next, ranks, notAlive, started, end);
   }
 
   CachedWorld with(CachedRank next) {
     int rank = next.id().rank().value();
     boolean isAlive =
         next.pending().isEmpty() && next.proc().orElseThrow().health() instanceof ProcHealth.Alive;
-    boolean isFirstJoin = next.proc().isPresent() && rank(rank).proc().isEmpty();
+    int more = Boolean.compare(next.hasStarted(), rank(rank).hasStarted());
     return new CachedWorld(
         summary,
         ranks.updated(rank, next),
         isAlive ? notAlive.removed(rank) : notAlive.updated(rank, next),
-        isFirstJoin ? joined + 1 : joined,
+        started + more,
         end);
   }
 }

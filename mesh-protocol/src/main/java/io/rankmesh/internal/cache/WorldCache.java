@@ -122,6 +122,11 @@ public final class WorldCache {
     return diffs;
   }
 
+  /** Returns the worlds, ordered by name. */
+  public List<CachedWorld> worlds() {
+    return List.copyOf(worlds.values());
+  }
+
   /** Returns the copy of a world. A world of the same name with another uid has terminated. */
   private CachedWorld known(WorldRef world, List<WorldDiff> diffs) {
     CachedWorld known = worlds.get(world.name());

@@ -6,8 +6,6 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.scaladsl.AskPattern;
 import akka.util.Timeout;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.DeadlineExpired;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.time.Timers;
@@ -20,11 +18,9 @@ import io.rankmesh.protocol.host.HostMessage.HostStopResult;
 import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
-import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.topology.ProcId.ProcAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import scala.concurrent.ExecutionContext;
 
@@ -41,7 +37,6 @@ public final class EffectRunner {
   private final Epoch epoch;
   private final Subscriptions subscriptions;
   private final ActorRefResolver resolver;
-  private final WorldCache logged = new WorldCache();
   private boolean hasTerminated;
 
   public EffectRunner(
@@ -77,14 +72,6 @@ public final class EffectRunner {
   /** Returns whether everything has stopped, so that the control plane must terminate. */
   public boolean hasTerminated() {
     return hasTerminated;
-  }
-
-  /** Marks the restored worlds as already logged, so that only later changes appear in the log. */
-  public void onRestored(List<WorldSnapshot> worlds) {
-    for (WorldSnapshot world : worlds) {
-      logged.apply(
-          new WorldUpdate.Changed(world.ref(), world.procs(), world.pending(), Optional.of(world)));
-    }
   }
 
   /** Runs all effects in order. An effect that fails is logged and skipped. */
@@ -141,7 +128,6 @@ public final class EffectRunner {
     } else if (effect instanceof Effect.Reply reply) {
       reply.caller().accept(reply.report());
     } else if (effect instanceof Effect.Publish publish) {
-      logged.apply(publish.delta()).changes().forEach(this::log);
       subscriptions.publish(publish);
     } else if (effect instanceof Effect.Archive archive) {
       subscriptions.tellRecorders(archive.last());
@@ -224,7 +210,7 @@ public final class EffectRunner {
   }
 
   /** Logs an event at INFO. Checkpoints, changed causes and events of high ranks go to DEBUG. */
-  private void log(WorldEvent.Change event) {
+  public void log(WorldEvent.Change event) {
     boolean isOneOfMany =
         event instanceof WorldEvent.Checkpointed
             || event instanceof WorldEvent.CausesChanged

@@ -152,7 +152,7 @@ class ProcStopTest {
     for (Incarnation other : List.of(new Incarnation(6, 42), new Incarnation(7, 43))) {
       proc.stop(new Epoch(99), other, Duration.ZERO)
           .expectMessage(
-              ignored("this is another" + " incarnation, Incarnation[start=7, nodeUid=42]"));
+              ignored("this is another" + " incarnation, Incarnation[number=7, nodeUid=42]"));
     }
 
     assertThat(proc.report(proc.worker("b")).text()).isEqualTo("hello");

@@ -219,8 +219,7 @@ class ResourcesOfAProcTest {
     assertThat(events.get(0).cause())
         .isInstanceOfSatisfying(
             Cause.Failed.class,
-            failed ->
-                assertThat(failed.thrown().frame().orElseThrow()).contains("ResourcesOfAProcTest"));
+            failed -> assertThat(failed.thrown().error()).isEqualTo(failed.error()));
     TestProbe<RankStatus> rank = proc.probe(RankStatus.class);
     proc.agent.tell(new GetRankStatus(NAME, rank.getRef()));
     rank.expectMessage(new RankStatus(ValueOverlay.of(7, new Status.Failed(reason))));

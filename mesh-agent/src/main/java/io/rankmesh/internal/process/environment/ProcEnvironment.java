@@ -18,8 +18,7 @@ import java.util.stream.Stream;
 /**
  * The identity of a child and the address of its system, as environment variables.
  *
- * @param incarnation incarnation number from {@code ProcStart}, the first part of the proc's
- *     incarnation
+ * @param incarnation the proc's incarnation number
  * @param host the node of the host that starts the child
  * @param shape shape of the proc's world; must be known and contain the proc's rank
  * @param localRank from 0; no other running proc of the world has this local rank on its host

@@ -358,7 +358,9 @@ public final class Job {
   }
 
   private void logRecovery() {
-    if (!state.isRecoveryExplained() || loggedAttempt == state.attempt()) {
+    boolean isLostForGood =
+        !state.hasAllMembers() && !state.isPlanned() && !ranks.restartsLostRanks();
+    if (!state.isRecoveryExplained() || isLostForGood || loggedAttempt == state.attempt()) {
       return;
     }
     loggedAttempt = state.attempt();

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.controlplane.core;
 
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.protocol.WorldRecord;
 import java.time.Instant;
@@ -26,6 +27,7 @@ public final class DurableCommits {
   private final StoredWorlds stored;
   private final Consumer<List<WorldRecord>> store;
   private final Consumer<List<Effect>> run;
+  private final Consumer<WorldEvent.Change> log;
 
   private final List<Batch> waiting = new ArrayList<>();
   private final List<Batch> saving = new ArrayList<>();
@@ -38,13 +40,18 @@ public final class DurableCommits {
   /**
    * @param store starts storing the records; {@link #saved} must be called when they are stored
    * @param run runs effects, in order
+   * @param log is told the events of the changes that are published
    */
   public DurableCommits(
-      Worlds worlds, Consumer<List<WorldRecord>> store, Consumer<List<Effect>> run) {
+      Worlds worlds,
+      Consumer<List<WorldRecord>> store,
+      Consumer<List<Effect>> run,
+      Consumer<WorldEvent.Change> log) {
     this.worlds = worlds;
     this.stored = new StoredWorlds(worlds);
     this.store = store;
     this.run = run;
+    this.log = log;
   }
 
   /**
@@ -141,6 +148,11 @@ public final class DurableCommits {
   }
 
   private void run(Batch batch) {
+    for (Effect effect : batch.effects()) {
+      if (effect instanceof Effect.Publish change) {
+        stored.published(change).forEach(log);
+      }
+    }
     run.accept(batch.effects());
     batch.reply().run();
   }

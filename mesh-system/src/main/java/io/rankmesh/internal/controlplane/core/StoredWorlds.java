@@ -1,9 +1,14 @@
 package io.rankmesh.internal.controlplane.core;
 
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.HostInfo;
+import io.rankmesh.internal.cache.WorldCache;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,16 +19,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * The worlds as the next control plane would know them, for queries that can't wait for a write. A
- * world with unstored changes is shown as it was when its last stored record was taken.
+ * world with unstored changes is shown as it was last published, because only stored changes are.
  */
 public final class StoredWorlds {
   private final Worlds worlds;
-  private final Map<WorldId, WorldSnapshot> stored = new HashMap<>();
+  private final WorldCache published = new WorldCache();
+  private final Map<WorldId, List<HostInfo>> hosts = new HashMap<>();
   private final Set<WorldId> writing = new HashSet<>();
-  private Optional<View> afterWrite = Optional.empty();
+  private Optional<Hosts> afterWrite = Optional.empty();
   private List<String> drainingHosts = List.of();
   private boolean isKnown;
 
@@ -31,27 +38,42 @@ public final class StoredWorlds {
   public record View(
       List<WorldSnapshot> worlds, List<String> idleHosts, List<String> drainingHosts) {}
 
+  /** What subscribers are not told: the hosts of some worlds, and those that are being drained. */
+  private record Hosts(Map<WorldId, List<HostInfo>> ofWorlds, List<String> draining) {}
+
   StoredWorlds(Worlds worlds) {
     this.worlds = worlds;
+  }
+
+  /** Notes the state that an earlier control plane has stored. */
+  public void restored() {
+    for (WorldSnapshot world : worlds.snapshot(SnapshotFilter.all())) {
+      published.apply(
+          new WorldUpdate.Changed(world.ref(), world.procs(), world.pending(), Optional.of(world)));
+    }
+  }
+
+  /** Notes a change that is stored. Returns its events. */
+  List<WorldEvent.Change> published(Effect.Publish change) {
+    return published.apply(change.delta()).changes();
   }
 
   /** Notes the state that these records hold. The first state after a takeover is noted whole. */
   void saving(List<WorldRecord> records) {
     records.forEach(record -> writing.add(record.world()));
     if (worlds.isRestored() && !(isKnown && records.isEmpty())) {
-      List<WorldSnapshot> changed =
-          isKnown ? worlds.snapshot(writing) : worlds.snapshot(SnapshotFilter.all());
-      afterWrite = Optional.of(new View(changed, List.of(), worlds.drainingHosts()));
+      Predicate<WorldId> isNoted = world -> !isKnown || writing.contains(world);
+      afterWrite = Optional.of(new Hosts(worlds.hostsOf(isNoted), worlds.drainingHosts()));
     }
   }
 
   void saved() {
-    writing.forEach(stored::remove);
+    writing.forEach(hosts::remove);
     writing.clear();
     afterWrite.ifPresent(
-        view -> {
-          view.worlds().forEach(world -> stored.put(world.world(), world));
-          drainingHosts = view.drainingHosts();
+        stored -> {
+          hosts.putAll(stored.ofWorlds());
+          drainingHosts = stored.draining();
           isKnown = true;
         });
     afterWrite = Optional.empty();
@@ -75,8 +97,9 @@ public final class StoredWorlds {
   View view(SnapshotFilter filter) {
     List<WorldSnapshot> shown = new ArrayList<>(worlds.snapshot(filter));
     shown.removeIf(world -> !isCurrent(world.world()));
-    stored.values().stream()
-        .filter(world -> !isCurrent(world.world()) && filter.matches(world))
+    published.worlds().stream()
+        .filter(world -> !isCurrent(world.id()) && filter.matches(world.summary()))
+        .map(world -> world.toSnapshot(hosts.getOrDefault(world.id(), List.of())))
         .forEach(world -> shown.add(filter.selectProcs(world)));
     shown.sort(Comparator.comparing(WorldSnapshot::world));
     Set<String> idle = new TreeSet<>();

@@ -4,6 +4,7 @@ import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot.EndedWorld;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.internal.controlplane.core.health.Evictions;
 import io.rankmesh.internal.controlplane.core.health.Publisher;
 import io.rankmesh.internal.controlplane.core.health.Snapshots;
@@ -44,9 +45,12 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Holds all worlds and makes every decision about them; the entry point of the core.
@@ -311,8 +315,11 @@ public final class Worlds {
     return snapshots.matching(filter);
   }
 
-  List<WorldSnapshot> snapshot(Set<WorldId> ids) {
-    return ids.stream().flatMap(id -> state.world(id).stream()).map(snapshots::of).toList();
+  /** Returns the hosts of the selected worlds. */
+  Map<WorldId, List<HostInfo>> hostsOf(Predicate<WorldId> selected) {
+    return state.worlds().stream()
+        .filter(world -> selected.test(world.id()))
+        .collect(Collectors.toMap(WorldState::id, Snapshots::hosts));
   }
 
   public List<EndedWorld> ended(SnapshotFilter filter) {

@@ -11,7 +11,8 @@ class DurableCommitsTest {
   private static final int REPORTS = 200_000;
 
   private final Worlds worlds = new Worlds(Scene.EPOCH, Scene.LIMITS);
-  private final DurableCommits commits = new DurableCommits(worlds, records -> {}, effects -> {});
+  private final DurableCommits commits =
+      new DurableCommits(worlds, records -> {}, effects -> {}, event -> {});
 
   @Test
   void anOverdueWriteDropsRepliesToRepeatedReportsButNoRequest() {

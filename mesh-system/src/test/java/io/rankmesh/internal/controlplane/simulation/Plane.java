@@ -63,11 +63,12 @@ final class Plane {
   private void restore(Epoch begun, List<WorldRecord> records) {
     epoch = begun;
     worlds = new Worlds(epoch, Times.LIMITS);
-    commits = new DurableCommits(worlds, this::save, effects::run);
+    commits = new DurableCommits(worlds, this::save, effects::run, event -> {});
     node.later(Times.RESTORE, this::restoreTimedOut);
     mesh.clock.say("%s restores", this);
     worlds.restore(records, now());
     effects.onRestored(snapshot());
+    commits.stored().restored();
     isRestoring = !worlds.isRestored();
     commit();
     if (isNewest()) {

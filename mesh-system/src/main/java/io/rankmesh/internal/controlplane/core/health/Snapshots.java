@@ -19,12 +19,10 @@ import io.rankmesh.protocol.system.SystemMessage.ProcSupervisionState;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.RankSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Creates snapshots of the worlds for users and tools. */
 public record Snapshots(MeshState state) {
@@ -40,32 +38,33 @@ public record Snapshots(MeshState state) {
     return snapshot(world, SnapshotFilter.all());
   }
 
-  private static HostInfo info(WorldState world, int hostRank, HostNode host) {
-    IntStream ranks = world.ranks().on(hostRank).stream().mapToInt(ProcSlot::rank);
-    return new HostInfo(HostId.of(world.id(), hostRank), host.node(), RankSet.of(ranks));
+  /** Returns the hosts of a world, at a cost that does not depend on their ranks. */
+  public static List<HostInfo> hosts(WorldState world) {
+    return world.hosts().byRank().entrySet().stream()
+        .map(
+            host ->
+                new HostInfo(
+                    HostId.of(world.id(), host.getKey()),
+                    host.getValue().node(),
+                    world.ranks().ranksOn(host.getKey())))
+        .toList();
   }
 
   private WorldSnapshot snapshot(WorldState world, SnapshotFilter filter) {
-    List<HostInfo> hosts = new ArrayList<>();
-    world.hosts().byRank().forEach((hostRank, host) -> hosts.add(info(world, hostRank, host)));
     List<ProcInfo> procs = new ArrayList<>();
     PendingRuns pending = new PendingRuns(world.id());
     for (ProcSlot slot : world.ranks().all()) {
       pending.add(
           slot.rank(), slot.listed().isPresent() ? Optional.empty() : Optional.of(pending(slot)));
       if (slot.listed().isPresent()) {
-        procs.add(
-            joined(
-                world,
-                slot,
-                state.ledger().state(slot.proc()).map(Causes::lastFailures).orElse(List.of())));
+        procs.add(joined(world, slot, List.of()));
       }
     }
     procs.removeIf(proc -> !filter.matchesProc(proc.labels()));
     WorldSnapshot summary = summary(world);
     List<PendingRanks> runs =
         world.shape().isKnown() ? pending.upTo(world.shape().size()) : List.of();
-    return summary.with(hosts, procs, runs).with(summary.problems());
+    return summary.with(hosts(world), procs, runs).with(summary.problems());
   }
 
   /** Returns the world without its hosts and ranks. */
@@ -87,8 +86,12 @@ public record Snapshots(MeshState state) {
             .collect(Collectors.toMap(CodeJar::name, CodeJar::sha256, String::concat)));
   }
 
-  /** Describes a rank that has joined. */
-  ProcInfo joined(WorldState world, ProcSlot slot, List<FailedActor> failed) {
+  /**
+   * Describes a rank that has joined.
+   *
+   * @param news failures to list in full, in addition to the latest ones
+   */
+  ProcInfo joined(WorldState world, ProcSlot slot, List<FailedActor> news) {
     JoinRequest proc = slot.joined().orElseThrow();
     Optional<ProcSupervisionState> known = state.ledger().state(proc.proc());
     // A proc that is stopping may leave the cluster before its host reports the exit.
@@ -97,6 +100,9 @@ public record Snapshots(MeshState state) {
             .map(ProcSupervisionState::health)
             .filter(now -> !(now.hasEnded() && slot.state() instanceof RankState.Stopping))
             .orElseGet(ProcHealth.Alive::new);
+    List<FailedActor> failed = new ArrayList<>(known.map(Causes::lastFailures).orElse(List.of()));
+    failed.removeIf(old -> news.stream().anyMatch(one -> one.actor().equals(old.actor())));
+    failed.addAll(news);
     return new ProcInfo(
         proc.proc(),
         proc.incarnation(),

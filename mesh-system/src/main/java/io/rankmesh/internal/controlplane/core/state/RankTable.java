@@ -101,6 +101,11 @@ public final class RankTable {
     return get(byHostRank.ranks(hostRank));
   }
 
+  /** Returns the ranks that belong to a host rank. */
+  public RankSet ranksOn(int hostRank) {
+    return byHostRank.ranks(hostRank);
+  }
+
   int countOn(int hostRank) {
     return byHostRank.count(hostRank);
   }
