@@ -64,6 +64,19 @@ class LauncherIT {
   }
 
   @Test
+  void createsTheArchiveWithoutTheVariablesThatSelectAMesh() throws Exception {
+    Sandbox sandbox = Sandbox.distribution(directory);
+    sandbox.java("echo \"$MESH_SEED,$MESH_BIND\"");
+
+    try (Program program =
+        sandbox.runWith(Map.of("MESH_SEED", "a:1", "MESH_BIND", "b"), "version")) {
+      assertThat(program.awaitExit()).isZero();
+      assertThat(program.stdout().lines()).containsExactly("a:1,b");
+    }
+    assertThat(sandbox.home().resolve(".cache/rankmesh/archive.log")).hasContent(",");
+  }
+
+  @Test
   void namesTheVersionOfAJavaThatIsTooOld() throws Exception {
     Sandbox sandbox = Sandbox.distribution(directory);
     sandbox.java("shims", "1.8.0_402", "echo shim");
