@@ -101,8 +101,8 @@ class ControlMessagesTest {
 
   @Test
   @Tag("slow")
-  @DisplayName("SA-18: after an event was returned, the next renewal gets the current state")
-  void aReturnedEventEndsTheSubscription() {
+  @DisplayName("SA-18: after an update was returned, the next renewal gets the current state")
+  void aReturnedUpdateEndsTheSubscription() {
     Config shortQueue =
         ConfigFactory.parseString("mesh.link.advanced.queue = 256")
             .withFallback(ConfigFactory.defaultApplication());
@@ -118,9 +118,11 @@ class ControlMessagesTest {
       controlPlane.tell(subscribe);
       controlPlane.tell(new SystemMessage.Snapshot(SnapshotFilter.all(), subscriber.narrow()));
       Waiting.until("the subscription", () -> events.contains(new ReplyInTransit()));
-      get(small.mesh().createWorld(WorldSpec.named("overflow").withShape("slot=600")));
+      for (int i = 0; i < 150; i++) { // each has at least two updates
+        get(small.mesh().createWorld(WorldSpec.named("overflow" + i).withShape("slot=1")));
+      }
 
-      Links.get(client); // until now, the events have filled the queue
+      Links.get(client); // until now, the updates have filled the queue
 
       Waiting.until(
           "another state",
