@@ -50,7 +50,6 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <assembly.attach>false</assembly.attach>
-    <maven.deploy.skip>false</maven.deploy.skip>
 
     <!-- Tests: CONTRIBUTING.md, "Build and test". -->
     <skipTests>false</skipTests>
@@ -523,7 +522,8 @@
       </build>
     </profile>
     <profile>
-      <!-- Compares the API with that of the previous release, whose built sources scripts/release provides. -->
+      <!-- Compares the API with that of the previous release, whose built sources scripts/release provides.
+           A module that is new or has no API sets japicmp.skip. -->
       <id>compatibility</id>
       <activation>
         <property>
@@ -537,7 +537,6 @@
             <artifactId>japicmp-maven-plugin</artifactId>
             <version>0.27.0</version>
             <configuration>
-              <skip>${maven.deploy.skip}</skip>
               <oldVersion>
                 <file>
                   <path>${previous.sources}/${project.artifactId}/target/${project.artifactId}-${previous.version}.jar</path>
@@ -546,14 +545,11 @@
               <parameter>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                 <onlyBinaryIncompatible>true</onlyBinaryIncompatible>
-                <!-- A module may be new. -->
-                <ignoreMissingOldVersion>true</ignoreMissingOldVersion>
                 <!-- The annotation of a package does not reach its classes, so these are listed. -->
                 <excludes>
                   <exclude>@akka.annotation.ApiMayChange</exclude>
                   <exclude>@akka.annotation.InternalApi</exclude>
                   <exclude>io.rankmesh.agent</exclude>
-                  <exclude>io.rankmesh.cli</exclude>
                   <exclude>io.rankmesh.internal</exclude>
                   <exclude>io.rankmesh.protocol</exclude>
                   <exclude>io.rankmesh.system</exclude>

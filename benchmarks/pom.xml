@@ -16,6 +16,7 @@
   <properties>
     <mesh.module>io.rankmesh.benchmarks</mesh.module>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <japicmp.skip>true</japicmp.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <mesh.test.forks>1</mesh.test.forks>
   </properties>

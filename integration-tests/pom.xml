@@ -16,6 +16,7 @@
   <properties>
     <mesh.module>io.rankmesh.it</mesh.module>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <japicmp.skip>true</japicmp.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- The unpacked distribution, as `package` of mesh-cli leaves it. -->
     <mesh.dist>${project.basedir}/../mesh-cli/target/dist</mesh.dist>

@@ -14,6 +14,7 @@
   <description>The mesh command and its distribution.</description>
 
   <properties>
+    <japicmp.skip>true</japicmp.skip>
     <mesh.module>io.rankmesh.cli</mesh.module>
     <mesh.test.forks>1</mesh.test.forks>
   </properties>

@@ -92,7 +92,7 @@ class ArchitectureTest {
             resideInAnyPackage(
                     "java..",
                     "org.jspecify.annotations",
-                    "akka.annotation",
+                    InternalApi.class.getPackageName(),
                     "io.rankmesh.protocol..",
                     "io.rankmesh.internal.protocol",
                     "io.rankmesh.internal.cache",
