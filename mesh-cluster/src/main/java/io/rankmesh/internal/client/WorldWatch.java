@@ -94,7 +94,7 @@ public final class WorldWatch implements WorldSubscription.Listener {
     listeners.remove(listener);
   }
 
-  /** Runs an action when the listeners have been told of each state that the caller has seen. */
+  /** Runs an action after the listeners have received all changes so far. */
   public synchronized void afterListeners(Runnable action) {
     action.run();
   }

@@ -40,7 +40,7 @@ public final class DurableCommits {
   /**
    * @param store starts storing the records; {@link #saved} must be called when they are stored
    * @param run runs effects, in order
-   * @param log is told the events of the changes that are published
+   * @param log receives the events of each published change
    */
   public DurableCommits(
       Worlds worlds,

@@ -38,7 +38,7 @@ public final class StoredWorlds {
   public record View(
       List<WorldSnapshot> worlds, List<String> idleHosts, List<String> drainingHosts) {}
 
-  /** What subscribers are not told: the hosts of some worlds, and those that are being drained. */
+  /** The hosts of some worlds and the draining hosts, which updates do not include. */
   private record Hosts(Map<WorldId, List<HostInfo>> ofWorlds, List<String> draining) {}
 
   StoredWorlds(Worlds worlds) {

@@ -41,7 +41,7 @@ public final class SupervisionLedger {
   private final Consumer<ProcId> changed;
 
   /**
-   * @param changed is told each proc whose state changes
+   * @param changed receives each proc whose state changes
    */
   public SupervisionLedger(Consumer<ProcId> changed) {
     this.changed = changed;

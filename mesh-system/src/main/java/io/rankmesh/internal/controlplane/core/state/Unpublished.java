@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The parts of one world that have changed since subscribers were last told. Changes during a stop
- * are not marked: most are its effects, and the failures among them are part of the world's end.
+ * The parts of one world that have changed since its last update. Changes during a stop are not
+ * marked: most are its effects, and the failures among them are part of the world's end.
  */
 public final class Unpublished {
   private final MeshState mesh;
