@@ -263,7 +263,10 @@ public record Supervision(
   /** Handles a start that has ended unasked. A removed node has failed when it became silent. */
   private void lost(WorldState world, ProcSlot slot, ProcHealth health, Instant now) {
     boolean isCompleted = health instanceof ProcHealth.Completed;
-    boolean hadJoined = slot.joined().isPresent() || slot.state() instanceof Unknown;
+    boolean hadJoined =
+        slot.joined().isPresent()
+            || slot.state() instanceof Unknown
+            || (world.runsPrograms() && health.hasExited()); // a program joins by running
     RankState next =
         isCompleted ? new Completed(slot.joined()) : new Lost(health, slot.joined(), hadJoined);
     world.ranks().transition(slot, next);

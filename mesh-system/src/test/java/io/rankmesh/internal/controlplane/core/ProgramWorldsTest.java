@@ -112,6 +112,20 @@ class ProgramWorldsTest {
   }
 
   @Test
+  @DisplayName("SA-18: a program that exits during a failover is not said to have never joined")
+  void anExitDuringAFailoverIsAnOrdinaryLoss() {
+    create(new Recovery.Evict());
+    join(0, 1, 2, 3);
+    scene.exits(TRAIN.proc(0), 1);
+    scene.movesControlPlane();
+    scene.poolHosts(P, Q);
+    scene.exits(LAST, 1);
+
+    List<WorldSnapshot.PendingRanks> pending = scene.snapshot(TRAIN).pending();
+    assertThat(pending.get(pending.size() - 1).activity()).isEqualTo(pending.get(0).activity());
+  }
+
+  @Test
   @DisplayName("all ranks count joint restarts, across a takeover and a change of host")
   void jointRestartsAreCounted() {
     create(JOINT);
