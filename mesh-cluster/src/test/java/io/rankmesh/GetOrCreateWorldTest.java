@@ -81,6 +81,19 @@ class GetOrCreateWorldTest {
   }
 
   @Test
+  @DisplayName("a world whose programs have failed is an error that says how to run them again")
+  void aFailedWorldIsAnError() {
+    WorldSpec spec = WorldSpec.named("failed").withProgram("sh", "-c", "exit 3");
+    World world = get(mesh.getOrCreateWorld(spec));
+    get(world.exits());
+
+    assertThatThrownBy(() -> get(mesh.getOrCreateWorld(spec)))
+        .hasMessageContainingAll("world failed", "stop it", "exited with code 3")
+        .hasMessageNotContaining("withRespawn");
+    get(world.stop());
+  }
+
+  @Test
   @DisplayName("a world that is being stopped is created again afterwards")
   void aStoppingWorldIsReplaced() {
     WorldSpec spec =

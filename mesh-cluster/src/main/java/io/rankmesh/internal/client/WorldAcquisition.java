@@ -2,6 +2,7 @@ package io.rankmesh.internal.client;
 
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.client.Verdict.Failed;
 import io.rankmesh.internal.client.Verdict.Pending;
 import io.rankmesh.internal.client.Verdict.Reached;
@@ -61,6 +62,9 @@ final class WorldAcquisition implements Goal<WorldAcquisition.State, Optional<Wo
     List<String> missing = Ranks.ALL.missing(world);
     if (missing.isEmpty()) {
       return new Reached<>(Optional.of(world));
+    }
+    if (world.status() instanceof WorldStatus.Failed) {
+      return new Failed<>(error("its programs have failed; stop it to run them again", missing));
     }
     Optional<String> obstacle =
         RunningRanks.obstacle(
