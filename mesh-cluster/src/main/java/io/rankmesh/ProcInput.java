@@ -9,7 +9,7 @@ import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.InputWritten;
 import io.rankmesh.protocol.host.HostMessage.WriteInput;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.util.Arrays;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -25,12 +25,12 @@ import java.util.concurrent.TimeoutException;
  */
 public final class ProcInput {
   private final ControlPlaneClient client;
-  private final ProcStart proc;
+  private final ProcIncarnation proc;
   private final ActorRef<HostMessage> host;
   private final String id = UUID.randomUUID().toString();
   private volatile long position;
 
-  ProcInput(ControlPlaneClient client, ProcStart proc, String node) {
+  ProcInput(ControlPlaneClient client, ProcIncarnation proc, String node) {
     this.client = client;
     this.proc = proc;
     this.host = NodeActors.hostAgent(client.system(), node);

@@ -38,7 +38,7 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.ProcId.ProcAddress;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import java.time.Duration;
@@ -147,7 +147,7 @@ class InspectionTest {
         .replyTo()
         .tell(new SystemSnapshot(List.of(train), List.of(), "run", 1));
     var earlier =
-        new HostProcs.HostProc(new ProcStart(rank(0), 1), ChildState.STOPPED, 1, TIMEOUT, "");
+        new HostProcs.HostProc(new ProcIncarnation(rank(0), 1), ChildState.STOPPED, 1, TIMEOUT, "");
     host.expectMessageClass(HostMessage.ListProcs.class)
         .replyTo()
         .tell(new HostProcs(node, 1, List.of(earlier)));
@@ -218,13 +218,17 @@ class InspectionTest {
         proc, new Incarnation(1, 1), 100, Duration.ofSeconds(7), 0, 0, List.of());
   }
 
-  private static HostProcs procs(long start, ProcId proc) {
+  private static HostProcs procs(long incarnation, ProcId proc) {
     return new HostProcs(
         node,
         100,
         List.of(
             new HostProcs.HostProc(
-                new ProcStart(proc, start), ChildState.READY, 100, Duration.ofSeconds(8), "")));
+                new ProcIncarnation(proc, incarnation),
+                ChildState.READY,
+                100,
+                Duration.ofSeconds(8),
+                "")));
   }
 
   /** Returns the result after the time for answers has passed. */

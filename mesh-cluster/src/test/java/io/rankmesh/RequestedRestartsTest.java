@@ -181,9 +181,10 @@ class RequestedRestartsTest {
       clock.scheduleWithFixedDelay(burst, 0, 2, TimeUnit.MILLISECONDS);
       for (int step = 0; step <= moves; step++) {
         var change = step == 0 ? world.restart() : world.moveTo(hosts.get((first + step) % 3));
-        long start = get(change).get(0).incarnation().number();
+        long incarnation = get(change).get(0).incarnation().number();
         Waiting.until(
-            "the new member", () -> streams(senders).allMatch(stream -> stream.hasReached(start)));
+            "the new member",
+            () -> streams(senders).allMatch(stream -> stream.hasReached(incarnation)));
       }
     } finally {
       clock.shutdown();

@@ -70,9 +70,9 @@ class SuccessiveOwnersTest {
             encodedParams(),
             restartOnFailure(),
             Optional.of("an earlier spawn"));
-    long start = world.client().locations().proc(0).orElseThrow().incarnation().number();
+    long incarnation = world.client().locations().proc(0).orElseThrow().incarnation().number();
 
-    CompletableFuture<?> restart = earlier.restart(world.id().proc(0), start);
+    CompletableFuture<?> restart = earlier.restart(world.id().proc(0), incarnation);
     assertThatThrownBy(() -> get(restart)).hasMessageContaining("the name is in use");
     get(earlier.stop());
 

@@ -41,11 +41,11 @@ final class Fleet {
       return new ClusterNode(node, nodeUid);
     }
 
-    /** Returns the join request of the proc for this start. */
-    JoinRequest join(long start) {
+    /** Returns the join request of the proc for this incarnation. */
+    JoinRequest join(long incarnation) {
       return new JoinRequest(
           proc,
-          new Incarnation(start, nodeUid),
+          new Incarnation(incarnation, nodeUid),
           node,
           pid,
           address,

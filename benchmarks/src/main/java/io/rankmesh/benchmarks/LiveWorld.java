@@ -16,7 +16,7 @@ import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
 import io.rankmesh.protocol.system.WorldRequest.Recovery;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
@@ -44,14 +44,14 @@ final class LiveWorld {
 
   private final Fleet fleet;
   private final Worlds worlds = new Worlds(new Epoch(1), LIMITS);
-  private final long[] starts;
+  private final long[] incarnations;
   private final Set<Deadline> deadlines = new HashSet<>();
   private final WorldCache subscriber = new WorldCache();
   private boolean live;
 
   LiveWorld(Fleet fleet) {
     this.fleet = fleet;
-    this.starts = new long[fleet.size()];
+    this.incarnations = new long[fleet.size()];
   }
 
   static LiveWorld of(Fleet fleet) {
@@ -74,7 +74,7 @@ final class LiveWorld {
     worlds.upsert(request(), NOW);
     heed();
     for (int rank : fleet.joinOrder()) {
-      worlds.join(fleet.members().get(rank).join(starts[rank]), NOW);
+      worlds.join(fleet.members().get(rank).join(incarnations[rank]), NOW);
       heed();
     }
     require(live, "the world is not LIVE after all its procs have joined");
@@ -137,8 +137,8 @@ final class LiveWorld {
   private void heed() {
     for (Effect effect : worlds.takeEffects(NOW)) {
       if (effect instanceof Effect.SpawnProcs spawn) {
-        for (ProcStart start : spawn.procs().stream().toList()) {
-          starts[start.proc().rank().value()] = start.incarnation();
+        for (ProcIncarnation proc : spawn.procs().stream().toList()) {
+          incarnations[proc.proc().rank().value()] = proc.incarnation();
         }
       } else if (effect instanceof Effect.Publish publish) {
         subscriber.apply(publish.delta()).changes().forEach(this::heed);

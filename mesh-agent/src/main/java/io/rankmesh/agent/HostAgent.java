@@ -55,7 +55,7 @@ import io.rankmesh.protocol.Epoch.OfEpoch;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.proc.ProcMessage;
@@ -307,7 +307,7 @@ public final class HostAgent {
       mesh = Optional.of(announce.executionId());
       transport.send(
           announce.replyTo(),
-          new HostMessage.Announcement(identity(), ProcStarts.of(table.procs())));
+          new HostMessage.Announcement(identity(), ProcIncarnations.of(table.procs())));
     } else if (message instanceof HostMessage.KeepRecord keep) {
       records.keep(keep.copy(), keep.time(), setup.now());
     } else if (message instanceof HostMessage.ReadRecords read) {
@@ -363,7 +363,7 @@ public final class HostAgent {
   }
 
   private Behavior<HostAgentCommand> onPostStop() {
-    for (ProcStarts procs : ProcStarts.of(table.procs())) {
+    for (ProcIncarnations procs : ProcIncarnations.of(table.procs())) {
       context
           .getLog()
           .warn(

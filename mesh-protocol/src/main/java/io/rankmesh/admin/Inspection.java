@@ -7,7 +7,7 @@ import io.rankmesh.actor.Status;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -71,7 +71,8 @@ public record Inspection(
      * @param age time since the host began to start the proc
      * @param exit how the proc exited, in one line; empty until then
      */
-    public record HostProc(ProcStart proc, ChildState state, long pid, Duration age, String exit) {}
+    public record HostProc(
+        ProcIncarnation proc, ChildState state, long pid, Duration age, String exit) {}
   }
 
   /** The state of a proc as seen by its host. */

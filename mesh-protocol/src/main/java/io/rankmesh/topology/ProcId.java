@@ -138,7 +138,7 @@ public record ProcId(WorldId world, Rank rank) implements MeshName {
    * @param incarnation the {@linkplain Incarnation#number incarnation number}; larger than that of
    *     any earlier incarnation of the proc
    */
-  public record ProcStart(ProcId proc, long incarnation) {
+  public record ProcIncarnation(ProcId proc, long incarnation) {
     /**
      * Returns the name of the agent's actor inside a host. The name is unique, even when a rank is
      * restarted.

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class IncarnationTest {
   @Test
-  @DisplayName("SA-21: a later start is a newer incarnation, on any node")
+  @DisplayName("SA-21: a higher number makes an incarnation newer, on any node")
   void aLaterStartIsNewer() {
     Incarnation first = new Incarnation(1, Long.MAX_VALUE);
     Incarnation second = new Incarnation(2, Long.MIN_VALUE);
@@ -20,7 +20,7 @@ class IncarnationTest {
   }
 
   @Test
-  @DisplayName("SA-21: two incarnations of one start differ, and neither is newer")
+  @DisplayName("SA-21: two incarnations with one number differ, and neither is newer")
   void incarnationsOfOneStartAreNotOrdered() {
     Incarnation here = new Incarnation(5, 1);
     Incarnation there = new Incarnation(5, 2);

@@ -29,7 +29,7 @@ import io.rankmesh.system.SystemActor;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.ProcId.ProcAddress;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldUid;
@@ -220,7 +220,7 @@ public final class TestSystemActor {
     return caller.receiveMessage();
   }
 
-  private TestProbe<ProcMessage> join(ProcStart proc, ClusterNode node) {
+  private TestProbe<ProcMessage> join(ProcIncarnation proc, ClusterNode node) {
     TestProbe<ProcMessage> agent = kit.createTestProbe(ProcMessage.class);
     TestProbe<JoinReply> caller = kit.createTestProbe(JoinReply.class);
     ref.tell(

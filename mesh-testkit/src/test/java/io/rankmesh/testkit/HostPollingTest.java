@@ -14,7 +14,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.internal.controlplane.SystemSettings;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.HostId;
@@ -72,7 +72,7 @@ class HostPollingTest {
     hostIsUp("h");
     HostMessage.Announcement idle = plane.announcement("h", Optional.empty(), agent);
     poll().replyTo().tell(idle);
-    ProcStarts unwanted = new ProcStarts(TRAIN, RankSet.range(0, 2), 1);
+    ProcIncarnations unwanted = new ProcIncarnations(TRAIN, RankSet.range(0, 2), 1);
 
     plane.timePasses(SystemSettings.from(KIT.system().settings().config()).hostReportInterval());
     poll().replyTo().tell(new HostMessage.Announcement(idle.host(), List.of(unwanted)));
@@ -92,7 +92,7 @@ class HostPollingTest {
     HostMessage.SpawnProc spawn = announced.expectMessageClass(HostMessage.SpawnProc.class);
     assertThat(spawn.epoch()).isEqualTo(EPOCH);
     assertThat(spawn.procs())
-        .isEqualTo(new ProcStarts(TRAIN, RankSet.range(0, 2), plane.incarnation()));
+        .isEqualTo(new ProcIncarnations(TRAIN, RankSet.range(0, 2), plane.incarnation()));
     plane.expectNoMessage(agent);
   }
 

@@ -38,7 +38,7 @@ import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.ProcAddress;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
@@ -290,7 +290,8 @@ class SystemActorTest {
     TestProbe<ProcMessage> before = plane.proc(other, "n1");
     TestProbe<ProcMessage> answered = KIT.createTestProbe(ProcMessage.class);
     plane.system.tell(
-        new SystemMessage.Resolve(new ProcStart(PROC, Long.MAX_VALUE), other, answered.ref()));
+        new SystemMessage.Resolve(
+            new ProcIncarnation(PROC, Long.MAX_VALUE), other, answered.ref()));
     answered.expectMessage(
         new UpdateAddress(EPOCH, other, life(plane.incarnation()), addressOf(before)));
 

@@ -11,7 +11,7 @@ import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldProblems.WorldCause;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.Change.Generation;
 import io.rankmesh.protocol.system.HistoryQuery;
@@ -24,7 +24,7 @@ import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.ProcAddress;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId.WorldRef;
 import io.rankmesh.topology.WorldId.WorldUid;
@@ -42,7 +42,7 @@ class SystemMessageCoverageTest {
   private static final ActorTestKit KIT = TestKits.create(ManualScheduler.config());
   private static final ProcId PROC = TRAIN.proc(0);
   private static final ProcExit EXIT = new ProcExit(new ProcExit.Outcome.Exited(0), List.of());
-  private static final ProcStarts ONE = new ProcStarts(TRAIN, RankSet.range(0, 1), 1);
+  private static final ProcIncarnations ONE = new ProcIncarnations(TRAIN, RankSet.range(0, 1), 1);
   private static final TestPlane PLANE = new TestPlane(KIT);
 
   @AfterAll
@@ -86,9 +86,10 @@ class SystemMessageCoverageTest {
         new HostReport.ProcExited(PROC, 1, EXIT),
         new HostReport.AckRequested(new HostReport.ProcExited(PROC, 1, EXIT), anyone()),
         new SystemMessage.QuerySupervision(TRAIN, anyone()),
-        new SystemMessage.Resolve(new ProcStart(PROC, Long.MAX_VALUE), TRAIN.proc(1), anyone()),
+        new SystemMessage.Resolve(
+            new ProcIncarnation(PROC, Long.MAX_VALUE), TRAIN.proc(1), anyone()),
         new SystemMessage.ReportUnreachable(PROC),
-        new SystemMessage.ReportCheckpoint(new ProcStart(PROC, Long.MAX_VALUE), "step 1"),
+        new SystemMessage.ReportCheckpoint(new ProcIncarnation(PROC, Long.MAX_VALUE), "step 1"),
         new SystemMessage.ReportSupervision(
             new ProcSupervisionState(
                 PROC,

@@ -274,8 +274,8 @@ final class TestPlane {
 
   // Procs
 
-  static Incarnation life(long start) {
-    return new Incarnation(start, 1);
+  static Incarnation life(long incarnation) {
+    return new Incarnation(incarnation, 1);
   }
 
   SystemMessage.Join join(

@@ -21,7 +21,7 @@ import io.rankmesh.protocol.system.WorldRequest.Recovery;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
@@ -94,7 +94,8 @@ class WaitingWriteTest {
     plane.system.tell(
         new SystemMessage.Subscribe(SnapshotFilter.world(TRAIN), false, 0, subscriber.ref()));
     plane.system.tell(
-        new SystemMessage.Resolve(new ProcStart(EVAL.proc(0), 1), TRAIN.proc(0), asker.ref()));
+        new SystemMessage.Resolve(
+            new ProcIncarnation(EVAL.proc(0), 1), TRAIN.proc(0), asker.ref()));
 
     subscriber.expectMessageClass(WorldUpdate.State.class);
     asker.expectMessageClass(MailboxAdminMessage.UpdateAddress.class);

@@ -2,7 +2,7 @@ package io.rankmesh.internal.code;
 
 import io.rankmesh.admin.Environment.CodeJar;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,7 +56,7 @@ public final class ProgramFiles {
    * @param stored the content of the files, in the same order
    * @return the directory
    */
-  public static Path copy(ProcStart proc, List<CodeJar> files, List<Path> stored)
+  public static Path copy(ProcIncarnation proc, List<CodeJar> files, List<Path> stored)
       throws IOException {
     Path directory = Files.createDirectory(directory(proc, stored));
     for (int i = 0; i < files.size(); i++) {
@@ -72,7 +72,7 @@ public final class ProgramFiles {
     return directory;
   }
 
-  private static Path directory(ProcStart proc, List<Path> stored) {
+  private static Path directory(ProcIncarnation proc, List<Path> stored) {
     return stored.get(0).resolveSibling(PREFIX + proc.agentName());
   }
 
@@ -106,7 +106,7 @@ public final class ProgramFiles {
    *
    * @param stored the content of its files
    */
-  public static void delete(ProcStart proc, List<Path> stored) {
+  public static void delete(ProcIncarnation proc, List<Path> stored) {
     delete(directory(proc, stored));
   }
 

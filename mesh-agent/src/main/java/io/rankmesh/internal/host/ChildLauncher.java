@@ -52,7 +52,7 @@ import io.rankmesh.protocol.system.HostReport.ProcWarning;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -127,7 +127,7 @@ final class ChildLauncher {
    * @param epoch the epoch of the newest known control plane; the proc ignores older ones
    */
   LocalChild startLocal(Launch launch, Epoch epoch) {
-    ProcStart proc = launch.proc();
+    ProcIncarnation proc = launch.proc();
     ActorRef<HostAgentCommand> host = context.getSelf();
     host.tell(new ChildLaunched(proc, setup.pid(), Optional.empty()));
     ActorRef<ProcMessage> agent =
@@ -152,7 +152,11 @@ final class ChildLauncher {
    * @param onTerminated called with the exit code when the agent has terminated
    */
   private ActorRef<ProcMessage> startAgent(
-      ProcStart proc, long pid, boolean isPlannedRestart, Epoch epoch, IntConsumer onTerminated) {
+      ProcIncarnation proc,
+      long pid,
+      boolean isPlannedRestart,
+      Epoch epoch,
+      IntConsumer onTerminated) {
     ActorRef<HostAgentCommand> host = context.getSelf();
     ProcSetup procSetup =
         new ProcSetup(
@@ -186,7 +190,7 @@ final class ChildLauncher {
    * Starts the agent of a program whose process is running. The program is terminated when its
    * agent stops.
    */
-  ProcessChild startAgent(ProcStart proc, ProcessChild program, Epoch epoch) {
+  ProcessChild startAgent(ProcIncarnation proc, ProcessChild program, Epoch epoch) {
     long pid = program.launched().join().pid();
     ActorRef<ProcMessage> agent = startAgent(proc, pid, false, epoch, code -> {});
     return new ProcessChild(
@@ -217,7 +221,7 @@ final class ChildLauncher {
     Launch launch = launches.get(0);
     ProcessOutput output = outputs.begin(launch);
     launches.stream().skip(1).forEach(other -> output.addOutputOf(outputs.begin(other)));
-    ProcStart proc = launch.proc();
+    ProcIncarnation proc = launch.proc();
     CompletableFuture<List<Path>> code =
         authorize(launch)
             .thenCompose(authorized -> code(launch))
@@ -253,14 +257,14 @@ final class ChildLauncher {
   }
 
   /** Sends a warning before the exit is reported, after which clients may stop listening. */
-  private CompletionStage<ProcExit> exitOf(ProcStart proc, ChildProcess process) {
+  private CompletionStage<ProcExit> exitOf(ProcIncarnation proc, ChildProcess process) {
     return process
         .exit()
         .whenComplete(
             (exit, failure) -> process.orphanWarning().ifPresent(text -> warn(proc, text)));
   }
 
-  private void warn(ProcStart proc, String warning) {
+  private void warn(ProcIncarnation proc, String warning) {
     controlPlane.tell(new ProcWarning(proc.proc(), proc.incarnation(), warning));
   }
 
@@ -287,13 +291,13 @@ final class ChildLauncher {
         : CompletableFuture.completedFuture(null);
   }
 
-  private void reportWaiting(ProcStart proc) {
+  private void reportWaiting(ProcIncarnation proc) {
     String text = "is waiting for other procs on its host to start";
     controlPlane.tell(new ProcLoading(proc.proc(), proc.incarnation(), text));
   }
 
   /** Releases the start permit of a proc that has joined or exited. */
-  void releasePermit(ProcStart proc) {
+  void releasePermit(ProcIncarnation proc) {
     starts.release(proc).ifPresent(this::reportWaiting);
   }
 
@@ -326,7 +330,7 @@ final class ChildLauncher {
     if (wanted.isEmpty()) {
       return CompletableFuture.completedFuture(List.of());
     }
-    ProcStart proc = launch.proc();
+    ProcIncarnation proc = launch.proc();
     Consumer<String> progress =
         text -> controlPlane.tell(new ProcLoading(proc.proc(), proc.incarnation(), text));
     CompletableFuture<List<Path>> jars = new CompletableFuture<>();
@@ -432,7 +436,7 @@ final class ChildLauncher {
         cause instanceof IOException ? Throwables.message(cause) : cause.toString());
   }
 
-  private static ChildExited exited(ProcStart proc, Outcome outcome) {
+  private static ChildExited exited(ProcIncarnation proc, Outcome outcome) {
     return new ChildExited(proc, new ProcExit(outcome, List.of()));
   }
 

@@ -30,8 +30,8 @@ import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostMessage.InputWritten;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostMessage.ProcReady;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
 import io.rankmesh.protocol.host.HostMessage.SpawnProc;
 import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
 import io.rankmesh.protocol.host.HostMessage.StopProcs;
@@ -42,7 +42,7 @@ import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.protocol.system.HostReport.ProcsExited;
 import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,7 +78,7 @@ public final class ChildSupervisor {
   private final ProcMonitor monitor;
   private final LeasedProcs leased;
   private final ProcStopper stopper;
-  private final Map<ProcStart, RunningChild> running = new HashMap<>();
+  private final Map<ProcIncarnation, RunningChild> running = new HashMap<>();
 
   /**
    * @param controlPlane the {@link ControlPlaneBatcher}
@@ -147,7 +147,7 @@ public final class ChildSupervisor {
 
   private void startTogether(List<Launch> launches, int jvms) {
     Launch launch = launches.get(0);
-    ProcStart proc = launch.proc();
+    ProcIncarnation proc = launch.proc();
     if (launch.isLeased()) {
       leased.add(proc);
     }
@@ -166,7 +166,7 @@ public final class ChildSupervisor {
   }
 
   private void startLocal(Launch launch) {
-    ProcStart proc = launch.proc();
+    ProcIncarnation proc = launch.proc();
     LocalChild child = launcher.startLocal(launch, rejoins.newest());
     rejoins.onJoined(proc, child.agent(), rejoins.newest());
     running.put(proc, child);
@@ -175,7 +175,7 @@ public final class ChildSupervisor {
 
   /** Only this actor completes or cancels the admission, so the callback may access its state. */
   private void startLocalUnderLease(Launch launch) {
-    ProcStart proc = launch.proc();
+    ProcIncarnation proc = launch.proc();
     CompletableFuture<LeaseTerm> admission = leased.admit(proc);
     running.put(proc, new WaitingChild(admission));
     admission.whenComplete(
@@ -193,22 +193,22 @@ public final class ChildSupervisor {
     leased.check();
   }
 
-  private void kill(ProcStart proc) {
+  private void kill(ProcIncarnation proc) {
     stopper.kill(proc);
   }
 
   /** Stops a proc, which a newer incarnation replaces as soon as it has exited. */
-  private void replace(ProcStart older) {
+  private void replace(ProcIncarnation older) {
     context.getLog().info("proc {}: incarnation {} is replaced", older.proc(), older.incarnation());
     stopper.stop(older, "a newer incarnation replaces it");
   }
 
   public void onLaunched(ChildLaunched launched) {
-    ProcStart proc = launched.proc();
+    ProcIncarnation proc = launched.proc();
     if (running.get(proc) instanceof ProcessChild process) {
       context.pipeToSelf(process.exit(), (exit, failure) -> new ChildExited(proc, exit));
     }
-    for (ProcStart each : table.sharing(proc)) {
+    for (ProcIncarnation each : table.sharing(proc)) {
       reportStart(each, launched.pid());
       table.launched(each, launched.pid());
     }
@@ -223,7 +223,7 @@ public final class ChildSupervisor {
           (ready, failure) -> new ProgramReady(proc));
     } else if (!launch.isDebugged()) { // a debugger may suspend a proc for any time
       launched.process().ifPresent(process -> monitor.started(proc, process));
-      for (ProcStart each : table.sharing(proc)) {
+      for (ProcIncarnation each : table.sharing(proc)) {
         if (isRunning(each) && !timeout.isZero()) {
           timers.startSingleTimer(new JoinTimeout(each), timeout);
         }
@@ -231,12 +231,12 @@ public final class ChildSupervisor {
     }
   }
 
-  private boolean isRunning(ProcStart proc) {
+  private boolean isRunning(ProcIncarnation proc) {
     return table.running(proc).filter(child -> child.state() == ChildState.RUNNING).isPresent();
   }
 
   /** Starts the agent of a program, which joins the control plane. */
-  public void onProgramReady(ProcStart proc) {
+  public void onProgramReady(ProcIncarnation proc) {
     if (isRunning(proc) && running.get(proc) instanceof ProcessChild program) {
       ProcessChild ready = launcher.startAgent(proc, program, rejoins.newest());
       running.put(proc, ready);
@@ -253,7 +253,7 @@ public final class ChildSupervisor {
   }
 
   /** Returns the process of a proc, from its launch until its exit. */
-  Optional<ChildProcess> process(ProcStart proc) {
+  Optional<ChildProcess> process(ProcIncarnation proc) {
     return running.get(proc) instanceof ProcessChild child ? child.process() : Optional.empty();
   }
 
@@ -267,7 +267,7 @@ public final class ChildSupervisor {
   }
 
   /** Returns the stops that this completes. */
-  public List<StopDone> onAgentTerminated(ProcStart proc) {
+  public List<StopDone> onAgentTerminated(ProcIncarnation proc) {
     if (!lifecycle.agentTerminated(proc)) {
       stopper.stop(proc, "its agent has stopped");
       return List.of();
@@ -293,7 +293,7 @@ public final class ChildSupervisor {
 
   /** The loss is reported when the proc has exited, because its rank may then start elsewhere. */
   public void onJoinTimeout(JoinTimeout timeout) {
-    ProcStart proc = timeout.proc();
+    ProcIncarnation proc = timeout.proc();
     Outcome outcome = new Outcome.NeverJoined(setup.settings().procStartTimeout());
     List<String> stderr = process(proc).map(ChildProcess::stderrTail).orElse(List.of());
     ProcExit exit = new ProcExit(outcome, stderr);
@@ -306,7 +306,7 @@ public final class ChildSupervisor {
   public void terminate(TerminateProcs end) {
     String reason = "its rank is being restarted, or was given up";
     List<Exited> exited = new ArrayList<>();
-    for (ProcStart proc : end.procs().stream().toList()) {
+    for (ProcIncarnation proc : end.procs().stream().toList()) {
       planner.cancel(proc).ifPresentOrElse(exited::add, () -> stopper.handOver(proc, reason));
     }
     report(exited);
@@ -322,11 +322,11 @@ public final class ChildSupervisor {
    * Handles the exit of a process or a LOCAL proc, and begins the starts that were waiting for it.
    * Returns the stops that this completes.
    */
-  public List<StopDone> onExited(ProcStart first, ProcExit seen) {
+  public List<StopDone> onExited(ProcIncarnation first, ProcExit seen) {
     ProcExit exit = monitor.exited(first, leased.exited(first, seen));
     List<Exited> reports = new ArrayList<>();
     List<StopDone> stops = new ArrayList<>();
-    for (ProcStart proc : table.sharing(first)) {
+    for (ProcIncarnation proc : table.sharing(first)) {
       ProcExit own = stopper.exited(proc, exit);
       ExitEffect effect =
           table.exited(proc, reports.isEmpty() ? own : reports.get(0).exit()).orElseThrow();
@@ -344,7 +344,7 @@ public final class ChildSupervisor {
     return stops;
   }
 
-  private void forget(ProcStart proc, ProcExit exit, ExitEffect effect) {
+  private void forget(ProcIncarnation proc, ProcExit exit, ExitEffect effect) {
     timers.cancel(new JoinTimeout(proc));
     launcher.releasePermit(proc);
     if (running.remove(proc) instanceof ProcessChild process) {
@@ -361,7 +361,7 @@ public final class ChildSupervisor {
    * ignores the request if the request is meant for another start of the proc.
    */
   public void stopLocal(StopProcs stop) {
-    for (ProcStart proc : stop.procs().stream().toList()) {
+    for (ProcIncarnation proc : stop.procs().stream().toList()) {
       Incarnation meant = new Incarnation(proc.incarnation(), setup.incarnation().nodeUid());
       ProcMessage request =
           new ProcMessage.Stop(
@@ -378,27 +378,27 @@ public final class ChildSupervisor {
     leased.close();
   }
 
-  private void reportStart(ProcStart proc, long pid) {
+  private void reportStart(ProcIncarnation proc, long pid) {
     controlPlane.tell(new ProcStarted(proc.proc(), proc.incarnation(), setup.node(), pid));
   }
 
   /** Reports the procs of a JVM in one message, so that they are also restarted together. */
   private void report(List<Exited> exited) {
-    Map<ProcExit, List<ProcStart>> alike = new LinkedHashMap<>();
+    Map<ProcExit, List<ProcIncarnation>> alike = new LinkedHashMap<>();
     exited.forEach(
         one -> alike.computeIfAbsent(one.exit(), first -> new ArrayList<>()).add(one.proc()));
-    alike.forEach((exit, procs) -> ProcStarts.of(procs).forEach(some -> report(some, exit)));
+    alike.forEach((exit, procs) -> ProcIncarnations.of(procs).forEach(some -> report(some, exit)));
   }
 
-  private void report(ProcStarts procs, ProcExit exit) {
-    ProcStart first = procs.stream().findFirst().orElseThrow();
+  private void report(ProcIncarnations procs, ProcExit exit) {
+    ProcIncarnation first = procs.stream().findFirst().orElseThrow();
     controlPlane.tell(
         procs.size() == 1
             ? new ProcExited(first.proc(), first.incarnation(), exit)
             : new ProcsExited(procs, exit));
   }
 
-  private void logExit(ProcStart proc, ProcExit exit) {
+  private void logExit(ProcIncarnation proc, ProcExit exit) {
     if (exit.isClean() && proc.proc().rank().value() >= LOGGED) {
       context.getLog().debug("proc {}: {}", proc.proc(), exit.outcome());
     } else {

@@ -19,7 +19,7 @@ import io.rankmesh.protocol.system.SystemMessage.JoinLocalReply;
 import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.ProcAddress;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -257,13 +257,13 @@ public final class ControlPlaneBatcher {
     return Behaviors.same();
   }
 
-  private static JoinReply refused(ProcStart proc, Refusal why, Epoch epoch) {
+  private static JoinReply refused(ProcIncarnation proc, Refusal why, Epoch epoch) {
     Refusal own = new Refusal("proc " + proc.proc(), why.reason(), why.next());
     return new JoinReply.Refused(own, epoch);
   }
 
   /** Forwards a reply to the proc. Drops duplicates and replies to any start but the latest. */
-  private void sendReply(ProcStart proc, JoinReply reply) {
+  private void sendReply(ProcIncarnation proc, JoinReply reply) {
     forget(proc.proc(), proc.incarnation()).ifPresent(join -> join.replyTo().tell(reply));
   }
 

@@ -6,7 +6,7 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,29 +18,29 @@ public sealed interface HostAgentCommand extends DeadLetterSuppression {
   record Received(HostMessage message) implements HostAgentCommand {}
 
   /** A proc is running; {@code process} is empty for a proc inside this JVM. */
-  record ChildLaunched(ProcStart proc, long pid, Optional<ChildProcess> process)
+  record ChildLaunched(ProcIncarnation proc, long pid, Optional<ChildProcess> process)
       implements HostAgentCommand {}
 
   /** A proc has exited, or could not be started. */
-  record ChildExited(ProcStart proc, ProcExit exit) implements HostAgentCommand {}
+  record ChildExited(ProcIncarnation proc, ProcExit exit) implements HostAgentCommand {}
 
   /** A program is ready, so that its rank can join. */
-  record ProgramReady(ProcStart proc) implements HostAgentCommand {}
+  record ProgramReady(ProcIncarnation proc) implements HostAgentCommand {}
 
   /** The agent of a program or LOCAL proc has terminated, and so have all its actors. */
-  record AgentTerminated(ProcStart proc) implements HostAgentCommand {}
+  record AgentTerminated(ProcIncarnation proc) implements HostAgentCommand {}
 
   /** The time for a proc to join has expired. */
-  record JoinTimeout(ProcStart proc) implements HostAgentCommand {}
+  record JoinTimeout(ProcIncarnation proc) implements HostAgentCommand {}
 
   /** The readers of a stopped host have had the time to fetch the rest of their output. */
   record OutputRead() implements HostAgentCommand {}
 
   /** The control plane's request to stop has had enough time to reach a proc. */
-  record StopDue(ProcStart proc) implements HostAgentCommand {}
+  record StopDue(ProcIncarnation proc) implements HostAgentCommand {}
 
   /** The time of a stopping proc is up. The earliest of these messages kills it. */
-  record KillDue(ProcStart proc, Duration after) implements HostAgentCommand {}
+  record KillDue(ProcIncarnation proc, Duration after) implements HostAgentCommand {}
 
   /** The result of a stop has been sent to its caller. */
   record StopReplySent(long stop) implements HostAgentCommand {}
@@ -60,7 +60,8 @@ public sealed interface HostAgentCommand extends DeadLetterSuppression {
    * stream, as it does with the heartbeats of Akka Cluster, so that user messages can neither delay
    * nor displace it.
    */
-  record Heartbeat(ProcStart proc) implements HostAgentCommand, ProtocolMessage, PriorityMessage {}
+  record Heartbeat(ProcIncarnation proc)
+      implements HostAgentCommand, ProtocolMessage, PriorityMessage {}
 
   /** The next check of the lease is due. */
   record CheckLease() implements HostAgentCommand {}

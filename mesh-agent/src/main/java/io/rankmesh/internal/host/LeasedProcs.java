@@ -11,7 +11,7 @@ import io.rankmesh.internal.process.LeaseTerm;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.system.HostReport.ProcLoading;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -49,10 +49,10 @@ final class LeasedProcs {
   private final Timers<HostAgentCommand> timers;
   private final HostSetup setup;
   private final ActorRef<SystemMessage> controlPlane;
-  private final Consumer<ProcStart> kill;
-  private final Set<ProcStart> procs = new HashSet<>();
-  private final Map<ProcStart, CompletableFuture<LeaseTerm>> waiting = new LinkedHashMap<>();
-  private final Map<ProcStart, LeaseTerm> admitted = new HashMap<>();
+  private final Consumer<ProcIncarnation> kill;
+  private final Set<ProcIncarnation> procs = new HashSet<>();
+  private final Map<ProcIncarnation, CompletableFuture<LeaseTerm>> waiting = new LinkedHashMap<>();
+  private final Map<ProcIncarnation, LeaseTerm> admitted = new HashMap<>();
   private Optional<LeaseTerm> current = Optional.empty();
 
   /**
@@ -62,7 +62,7 @@ final class LeasedProcs {
       Timers<HostAgentCommand> timers,
       HostSetup setup,
       ActorRef<SystemMessage> controlPlane,
-      Consumer<ProcStart> kill) {
+      Consumer<ProcIncarnation> kill) {
     this.timers = timers;
     this.setup = setup;
     this.controlPlane = controlPlane;
@@ -70,7 +70,7 @@ final class LeasedProcs {
   }
 
   /** Adds a proc whose start begins. */
-  synchronized void add(ProcStart proc) {
+  synchronized void add(ProcIncarnation proc) {
     procs.add(proc);
     if (held().isEmpty()) {
       check();
@@ -78,7 +78,7 @@ final class LeasedProcs {
   }
 
   /** Completes when an added proc may run: immediately, or later in the host's agent. */
-  synchronized CompletableFuture<LeaseTerm> admit(ProcStart proc) {
+  synchronized CompletableFuture<LeaseTerm> admit(ProcIncarnation proc) {
     CompletableFuture<LeaseTerm> admission = new CompletableFuture<>();
     if (procs.contains(proc)) { // otherwise, it was stopped in the meantime
       held().ifPresentOrElse(term -> admit(proc, term, admission), () -> defer(proc, admission));
@@ -86,12 +86,12 @@ final class LeasedProcs {
     return admission;
   }
 
-  private void admit(ProcStart proc, LeaseTerm term, CompletableFuture<LeaseTerm> admission) {
+  private void admit(ProcIncarnation proc, LeaseTerm term, CompletableFuture<LeaseTerm> admission) {
     admitted.put(proc, term);
     admission.complete(term);
   }
 
-  private void defer(ProcStart proc, CompletableFuture<LeaseTerm> admission) {
+  private void defer(ProcIncarnation proc, CompletableFuture<LeaseTerm> admission) {
     String text = "is waiting for its host to acquire a lease";
     if (waiting.isEmpty()) {
       LOG.info("proc {} {}, which requires contact with the cluster", proc.proc(), text);
@@ -126,7 +126,7 @@ final class LeasedProcs {
 
   private void expire(LeaseTerm term) {
     close();
-    List<ProcStart> expired =
+    List<ProcIncarnation> expired =
         admitted.keySet().stream().filter(proc -> admitted.get(proc) == term).toList();
     expired.forEach(kill);
     LOG.warn(
@@ -137,11 +137,11 @@ final class LeasedProcs {
   }
 
   /** Returns the term in which a proc was admitted; empty if it waits or needs no lease. */
-  synchronized Optional<LeaseTerm> term(ProcStart proc) {
+  synchronized Optional<LeaseTerm> term(ProcIncarnation proc) {
     return Optional.ofNullable(admitted.get(proc));
   }
 
-  boolean hasExpired(ProcStart proc) {
+  boolean hasExpired(ProcIncarnation proc) {
     return term(proc).filter(LeaseTerm::hasExpired).isPresent();
   }
 
@@ -149,7 +149,7 @@ final class LeasedProcs {
    * Removes a proc. Returns its exit, with the expired lease as the reason if the proc was killed
    * for it.
    */
-  synchronized ProcExit exited(ProcStart proc, ProcExit exit) {
+  synchronized ProcExit exited(ProcIncarnation proc, ProcExit exit) {
     Outcome outcome = exit.outcome();
     if (waiting.remove(proc) != null) {
       outcome = STOPPED_WAITING;

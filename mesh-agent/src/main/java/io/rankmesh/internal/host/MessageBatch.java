@@ -3,7 +3,7 @@ package io.rankmesh.internal.host;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.internal.wire.ActorUids;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
@@ -14,7 +14,7 @@ import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.protocol.system.SystemMessage.JoinLocal;
 import io.rankmesh.topology.ProcId.ProcAddress;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
@@ -103,21 +103,21 @@ final class MessageBatch {
   }
 
   private List<SystemMessage> combineStarts(List<ProcStarted> started) {
-    return ProcStarts.of(
-            started.stream().map(s -> new ProcStart(s.proc(), s.incarnation())).toList())
+    return ProcIncarnations.of(
+            started.stream().map(s -> new ProcIncarnation(s.proc(), s.incarnation())).toList())
         .stream()
         .<SystemMessage>map(procs -> new ProcsStarted(procs, setup.node(), setup.pid()))
         .toList();
   }
 
   private List<SystemMessage> combineJoins(List<Join> joins) {
-    Map<ProcStart, Integer> uids = new HashMap<>();
+    Map<ProcIncarnation, Integer> uids = new HashMap<>();
     joins.forEach(
         join ->
             uids.put(
-                new ProcStart(join.proc(), join.incarnation().number()),
+                new ProcIncarnation(join.proc(), join.incarnation().number()),
                 ActorUids.of(join.agent().path())));
-    return ProcStarts.of(uids.keySet()).stream()
+    return ProcIncarnations.of(uids.keySet()).stream()
         .<SystemMessage>map(
             procs ->
                 new JoinLocal(
@@ -134,11 +134,11 @@ final class MessageBatch {
 
   /** Combines the plain results per world and start, and all others into one message. */
   private List<SystemMessage> combineStops(List<ProcStopResult> stopped) {
-    List<ProcStart> plain = new ArrayList<>();
+    List<ProcIncarnation> plain = new ArrayList<>();
     List<ProcStopResult> others = new ArrayList<>();
     for (ProcStopResult result : stopped) {
       if (isPlain(result)) {
-        plain.add(new ProcStart(result.proc(), result.incarnation().number()));
+        plain.add(new ProcIncarnation(result.proc(), result.incarnation().number()));
       } else {
         others.add(result);
       }
@@ -147,9 +147,9 @@ final class MessageBatch {
     if (!others.isEmpty()) {
       WorldId world = others.get(0).proc().world();
       long incarnation = others.get(0).incarnation().number();
-      messages.add(stopped(new ProcStarts(world, RankSet.none(), incarnation), others));
+      messages.add(stopped(new ProcIncarnations(world, RankSet.none(), incarnation), others));
     }
-    ProcStarts.of(plain).forEach(procs -> messages.add(stopped(procs, List.of())));
+    ProcIncarnations.of(plain).forEach(procs -> messages.add(stopped(procs, List.of())));
     return messages;
   }
 
@@ -163,7 +163,7 @@ final class MessageBatch {
     return result.stopped().size() + result.aborted().size() + result.running().size();
   }
 
-  private ProcsStopped stopped(ProcStarts procs, List<ProcStopResult> others) {
+  private ProcsStopped stopped(ProcIncarnations procs, List<ProcStopResult> others) {
     return new ProcsStopped(procs, setup.incarnation().nodeUid(), others, replies.narrow());
   }
 
@@ -178,7 +178,8 @@ final class MessageBatch {
     List<SystemMessage> messages = new ArrayList<>();
     for (List<ProcExited> reports : alike.values()) {
       ProcExit exit = reports.get(0).exit();
-      ProcStarts.of(reports.stream().map(r -> new ProcStart(r.proc(), r.incarnation())).toList())
+      ProcIncarnations.of(
+              reports.stream().map(r -> new ProcIncarnation(r.proc(), r.incarnation())).toList())
           .forEach(procs -> messages.add(new ProcsExited(procs, exit)));
     }
     return messages;

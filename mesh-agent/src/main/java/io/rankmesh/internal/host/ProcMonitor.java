@@ -9,7 +9,7 @@ import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.system.HostReport.ProcResponsiveness;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -26,10 +26,10 @@ public final class ProcMonitor {
   private final FailureDetection detection;
   private final ActorRef<SystemMessage> controlPlane;
   private final ChildTable table;
-  private final Consumer<ProcStart> kill;
+  private final Consumer<ProcIncarnation> kill;
   private final Heartbeats heartbeats;
-  private final Map<ProcStart, ChildProcess> procs = new HashMap<>();
-  private final Set<ProcStart> killed = new HashSet<>();
+  private final Map<ProcIncarnation, ChildProcess> procs = new HashMap<>();
+  private final Set<ProcIncarnation> killed = new HashSet<>();
 
   /**
    * @param kill kills a proc that stays unresponsive
@@ -39,7 +39,7 @@ public final class ProcMonitor {
       FailureDetection detection,
       ActorRef<SystemMessage> controlPlane,
       ChildTable table,
-      Consumer<ProcStart> kill) {
+      Consumer<ProcIncarnation> kill) {
     this.timers = timers;
     this.detection = detection;
     this.controlPlane = controlPlane;
@@ -52,7 +52,7 @@ public final class ProcMonitor {
             (int) (detection.removedAfter().toNanos() / interval));
   }
 
-  void started(ProcStart proc, ChildProcess process) {
+  void started(ProcIncarnation proc, ChildProcess process) {
     procs.put(proc, process);
     process.requestHeartbeat();
     if (!timers.isTimerActive(NextHeartbeat.class)) {
@@ -62,19 +62,19 @@ public final class ProcMonitor {
   }
 
   /** Expects heartbeats from a proc; has no effect on procs inside the host's JVM. */
-  void joined(ProcStart proc) {
+  void joined(ProcIncarnation proc) {
     if (procs.containsKey(proc)) {
       heartbeats.add(proc);
     }
   }
 
   /** Stops monitoring a proc that begins to stop. A JVM sends no heartbeats while it exits. */
-  void stopping(ProcStart proc) {
+  void stopping(ProcIncarnation proc) {
     procs.remove(proc);
     heartbeats.remove(proc);
   }
 
-  public void onHeartbeat(ProcStart proc) {
+  public void onHeartbeat(ProcIncarnation proc) {
     if (heartbeats.received(proc)) {
       report(proc, true);
     }
@@ -83,7 +83,7 @@ public final class ProcMonitor {
   public void beat() {
     Heartbeats.Silent silent = heartbeats.next();
     silent.unreachable().forEach(proc -> report(proc, false));
-    for (ProcStart proc : silent.lost()) {
+    for (ProcIncarnation proc : silent.lost()) {
       heartbeats.remove(proc);
       killed.add(proc);
       kill.accept(proc);
@@ -92,20 +92,20 @@ public final class ProcMonitor {
   }
 
   /** Reports that a proc is responsive, in case an earlier report was lost. */
-  void reportAgain(ProcStart proc) {
+  void reportAgain(ProcIncarnation proc) {
     if (heartbeats.isResponsive(proc)) {
       report(proc, true);
     }
   }
 
-  private void report(ProcStart proc, boolean isResponsive) {
-    for (ProcStart each : table.sharing(proc)) {
+  private void report(ProcIncarnation proc, boolean isResponsive) {
+    for (ProcIncarnation each : table.sharing(proc)) {
       controlPlane.tell(new ProcResponsiveness(each.proc(), each.incarnation(), isResponsive));
     }
   }
 
   /** Stops monitoring a proc. Returns its exit, with the reason if the proc was unresponsive. */
-  ProcExit exited(ProcStart proc, ProcExit exit) {
+  ProcExit exited(ProcIncarnation proc, ProcExit exit) {
     stopping(proc);
     if (procs.isEmpty()) {
       timers.cancel(NextHeartbeat.class);

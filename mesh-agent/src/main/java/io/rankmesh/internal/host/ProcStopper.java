@@ -17,7 +17,7 @@ import io.rankmesh.internal.time.Timers;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -45,11 +45,11 @@ public final class ProcStopper {
   private final ChildTable table;
   private final RejoinCoordinator rejoins;
   private final ProcMonitor monitor;
-  private final Function<ProcStart, RunningChild> children;
-  private final Map<ProcStart, Stop> stops = new HashMap<>();
+  private final Function<ProcIncarnation, RunningChild> children;
+  private final Map<ProcIncarnation, Stop> stops = new HashMap<>();
 
   /** Adds the cause to the exit of a proc that is stopped with its host, or after an exception. */
-  private final Map<ProcStart, UnaryOperator<ProcExit>> causes = new HashMap<>();
+  private final Map<ProcIncarnation, UnaryOperator<ProcExit>> causes = new HashMap<>();
 
   /** Why a proc stops. */
   private enum Kind {
@@ -74,7 +74,7 @@ public final class ProcStopper {
       ChildTable table,
       RejoinCoordinator rejoins,
       ProcMonitor monitor,
-      Function<ProcStart, RunningChild> children) {
+      Function<ProcIncarnation, RunningChild> children) {
     this.timers = timers;
     this.exitTimeout = exitTimeout;
     this.table = table;
@@ -84,7 +84,7 @@ public final class ProcStopper {
   }
 
   /** Stops a proc within the grace period of its world. */
-  void stop(ProcStart proc, String reason) {
+  void stop(ProcIncarnation proc, String reason) {
     stop(proc, Kind.OTHER, reason);
   }
 
@@ -93,7 +93,7 @@ public final class ProcStopper {
    *
    * @param limit time after which the proc is killed, even if its grace period is longer
    */
-  void stopWithHost(ProcStart proc, String node, Duration limit) {
+  void stopWithHost(ProcIncarnation proc, String node, Duration limit) {
     if (table.running(proc).isEmpty()) {
       return;
     }
@@ -108,15 +108,15 @@ public final class ProcStopper {
   }
 
   /** Stops a proc like {@link #stop}, but lets its actors finish their mailboxes first. */
-  void handOver(ProcStart proc, String reason) {
+  void handOver(ProcIncarnation proc, String reason) {
     stop(proc, Kind.PLANNED_CHANGE, reason);
   }
 
-  private void stop(ProcStart proc, Kind kind, String reason) {
+  private void stop(ProcIncarnation proc, Kind kind, String reason) {
     if (stops.containsKey(proc)) {
       return;
     }
-    for (ProcStart each : table.sharing(proc)) {
+    for (ProcIncarnation each : table.sharing(proc)) {
       if (!stops.containsKey(each)) {
         begin(each, new Stop(table.launch(each).gracePeriod(), kind));
         notifyProc(each, reason);
@@ -130,7 +130,7 @@ public final class ProcStopper {
    *
    * @param gracePeriod replaces the grace period of the world
    */
-  void stopWithWorld(ProcStart proc, Optional<Duration> gracePeriod) {
+  void stopWithWorld(ProcIncarnation proc, Optional<Duration> gracePeriod) {
     if (table.running(proc).isEmpty()) {
       return;
     }
@@ -150,7 +150,7 @@ public final class ProcStopper {
    * Stops a proc that has not joined in time. It has nothing to save, and so no grace period,
    * unless another proc of its JVM has joined.
    */
-  void giveUp(ProcStart proc) {
+  void giveUp(ProcIncarnation proc) {
     stop(proc, "it has not joined in time");
     if (table.sharing(proc).stream()
         .allMatch(each -> each.equals(proc) || rejoins.agent(each).isEmpty())) {
@@ -158,7 +158,7 @@ public final class ProcStopper {
     }
   }
 
-  private void begin(ProcStart proc, Stop stop) {
+  private void begin(ProcIncarnation proc, Stop stop) {
     stops.put(proc, stop);
     if (table.launch(proc).isProgram()
         && children.apply(proc) instanceof ProcessChild child
@@ -180,11 +180,11 @@ public final class ProcStopper {
     return new ProcExit(outcome, exit.stderrTail(), Optional.of(stoppedAt));
   }
 
-  private void killAfterGracePeriod(ProcStart proc, Duration gracePeriod) {
+  private void killAfterGracePeriod(ProcIncarnation proc, Duration gracePeriod) {
     killAfter(proc, table.launch(proc).isProgram() ? gracePeriod : gracePeriod.plus(exitTimeout));
   }
 
-  private void killAfter(ProcStart proc, Duration time) {
+  private void killAfter(ProcIncarnation proc, Duration time) {
     KillDue deadline = new KillDue(proc, time);
     if (requireNonNull(stops.get(proc)).deadlines.add(deadline)) {
       timers.startSingleTimer(deadline, time);
@@ -195,7 +195,7 @@ public final class ProcStopper {
     notifyProc(due.proc(), "its world is being stopped");
   }
 
-  private void notifyProc(ProcStart proc, String reason) {
+  private void notifyProc(ProcIncarnation proc, String reason) {
     RunningChild child = children.apply(proc);
     Optional<ActorRef<ProcMessage>> agent = child.agentInHost().or(() -> rejoins.agent(proc));
     Stop stop = requireNonNull(stops.get(proc));
@@ -211,7 +211,7 @@ public final class ProcStopper {
   }
 
   /** Kills a proc now. A LOCAL proc is abandoned if one of its actors ignores the interrupt. */
-  void kill(ProcStart proc) {
+  void kill(ProcIncarnation proc) {
     if (table.running(proc).isEmpty()) {
       return;
     }
@@ -229,15 +229,15 @@ public final class ProcStopper {
     children.apply(deadline.proc()).kill();
   }
 
-  private void markKilled(ProcStart proc) {
-    for (ProcStart each : table.sharing(proc)) {
+  private void markKilled(ProcIncarnation proc) {
+    for (ProcIncarnation each : table.sharing(proc)) {
       table.stoppingBy(each, Step.KILLED);
       stops.putIfAbsent(each, new Stop(Duration.ZERO, Kind.OTHER));
     }
   }
 
   /** Forgets a proc. Returns its exit, which is not clean for a program that was preempted. */
-  ProcExit exited(ProcStart proc, ProcExit seen) {
+  ProcExit exited(ProcIncarnation proc, ProcExit seen) {
     Stop stop = stops.remove(proc);
     UnaryOperator<ProcExit> cause = causes.remove(proc);
     ProcExit exit =

@@ -6,7 +6,7 @@ import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +20,7 @@ import java.util.Optional;
 public final class RejoinCoordinator {
   private final Timers<HostAgentCommand> timers;
   private final ProcSettings settings;
-  private final Map<ProcStart, Joined> joined = new HashMap<>();
+  private final Map<ProcIncarnation, Joined> joined = new HashMap<>();
   private Epoch newest = new Epoch(0);
 
   /** The agent of a running proc, and the epoch of the control plane that the proc has joined. */
@@ -35,7 +35,7 @@ public final class RejoinCoordinator {
    * Records that a proc has joined the control plane of an epoch, or will join it. If that control
    * plane has been replaced in the meantime, notifies the proc to join the new one.
    */
-  void onJoined(ProcStart proc, ActorRef<ProcMessage> agent, Epoch epoch) {
+  void onJoined(ProcIncarnation proc, ActorRef<ProcMessage> agent, Epoch epoch) {
     Joined before = joined.get(proc);
     if (before == null || epoch.compareTo(before.epoch()) >= 0) {
       joined.put(proc, new Joined(agent, epoch));
@@ -49,7 +49,7 @@ public final class RejoinCoordinator {
   }
 
   /** Returns the agent of a proc that has joined. */
-  Optional<ActorRef<ProcMessage>> agent(ProcStart proc) {
+  Optional<ActorRef<ProcMessage>> agent(ProcIncarnation proc) {
     return Optional.ofNullable(joined.get(proc)).map(Joined::agent);
   }
 
@@ -79,7 +79,7 @@ public final class RejoinCoordinator {
         NotifyAgain.class, new NotifyAgain(settings.nextJoinInterval(wait)), wait);
   }
 
-  void onExited(ProcStart proc) {
+  void onExited(ProcIncarnation proc) {
     joined.remove(proc);
   }
 }

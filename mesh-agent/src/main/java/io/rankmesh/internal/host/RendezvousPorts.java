@@ -6,7 +6,7 @@ import io.rankmesh.internal.os.PortReservation;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostMessage.FindPortReply;
 import io.rankmesh.protocol.host.HostMessage.SpawnProc;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -25,7 +25,7 @@ public final class RendezvousPorts implements AutoCloseable {
   /** Ports that the control plane has been offered, but no program has been given. */
   private final Map<WorldId, PortReservation> offered = new HashMap<>();
 
-  private final Map<ProcStart, PortReservation> used = new HashMap<>();
+  private final Map<ProcIncarnation, PortReservation> used = new HashMap<>();
 
   /**
    * Ports are used in turn, so that the ranks of an earlier incarnation don't reach a new rank 0.
@@ -59,7 +59,7 @@ public final class RendezvousPorts implements AutoCloseable {
     return new FindPortReply.Refused(new Refusal("host on " + node, reason, next));
   }
 
-  /** Passes the offered port to the start of rank 0 that is told to open it. */
+  /** Passes the offered port to the incarnation of rank 0 that must open it. */
   public void onSpawn(SpawnProc spawn) {
     WorldId world = spawn.procs().world();
     if (spawn.group().isEmpty() || !spawn.procs().ranks().contains(0)) {
@@ -67,13 +67,13 @@ public final class RendezvousPorts implements AutoCloseable {
     }
     int port = spawn.group().get().rendezvous().port();
     if (offered.containsKey(world) && offered.get(world).port() == port) {
-      ProcStart first = new ProcStart(world.proc(0), spawn.procs().incarnation());
+      ProcIncarnation first = new ProcIncarnation(world.proc(0), spawn.procs().incarnation());
       onExited(first);
       used.put(first, offered.remove(world));
     }
   }
 
-  public void onExited(ProcStart proc) {
+  public void onExited(ProcIncarnation proc) {
     Optional.ofNullable(used.remove(proc)).ifPresent(PortReservation::close);
   }
 

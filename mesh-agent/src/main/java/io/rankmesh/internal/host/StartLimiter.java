@@ -1,6 +1,6 @@
 package io.rankmesh.internal.host;
 
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
  */
 final class StartLimiter {
   private final int max;
-  private final Set<ProcStart> starting = new LinkedHashSet<>();
-  private final Map<ProcStart, CompletableFuture<Void>> waiting = new LinkedHashMap<>();
+  private final Set<ProcIncarnation> starting = new LinkedHashSet<>();
+  private final Map<ProcIncarnation, CompletableFuture<Void>> waiting = new LinkedHashMap<>();
 
   /**
    * @param max maximum number of JVMs that start at the same time; at least 1
@@ -26,7 +26,7 @@ final class StartLimiter {
   }
 
   /** Acquires a permit. The future completes when the proc may start. */
-  synchronized CompletableFuture<Void> acquire(ProcStart proc) {
+  synchronized CompletableFuture<Void> acquire(ProcIncarnation proc) {
     CompletableFuture<Void> permit = new CompletableFuture<>();
     waiting.put(proc, permit);
     grantPermits();
@@ -37,7 +37,7 @@ final class StartLimiter {
    * Releases the permit of a proc that has started or exited. Returns the next waiting proc, if
    * this one held a permit.
    */
-  synchronized Optional<ProcStart> release(ProcStart proc) {
+  synchronized Optional<ProcIncarnation> release(ProcIncarnation proc) {
     waiting.remove(proc);
     if (!starting.remove(proc)) {
       return Optional.empty();
@@ -47,9 +47,10 @@ final class StartLimiter {
   }
 
   private void grantPermits() {
-    Iterator<Map.Entry<ProcStart, CompletableFuture<Void>>> next = waiting.entrySet().iterator();
+    Iterator<Map.Entry<ProcIncarnation, CompletableFuture<Void>>> next =
+        waiting.entrySet().iterator();
     while (starting.size() < max && next.hasNext()) {
-      Map.Entry<ProcStart, CompletableFuture<Void>> permit = next.next();
+      Map.Entry<ProcIncarnation, CompletableFuture<Void>> permit = next.next();
       next.remove();
       starting.add(permit.getKey());
       permit.getValue().complete(null);

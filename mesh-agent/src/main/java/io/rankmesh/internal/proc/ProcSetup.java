@@ -7,7 +7,7 @@ import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import java.util.function.IntConsumer;
  * @param member the cluster member that the proc depends on: its own node or, if that is not a
  *     member, the node of its host
  * @param pid operating system process that contains the proc
- * @param isPlannedRestart whether the previous start of the rank was stopped on request
+ * @param isPlannedRestart whether the previous incarnation of the rank was stopped on request
  * @param host agent of the host that started the proc, which is notified when the proc has joined;
  *     empty if no host started the proc
  * @param controlPlane the control plane, wherever it runs
@@ -61,8 +61,8 @@ public record ProcSetup(
     return awakeClock.instant();
   }
 
-  /** Returns this start of the proc. */
-  public ProcStart start() {
-    return new ProcStart(proc, incarnation.number());
+  /** Returns the proc with its incarnation number. */
+  public ProcIncarnation id() {
+    return new ProcIncarnation(proc, incarnation.number());
   }
 }

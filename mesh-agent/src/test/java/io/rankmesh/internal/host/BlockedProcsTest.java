@@ -18,7 +18,7 @@ import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.Optional;
@@ -104,7 +104,7 @@ class BlockedProcsTest {
     host.exits.receiveMessage();
     assertThat(host.list()).extracting(HostProc::state).containsExactly(ChildState.KILLED);
 
-    host.spawn(new ProcStart(TRAIN.proc(0), TestHost.START + 1), new Environment.Local());
+    host.spawn(new ProcIncarnation(TRAIN.proc(0), TestHost.START + 1), new Environment.Local());
 
     Join second = host.joins.receiveMessage();
     host.blockedActors.release();

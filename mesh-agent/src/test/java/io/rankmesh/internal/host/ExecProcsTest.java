@@ -9,7 +9,7 @@ import io.rankmesh.admin.RankOutput;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -99,7 +99,7 @@ class ExecProcsTest extends HostTest {
             Map.entry(TRAIN.proc(7), "2"),
             Map.entry(TestHost.SERVE.proc(0), "0"));
 
-    host.spawn(new ProcStart(TRAIN.proc(5), TestHost.START + 1), program);
+    host.spawn(new ProcIncarnation(TRAIN.proc(5), TestHost.START + 1), program);
 
     assertThat(localRanks(1)).containsOnly(Map.entry(TRAIN.proc(5), "1"));
   }

@@ -12,11 +12,11 @@ import io.rankmesh.admin.Signal;
 import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.Processes;
 import io.rankmesh.testing.TestKits;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.io.IOException;
@@ -80,7 +80,7 @@ class GracePeriodTest {
 
     timePasses(GRACE_PERIOD.minus(TICK));
     restart();
-    host.spawn(new ProcStart(TRAIN.proc(0), TestHost.START + 1), TestHost.sleep());
+    host.spawn(new ProcIncarnation(TRAIN.proc(0), TestHost.START + 1), TestHost.sleep());
     host.stopWorld(TRAIN, GRACE_PERIOD);
     host.stopWorld(TRAIN, GRACE_PERIOD);
     TestProbe<HostStopResult> stop = host.stop(GRACE_PERIOD);
@@ -149,7 +149,7 @@ class GracePeriodTest {
     restart();
     assertThat(host.exits.receiveMessage().exit().outcome()).isEqualTo(new Outcome.Preempted());
 
-    host.spawn(new ProcStart(TRAIN.proc(0), TestHost.START + 1), TestHost.sh(saves));
+    host.spawn(new ProcIncarnation(TRAIN.proc(0), TestHost.START + 1), TestHost.sh(saves));
     expectLine("up");
     expectExit(new Outcome.Exited(0), Step.TERMINATED, host.stopWorld(TRAIN, GRACE_PERIOD));
   }
@@ -192,7 +192,7 @@ class GracePeriodTest {
   }
 
   private void restart() {
-    ProcStarts rank = new ProcStarts(TRAIN, RankSet.range(0, 1), TestHost.START);
+    ProcIncarnations rank = new ProcIncarnations(TRAIN, RankSet.range(0, 1), TestHost.START);
     host.agent.tell(new HostMessage.TerminateProcs(TestHost.EPOCH, rank, kit.system().ignoreRef()));
   }
 

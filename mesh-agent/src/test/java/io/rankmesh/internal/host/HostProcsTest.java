@@ -11,7 +11,7 @@ import io.rankmesh.admin.Inspection.HostProcs.HostProc;
 import io.rankmesh.admin.MeshLinks.NodeLinks;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Replies of a host to requests for its procs and links. */
 class HostProcsTest extends HostTest {
   private static final WorldId TRAIN = TestHost.TRAIN;
-  private static final ProcStart TRAIN0 = TestHost.proc(TRAIN, 0);
+  private static final ProcIncarnation TRAIN0 = TestHost.proc(TRAIN, 0);
   private static final long PID = ProcessHandle.current().pid();
 
   @Test
@@ -70,8 +70,8 @@ class HostProcsTest extends HostTest {
   void readyOfAnUnknownProcIsIgnored() {
     host.running(TestHost.sleep(), TRAIN);
 
-    host.ready(new ProcStart(TRAIN.proc(0), TestHost.START - 1));
-    host.ready(new ProcStart(TRAIN.proc(0), TestHost.START + 1));
+    host.ready(new ProcIncarnation(TRAIN.proc(0), TestHost.START - 1));
+    host.ready(new ProcIncarnation(TRAIN.proc(0), TestHost.START + 1));
     host.ready(TestHost.proc(TRAIN, 1));
 
     assertThat(host.list()).extracting(HostProc::state).containsExactly(ChildState.RUNNING);

@@ -14,7 +14,7 @@ import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
@@ -91,7 +91,7 @@ class HostStopTest extends HostTest {
   @DisplayName("SA-26: ranks that start again end, and each request is answered with their ends")
   void ranksThatStartAgainEnd() {
     ProcessHandle process = host.running(TestHost.sleep(), TRAIN);
-    ProcStarts ranks = new ProcStarts(TRAIN, RankSet.range(0, 2), TestHost.START);
+    ProcIncarnations ranks = new ProcIncarnations(TRAIN, RankSet.range(0, 2), TestHost.START);
     TestProbe<Ack> caller = host.probe(Ack.class);
     ProcExited ended = TestHost.exited(TRAIN.proc(0), new Signaled(15));
     ProcExited unknown = TestHost.exited(TRAIN.proc(1), new Forgotten());
@@ -195,7 +195,7 @@ class HostStopTest extends HostTest {
 
     assertThat(later.isAlive()).isTrue();
     assertThat(host.announcement(TestHost.EPOCH).procs())
-        .containsExactly(new ProcStarts(TRAIN, RankSet.range(0, 1), TestHost.START));
+        .containsExactly(new ProcIncarnations(TRAIN, RankSet.range(0, 1), TestHost.START));
   }
 
   @Test

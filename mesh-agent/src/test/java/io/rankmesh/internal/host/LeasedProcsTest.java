@@ -20,7 +20,7 @@ import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -60,14 +60,15 @@ class LeasedProcsTest {
 
   @ParameterizedTest
   @MethodSource("environments")
-  @DisplayName("HA-16: a leased rank is killed at expiry, and its next start waits for a new lease")
+  @DisplayName(
+      "HA-16: a leased rank is killed at expiry, and its next incarnation waits for a new lease")
   void runsOnlyUnderTheLease(Environment environment) {
     host.running(environment, TRAIN);
 
     setLease(false);
     assertThat(nextOutcome()).isEqualTo(new Outcome.LeaseExpired());
 
-    host.spawn(new ProcStart(TRAIN.proc(0), TestHost.START + 1), environment);
+    host.spawn(new ProcIncarnation(TRAIN.proc(0), TestHost.START + 1), environment);
     assertThat(host.loading.receiveMessage().progress()).contains("lease");
     assertThat(host.list().get(0).pid()).isZero();
 

@@ -18,7 +18,7 @@ import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.ProcId.ProcAddress;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
@@ -121,7 +121,7 @@ class LocalProcsTest extends HostTest {
     stopProc(first);
     host.exits.receiveMessage();
 
-    host.spawn(new ProcStart(TRAIN.proc(0), TestHost.START + 1), LOCAL);
+    host.spawn(new ProcIncarnation(TRAIN.proc(0), TestHost.START + 1), LOCAL);
 
     Join second = host.joins.receiveMessage();
     assertThat(second.incarnation().isNewerThan(first.incarnation())).isTrue();

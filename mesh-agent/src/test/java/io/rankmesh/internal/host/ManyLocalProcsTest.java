@@ -21,7 +21,7 @@ import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
 import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
 import io.rankmesh.protocol.system.HostReport;
@@ -32,7 +32,7 @@ import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId.WorldUid;
@@ -51,8 +51,8 @@ import org.junit.jupiter.api.Test;
 /** A host combines the messages of many LOCAL procs. */
 class ManyLocalProcsTest {
   private static final int PROCS = 500;
-  private static final ProcStarts ALL =
-      new ProcStarts(TestHost.TRAIN, RankSet.range(0, PROCS), TestHost.START);
+  private static final ProcIncarnations ALL =
+      new ProcIncarnations(TestHost.TRAIN, RankSet.range(0, PROCS), TestHost.START);
 
   private final ActorTestKit kit =
       TestKits.create(ManualScheduler.config().withFallback(TestHost.config()));
@@ -162,7 +162,7 @@ class ManyLocalProcsTest {
       if (message instanceof HostReport.ProcStarted one) {
         running.add(one.proc());
       } else if (message instanceof HostReport.ProcsStarted many) {
-        many.procs().stream().map(ProcStart::proc).forEach(running::add);
+        many.procs().stream().map(ProcIncarnation::proc).forEach(running::add);
       }
     }
     assertThat(messages).isLessThan(PROCS);
@@ -266,7 +266,7 @@ class ManyLocalProcsTest {
 
   private void awaitJoins(Optional<Refusal> refusal) {
     settle(host.path());
-    for (ProcStart proc : ALL.stream().toList()) {
+    for (ProcIncarnation proc : ALL.stream().toList()) {
       ActorPath agent = host.path().child(proc.agentName());
       settle(agent);
       settle(agent.child("join.system-" + epoch));
@@ -288,8 +288,9 @@ class ManyLocalProcsTest {
                   .orElseGet(() -> new JoinReply.Joined(join.proc(), epoch)));
     } else if (message instanceof SystemMessage.JoinLocal join) {
       assertThat(join.labels()).isEqualTo(TestHost.LABELS);
-      join.procs().stream().map(ProcStart::proc).forEach(joined::add);
-      ProcStarts none = new ProcStarts(TestHost.TRAIN, RankSet.none(), join.procs().incarnation());
+      join.procs().stream().map(ProcIncarnation::proc).forEach(joined::add);
+      ProcIncarnations none =
+          new ProcIncarnations(TestHost.TRAIN, RankSet.none(), join.procs().incarnation());
       join.replyTo()
           .tell(
               new JoinLocalReply(
@@ -307,7 +308,7 @@ class ManyLocalProcsTest {
     if (report instanceof HostReport.ProcExited one) {
       assertThat(exited.add(one.proc())).as("%s ends once", one).isTrue();
     } else if (report instanceof HostReport.ProcsExited many) {
-      assertThat(many.procs().stream().map(ProcStart::proc)).allMatch(exited::add);
+      assertThat(many.procs().stream().map(ProcIncarnation::proc)).allMatch(exited::add);
     }
   }
 }

@@ -13,7 +13,7 @@ import io.rankmesh.internal.os.PortReservation;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.FindPortReply;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.ProcessGroup;
 import io.rankmesh.protocol.host.ProcessGroup.Rendezvous;
 import io.rankmesh.protocol.host.ProcessGroup.RestartCounts;
@@ -160,7 +160,7 @@ class ProgramsTest extends HostTest {
     host.joins.receiveMessage();
 
     TestProbe<HostStopResult> stop = host.stopWorld(TRAIN, TestHost.LONG);
-    ProcStarts procs = new ProcStarts(TRAIN, RankSet.range(0, 1), TestHost.START);
+    ProcIncarnations procs = new ProcIncarnations(TRAIN, RankSet.range(0, 1), TestHost.START);
     host.agent.tell(new HostMessage.StopProcs(TestHost.EPOCH, procs, TestHost.LONG, "a test"));
 
     stop.expectMessage(

@@ -15,7 +15,7 @@ import io.rankmesh.protocol.host.HostMessage.OutputBatch;
 import io.rankmesh.protocol.host.HostMessage.OutputSelection;
 import io.rankmesh.protocol.host.HostMessage.ReadOutput.Mode;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId.WorldUid;
 import java.io.IOException;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Requests for the output of a host's procs. */
 class ReadOutputTest extends HostTest {
   private static final ProcId PROC = TRAIN.proc(0);
-  private static final ProcStart SECOND = new ProcStart(PROC, TestHost.START + 1);
+  private static final ProcIncarnation SECOND = new ProcIncarnation(PROC, TestHost.START + 1);
 
   @TempDir private Path directory;
 
@@ -84,7 +84,8 @@ class ReadOutputTest extends HostTest {
   }
 
   @Test
-  @DisplayName("OU-1: a reader gets earlier starts first, even after their world's name is reused")
+  @DisplayName(
+      "OU-1: a reader gets earlier incarnations first, even after their world's name is reused")
   void aReaderGetsAllStarts() {
     TestReader reader = readerOf(host);
     host.spawn(TestHost.sh("seq 60000"), TRAIN, 0);
@@ -262,7 +263,7 @@ class ReadOutputTest extends HostTest {
     host.spawn(TestHost.sh("echo done"), TRAIN, 0);
     host.exits.receiveMessage();
     for (int start = 0; start < TestHost.ENDED_PROCS; start++) {
-      ProcStart other = new ProcStart(TestHost.SERVE.proc(0), start);
+      ProcIncarnation other = new ProcIncarnation(TestHost.SERVE.proc(0), start);
       host.spawn(other, new Environment.Exec("/no/such/program", List.of()));
       host.exits.receiveMessage();
     }

@@ -6,7 +6,7 @@ import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.protocol.system.HostReport.ProcResponsiveness;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** JVM procs that answer the heartbeats of their host, or do not. */
 class SilentProcsTest extends HostTest {
   private static final WorldId TRAIN = TestHost.TRAIN;
-  private static final ProcStart PROC = TestHost.proc(TRAIN, 0);
+  private static final ProcIncarnation PROC = TestHost.proc(TRAIN, 0);
   private static final Duration UNREACHABLE = Duration.ofMillis(30);
 
   @Override
@@ -69,7 +69,7 @@ class SilentProcsTest extends HostTest {
     host.answers.expectMessage(new ProcResponsiveness(PROC.proc(), PROC.incarnation(), false));
     host.stopWorld(TRAIN, TestHost.LONG);
 
-    ProcStart other = TestHost.proc(TestHost.SERVE, 0);
+    ProcIncarnation other = TestHost.proc(TestHost.SERVE, 0);
     host.joinedJvm(TestHost.SERVE, kit.system().ignoreRef());
     ProcResponsiveness silent = new ProcResponsiveness(other.proc(), other.incarnation(), false);
     Waiting.until("a report on the other proc", () -> host.answers.receiveMessage().equals(silent));

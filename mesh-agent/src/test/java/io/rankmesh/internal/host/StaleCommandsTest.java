@@ -7,8 +7,8 @@ import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -20,7 +20,7 @@ class StaleCommandsTest extends HostTest {
   private static final WorldId TRAIN = TestHost.TRAIN;
   private static final Epoch OLD = TestHost.EPOCH;
   private static final Epoch NEW = new Epoch(6);
-  private static final ProcStart FIRST = TestHost.proc(TRAIN, 0);
+  private static final ProcIncarnation FIRST = TestHost.proc(TRAIN, 0);
 
   @Test
   @DisplayName("SA-19: an Announce of an older control plane is not answered, and logged once")
@@ -47,7 +47,7 @@ class StaleCommandsTest extends HostTest {
     host.spawn(new Environment.Local(), TRAIN, 0);
     host.joins.receiveMessage();
     host.announce(NEW);
-    var procs = new ProcStarts(TRAIN, RankSet.range(0, 1), TestHost.START);
+    var procs = new ProcIncarnations(TRAIN, RankSet.range(0, 1), TestHost.START);
 
     LoggingTestKit.warn("StopProcs is ignored: it is from epoch 5, but the control plane")
         .expect(

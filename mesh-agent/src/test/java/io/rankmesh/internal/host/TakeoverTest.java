@@ -18,7 +18,7 @@ import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
@@ -33,8 +33,8 @@ class TakeoverTest {
   private static final WorldId TRAIN = TestHost.TRAIN;
   private static final Epoch OLD = TestHost.EPOCH;
   private static final Epoch NEW = new Epoch(6);
-  private static final ProcStart FIRST = TestHost.proc(TRAIN, 0);
-  private static final ProcStart SECOND = TestHost.proc(TRAIN, 1);
+  private static final ProcIncarnation FIRST = TestHost.proc(TRAIN, 0);
+  private static final ProcIncarnation SECOND = TestHost.proc(TRAIN, 1);
 
   private static ActorTestKit kit;
   private static ManualTime time;

@@ -24,7 +24,7 @@ import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ProcessGroup;
@@ -41,7 +41,7 @@ import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
@@ -213,8 +213,8 @@ final class TestHost implements AutoCloseable {
     return sleep().withReady(new Environment.Ready.Printed("never"));
   }
 
-  static ProcStart proc(WorldId world, int rank) {
-    return new ProcStart(world.proc(rank), START);
+  static ProcIncarnation proc(WorldId world, int rank) {
+    return new ProcIncarnation(world.proc(rank), START);
   }
 
   /** Starts these ranks and checks that the host accepts the request. */
@@ -227,13 +227,13 @@ final class TestHost implements AutoCloseable {
     return spawn(epoch, environment, IntStream.of(ranks).mapToObj(r -> proc(world, r)).toList());
   }
 
-  SpawnProcReply spawn(ProcStart proc, Environment environment) {
+  SpawnProcReply spawn(ProcIncarnation proc, Environment environment) {
     return spawn(EPOCH, environment, List.of(proc));
   }
 
-  private SpawnProcReply spawn(Epoch epoch, Environment environment, List<ProcStart> procs) {
+  private SpawnProcReply spawn(Epoch epoch, Environment environment, List<ProcIncarnation> procs) {
     TestProbe<SpawnProcReply> caller = probe(SpawnProcReply.class);
-    ProcStarts starts = ProcStarts.of(procs).get(0);
+    ProcIncarnations starts = ProcIncarnations.of(procs).get(0);
     agent.tell(
         new HostMessage.SpawnProc(
             epoch,
@@ -303,11 +303,11 @@ final class TestHost implements AutoCloseable {
   }
 
   /** Reports that the proc has joined. Returns after the host has handled all earlier messages. */
-  void ready(ProcStart proc) {
+  void ready(ProcIncarnation proc) {
     ready(proc, EPOCH, kit.system().ignoreRef());
   }
 
-  void ready(ProcStart proc, Epoch epoch, ActorRef<ProcMessage> itsAgent) {
+  void ready(ProcIncarnation proc, Epoch epoch, ActorRef<ProcMessage> itsAgent) {
     TestProbe<Ack> caller = probe(Ack.class);
     agent.tell(new HostMessage.ProcReady(proc, epoch, itsAgent, caller.getRef()));
     caller.receiveMessage();
@@ -320,7 +320,7 @@ final class TestHost implements AutoCloseable {
   }
 
   /** Returns the procs of the host after it has handled all earlier messages, also its own. */
-  List<ProcStart> procs() {
+  List<ProcIncarnation> procs() {
     announce(EPOCH);
     return list().stream()
         .filter(proc -> !proc.state().isOver())

@@ -188,7 +188,7 @@ class HandoverTest {
   }
 
   @Test
-  @DisplayName("the next start names the planned restart until it has spawned the actor")
+  @DisplayName("the next incarnation names the planned restart until it has spawned the actor")
   void returnsMessagesBeforeTheSpawn() {
     proc = new NodeProc(shared, world.proc(0).toString(), ProcMode.JOINING, 1, false, true);
     proc.join();
@@ -219,8 +219,8 @@ class HandoverTest {
     }
   }
 
-  private FailureCause whyMissing(TestNode node, long start) {
-    return node.links.port(new Target(inbox, start)).whyClosed().orElse(null);
+  private FailureCause whyMissing(TestNode node, long incarnation) {
+    return node.links.port(new Target(inbox, incarnation)).whyClosed().orElse(null);
   }
 
   /** Starts an actor that is busy until it is released, with two messages in its mailbox. */

@@ -23,7 +23,7 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.ProcId.ProcAddress;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -45,8 +45,8 @@ final class NodeProc {
   /** The clock for the times of events. A test can block the agent by blocking this clock. */
   volatile InstantSource clock = InstantSource.system();
 
-  NodeProc(TestNode node, String id, ProcMode mode, long start) {
-    this(node, id, mode, start, false, false);
+  NodeProc(TestNode node, String id, ProcMode mode, long number) {
+    this(node, id, mode, number, false, false);
   }
 
   /** Creates a proc that has the node to itself if {@code isSole}. */
@@ -54,12 +54,12 @@ final class NodeProc {
       TestNode node,
       String id,
       ProcMode mode,
-      long start,
+      long number,
       boolean isSole,
       boolean isPlannedRestart) {
     this.node = node;
     this.id = ProcId.parse(id);
-    this.incarnation = new Incarnation(start, node.uid());
+    this.incarnation = new Incarnation(number, node.uid());
     this.system = node.probe(SystemMessage.class);
     this.returned = node.probe(Undeliverable.class);
     ProcSetup setup =
@@ -112,7 +112,8 @@ final class NodeProc {
 
   /** Expects a request for the address of that proc at the control plane. */
   void expectAsks(NodeProc other) {
-    system.expectMessage(new Resolve(new ProcStart(id, incarnation.number()), other.id, agent));
+    system.expectMessage(
+        new Resolve(new ProcIncarnation(id, incarnation.number()), other.id, agent));
   }
 
   /** Waits until the agent has handled all earlier messages. */

@@ -96,8 +96,8 @@ final class TestNode implements AutoCloseable {
   }
 
   /** Returns a proc that has joined a control plane, which is only a probe. */
-  NodeProc proc(String id, long start) {
-    NodeProc proc = new NodeProc(this, id, ProcMode.JOINING, start);
+  NodeProc proc(String id, long incarnation) {
+    NodeProc proc = new NodeProc(this, id, ProcMode.JOINING, incarnation);
     proc.join();
     return proc;
   }

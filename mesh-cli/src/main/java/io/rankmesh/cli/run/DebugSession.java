@@ -9,7 +9,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.internal.settings.DebugTarget;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +33,7 @@ final class DebugSession {
       Pattern.compile("Listening for transport dt_socket at address: (\\d+)\\R");
 
   private final Optional<DebugTarget> rank; // empty for the driver
-  private final Set<ProcStart> announced = ConcurrentHashMap.newKeySet();
+  private final Set<ProcIncarnation> announced = ConcurrentHashMap.newKeySet();
 
   private DebugSession(Optional<DebugTarget> rank) {
     this.rank = rank;
@@ -67,12 +67,12 @@ final class DebugSession {
     }
   }
 
-  /** Announces the port of each start of the rank. */
+  /** Announces the port of each incarnation of the rank. */
   void onOutput(Mesh mesh, RankOutput output, Messages messages) {
     if (output instanceof RankOutput.Bytes bytes && isDebugged(bytes.proc())) {
       ProcId proc = bytes.proc();
       Matcher line = LISTENING.matcher(new String(bytes.bytes(), StandardCharsets.ISO_8859_1));
-      if (line.find() && announced.add(new ProcStart(proc, bytes.incarnation()))) {
+      if (line.find() && announced.add(new ProcIncarnation(proc, bytes.incarnation()))) {
         String text = "%s waits for a debugger at %s:%s".formatted(proc, LOOPBACK, line.group(1));
         mesh.snapshot(SnapshotFilter.world(proc.world()))
             .thenApply(

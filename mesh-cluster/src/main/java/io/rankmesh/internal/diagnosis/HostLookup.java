@@ -11,7 +11,7 @@ import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 /** Finds the host that has started the newest incarnation of a proc. */
 public record HostLookup(ControlPlaneClient client, ProcId proc) {
   /** A start of the proc, and the node address of its host. */
-  public record Found(ProcStart proc, String node) {}
+  public record Found(ProcIncarnation proc, String node) {}
 
   /** Fails with {@link MeshException} if no host has started the proc for a matching world. */
   public CompletableFuture<Found> find(SnapshotFilter worlds) {

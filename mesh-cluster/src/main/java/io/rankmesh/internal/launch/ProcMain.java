@@ -21,7 +21,7 @@ import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -113,7 +113,7 @@ public final class ProcMain {
       ActorSystem<?> system, ActorRef<HostMessage> hostAgent, ProcEnvironment environment) {
     ActorSelection host = system.classicSystem().actorSelection(hostAgent.path());
     Heartbeat heartbeat =
-        new Heartbeat(new ProcStart(environment.proc(), environment.incarnation()));
+        new Heartbeat(new ProcIncarnation(environment.proc(), environment.incarnation()));
     return () -> host.tell(heartbeat, akka.actor.ActorRef.noSender());
   }
 

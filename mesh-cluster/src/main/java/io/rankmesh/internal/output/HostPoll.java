@@ -6,7 +6,7 @@ import io.rankmesh.admin.RankOutput.Lost;
 import io.rankmesh.admin.RankOutput.Stream;
 import io.rankmesh.protocol.host.HostMessage.OutputBatch;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,7 +27,7 @@ final class HostPoll {
 
   private final String node;
   private final long subscription;
-  private final Set<ProcStart> open = new LinkedHashSet<>();
+  private final Set<ProcIncarnation> open = new LinkedHashSet<>();
   private final Set<ProcId> expected = new TreeSet<>(); // placed here since the last reply
   private final Map<ProcId, Long> ended = new HashMap<>(); // the latest start that has ended
   private final Set<ProcId> inHost = new HashSet<>();
@@ -151,7 +151,7 @@ final class HostPoll {
     batch.begun().forEach(begun -> inHost.remove(begun.proc()));
     for (RankOutput event : batch.events()) {
       if (event instanceof End end) {
-        open.remove(new ProcStart(end.proc(), end.incarnation()));
+        open.remove(new ProcIncarnation(end.proc(), end.incarnation()));
         ended.put(end.proc(), end.incarnation());
       } else if (event instanceof RankOutput.InHost) {
         inHost.add(event.proc());
@@ -192,7 +192,7 @@ final class HostPoll {
     String why = "the rest of its output may be missing, because host " + node + " " + cause;
     List<RankOutput> events = new ArrayList<>();
     unfinished().forEach(proc -> events.add(new Lost(proc, why)));
-    for (ProcStart proc : open) {
+    for (ProcIncarnation proc : open) {
       for (Stream stream : Stream.values()) {
         events.add(new End(proc.proc(), proc.incarnation(), stream));
       }

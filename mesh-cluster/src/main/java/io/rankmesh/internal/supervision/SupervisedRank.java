@@ -86,7 +86,7 @@ final class SupervisedRank {
     if (rank.proc().filter(proc -> proc.incarnation().number() == incarnation).isPresent()) {
       rank.failures().forEach(failed -> news.addAll(failed(failed)));
     }
-    // After a planned stop, the next start may be lost before it has joined.
+    // After a planned stop, the next incarnation may be lost before it has joined.
     rank.lastEnd()
         .filter(end -> end.incarnation() > incarnation && !end.health().isStoppedOnRequest())
         .map(CachedRank.End::health)

@@ -49,9 +49,9 @@ public final class Events {
   }
 
   /** The rank has joined in the incarnation with this incarnation number. */
-  public static WorldEvent.Change joined(int rank, long start) {
+  public static WorldEvent.Change joined(int rank, long incarnation) {
     return new WorldEvent.ProcJoined(
-        rank(rank), new Incarnation(start, start), "n", 100, AGENT, Optional.empty());
+        rank(rank), new Incarnation(incarnation, incarnation), "n", 100, AGENT, Optional.empty());
   }
 
   public static WorldEvent.Change stopped() {

@@ -105,10 +105,15 @@ class RankLocationsTest {
                 new FailureCause.ProcLost(TRAIN.proc(0), "is gone: its world was stopped")));
   }
 
-  private static WorldEvent.ProcJoined joined(int rank, long start, String node) {
+  private static WorldEvent.ProcJoined joined(int rank, long incarnation, String node) {
     ProcAddress agent = new ProcAddress(node + "/system/mesh-proc");
     return new WorldEvent.ProcJoined(
-        TRAIN.proc(rank), new Incarnation(start, start), node, 200, agent, Optional.empty());
+        TRAIN.proc(rank),
+        new Incarnation(incarnation, incarnation),
+        node,
+        200,
+        agent,
+        Optional.empty());
   }
 
   /** Returns the locations of two procs on each of ten nodes. */

@@ -107,20 +107,20 @@ public final class WorldScript {
     return state.rank(proc.rank().value()).proc().orElseThrow();
   }
 
-  /** Without a live proc, this is the end of a start that has not joined. */
+  /** Without a live proc, this is the end of an incarnation that has not joined. */
   private WorldUpdate.Delta end(ProcId proc, ProcHealth health) {
     CachedRank rank = state.rank(proc.rank().value());
     if (rank.live().isPresent() && !health.isStoppedOnRequest()) {
       return proc(known(proc).with(health));
     }
-    long start =
+    long incarnation =
         rank.live()
             .map(live -> live.incarnation().number())
             .orElse(rank.lastEnd().map(CachedRank.End::incarnation).orElse(0L) + 1);
     PendingRanks pending =
         health.isStoppedOnRequest()
-            ? new PendingRanks(proc, 1, PendingRuns.WAITING, Optional.empty(), 0, start)
-            : new PendingRanks(proc, 1, "lost", Optional.of(health), start, start);
+            ? new PendingRanks(proc, 1, PendingRuns.WAITING, Optional.empty(), 0, incarnation)
+            : new PendingRanks(proc, 1, "lost", Optional.of(health), incarnation, incarnation);
     return new WorldUpdate.Changed(
         state.summary().ref(), List.of(), List.of(pending), Optional.empty());
   }

@@ -20,7 +20,7 @@ import io.rankmesh.internal.client.Events;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.SliceName;
@@ -130,7 +130,11 @@ class InspectedRanksTest {
             .map(
                 proc ->
                     new HostProcs.HostProc(
-                        new ProcStart(proc, 1), ChildState.READY, 100, Duration.ofSeconds(8), ""))
+                        new ProcIncarnation(proc, 1),
+                        ChildState.READY,
+                        100,
+                        Duration.ofSeconds(8),
+                        ""))
             .toList());
   }
 

@@ -9,7 +9,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.ProtocolMessage.Ack;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.HostReport;
@@ -72,7 +72,7 @@ class ReceptionistTest {
   @DisplayName("SA-16: the answer to the stop result of a proc returns through its host")
   void theAnswerToAStopResultReturnsThroughTheHost() {
     TestProbe<Ack> proc = kit.createTestProbe();
-    ProcStarts none = new ProcStarts(new WorldId("train"), RankSet.none(), 1);
+    ProcIncarnations none = new ProcIncarnations(new WorldId("train"), RankSet.none(), 1);
     HostReport.ProcsStopped stopped = new HostReport.ProcsStopped(none, 2, List.of(), proc.ref());
     receptionist.tell(stopped);
 

@@ -10,7 +10,7 @@ import io.rankmesh.admin.RankOutput.Stream;
 import io.rankmesh.internal.output.HostPoll.Health;
 import io.rankmesh.protocol.host.HostMessage.OutputBatch;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
@@ -23,12 +23,12 @@ class HostPollTest {
 
   private final HostPoll host = new HostPoll("node", 1);
 
-  private OutputBatch batch(long session, List<ProcStart> begun, RankOutput... events) {
+  private OutputBatch batch(long session, List<ProcIncarnation> begun, RankOutput... events) {
     return new OutputBatch(1, host.sequence(), session, begun, List.of(events), false);
   }
 
   private void beginBoth() {
-    host.onBatch(batch(1, List.of(new ProcStart(FIRST, 7), new ProcStart(SECOND, 7))));
+    host.onBatch(batch(1, List.of(new ProcIncarnation(FIRST, 7), new ProcIncarnation(SECOND, 7))));
   }
 
   private void beSilent(int retries) {
@@ -111,10 +111,10 @@ class HostPollTest {
   @Test
   @DisplayName("OU-1: a host that was restarted at its address is read from its first byte")
   void aRestartedHostBeginsAnew() {
-    host.onBatch(batch(1, List.of(new ProcStart(FIRST, 7))));
+    host.onBatch(batch(1, List.of(new ProcIncarnation(FIRST, 7))));
     Bytes first = new Bytes(FIRST, 8, Stream.STDOUT, 0, new byte[1]);
 
-    List<RankOutput> events = host.onBatch(batch(2, List.of(new ProcStart(FIRST, 8)), first));
+    List<RankOutput> events = host.onBatch(batch(2, List.of(new ProcIncarnation(FIRST, 8)), first));
 
     assertThat(events.get(0)).isInstanceOf(Lost.class);
     assertThat(events).endsWith(end(FIRST, Stream.STDOUT), end(FIRST, Stream.STDERR), first);

@@ -16,7 +16,7 @@ import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,7 +100,7 @@ public record ProcsView(
    */
   public static ProcsView of(
       Inspection inspection, Map<WorldId, WorldUsage> usage, boolean listsActors) {
-    Map<ProcStart, Child> children = new HashMap<>();
+    Map<ProcIncarnation, Child> children = new HashMap<>();
     for (HostProcs host : inspection.hosts().values()) {
       host.procs().forEach(proc -> children.put(proc.proc(), new Child(host.node(), proc)));
     }
@@ -115,7 +115,7 @@ public record ProcsView(
                 world,
                 info,
                 Optional.ofNullable(
-                    children.get(new ProcStart(info.proc(), info.incarnation().number()))),
+                    children.get(new ProcIncarnation(info.proc(), info.incarnation().number()))),
                 Optional.ofNullable(inspection.procs().get(info.proc())),
                 values.getOrDefault(info.proc().rank().value(), RankUsage.UNKNOWN),
                 listsActors));

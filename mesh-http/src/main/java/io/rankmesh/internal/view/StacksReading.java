@@ -20,13 +20,17 @@ import java.util.stream.Stream;
  * stacks. A read that finds a newly unresponsive rank is also repeated soon, unless it was itself a
  * repeat.
  *
- * @param starts the incarnation and address of each rank, to detect restarts
+ * @param incarnations the incarnation and address of each rank, to detect restarts
  * @param at the time of the reply, from {@link System#nanoTime}
  * @param confirmed the ranks that needed attention in both this read and the previous one
  * @param pause the time until the next read
  */
 record StacksReading(
-    WorldStacks stacks, Map<Integer, Object> starts, long at, RankSet confirmed, Duration pause) {
+    WorldStacks stacks,
+    Map<Integer, Object> incarnations,
+    long at,
+    RankSet confirmed,
+    Duration pause) {
   static final Duration INTERVAL = Duration.ofSeconds(30);
   static final Duration SOON = Duration.ofSeconds(5);
 
@@ -35,15 +39,15 @@ record StacksReading(
 
   /** Returns the first reading of a world, whose snapshot was taken before the stacks. */
   static StacksReading first(WorldSnapshot world, WorldStacks stacks, long now) {
-    return new StacksReading(stacks, starts(world), now, RankSet.none(), SOON);
+    return new StacksReading(stacks, incarnations(world), now, RankSet.none(), SOON);
   }
 
   /** Returns the reading that follows this one. */
   StacksReading next(WorldSnapshot world, WorldStacks next, long now) {
-    RankSet before = only(troubled(stacks), isSameStart(world));
+    RankSet before = only(troubled(stacks), isSameIncarnation(world));
     RankSet again = only(troubled(next), before::contains);
     boolean repeats = isStale(world, now) || (!pause.equals(SOON) && !again.equals(troubled(next)));
-    return new StacksReading(next, starts(world), now, again, repeats ? SOON : INTERVAL);
+    return new StacksReading(next, incarnations(world), now, again, repeats ? SOON : INTERVAL);
   }
 
   boolean isDue(long now) {
@@ -53,7 +57,7 @@ record StacksReading(
   /** Returns whether this is too old to be shown, or all of its ranks have been replaced. */
   boolean isStale(WorldSnapshot world, long now) {
     return now - at > MAX_AGE.toNanos()
-        || starts.keySet().stream().noneMatch(isSameStart(world)::test);
+        || incarnations.keySet().stream().noneMatch(isSameIncarnation(world)::test);
   }
 
   /**
@@ -64,7 +68,7 @@ record StacksReading(
     if (isStale(world, now)) {
       return Optional.empty();
     }
-    IntPredicate isSame = isSameStart(world);
+    IntPredicate isSame = isSameIncarnation(world);
     List<RankActivity> activities =
         stacks.activities().stream().flatMap(one -> shown(one, only(one.ranks(), isSame))).toList();
     return Optional.of(
@@ -91,12 +95,12 @@ record StacksReading(
                 ranks, activity, of.shortest(), of.longest(), of.minMessages(), of.maxMessages()));
   }
 
-  private IntPredicate isSameStart(WorldSnapshot world) {
-    Map<Integer, Object> current = starts(world);
-    return rank -> Objects.equals(starts.get(rank), current.get(rank));
+  private IntPredicate isSameIncarnation(WorldSnapshot world) {
+    Map<Integer, Object> current = incarnations(world);
+    return rank -> Objects.equals(incarnations.get(rank), current.get(rank));
   }
 
-  private static Map<Integer, Object> starts(WorldSnapshot world) {
+  private static Map<Integer, Object> incarnations(WorldSnapshot world) {
     return world.procs().stream()
         .collect(
             Collectors.toMap(

@@ -9,7 +9,7 @@ import io.rankmesh.admin.Inspection.HostProcs;
 import io.rankmesh.admin.Inspection.HostProcs.HostProc;
 import io.rankmesh.admin.Inspection.ProcSnapshot;
 import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -73,8 +73,13 @@ final class Inspections {
         NOW);
   }
 
-  private static HostProc child(int rank, long start, ChildState state, long pid, String end) {
+  private static HostProc child(
+      int rank, long incarnation, ChildState state, long pid, String end) {
     return new HostProc(
-        new ProcStart(Scenes.TRAIN.proc(rank), start), state, pid, Duration.ofSeconds(125), end);
+        new ProcIncarnation(Scenes.TRAIN.proc(rank), incarnation),
+        state,
+        pid,
+        Duration.ofSeconds(125),
+        end);
   }
 }

@@ -7,8 +7,8 @@ import java.util.Optional;
 /**
  * The desired state of a rank that must restart. It exists until the new incarnation has joined.
  *
- * @param minIncarnation a start with a lower number is outdated
- * @param hostRank the host that is reserved for the next start, if the rank has to move
+ * @param minIncarnation incarnations with lower numbers are outdated
+ * @param hostRank the host that is reserved for the next incarnation, if the rank has to move
  * @param isHandedOver whether the previous incarnation has exited after a planned stop
  */
 public record RankGoal(

@@ -22,7 +22,7 @@ import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.Rank;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
@@ -60,7 +60,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    *
    * @param procs the incarnations that have not exited
    */
-  record Announcement(HostNode host, List<ProcStarts> procs) implements ProtocolMessage {}
+  record Announcement(HostNode host, List<ProcIncarnations> procs) implements ProtocolMessage {}
 
   /**
    * Gives the host a copy of the record of a world, in case the control plane loses its own
@@ -124,7 +124,7 @@ public sealed interface HostMessage extends ProtocolMessage {
   record SpawnProc(
       Epoch epoch,
       Environment environment,
-      ProcStarts procs,
+      ProcIncarnations procs,
       WorldUid uid,
       Shape shape,
       int procsPerHost,
@@ -161,7 +161,8 @@ public sealed interface HostMessage extends ProtocolMessage {
    *
    * @param epoch epoch of the control plane that the proc has joined
    */
-  record ProcReady(ProcStart proc, Epoch epoch, ActorRef<ProcMessage> agent, ActorRef<Ack> replyTo)
+  record ProcReady(
+      ProcIncarnation proc, Epoch epoch, ActorRef<ProcMessage> agent, ActorRef<Ack> replyTo)
       implements HostMessage {}
 
   /**
@@ -244,7 +245,11 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @param bytes at most {@link #MAX_BYTES}; empty to close the input
    */
   record WriteInput(
-      ProcStart proc, String client, long position, byte[] bytes, ActorRef<InputWritten> replyTo)
+      ProcIncarnation proc,
+      String client,
+      long position,
+      byte[] bytes,
+      ActorRef<InputWritten> replyTo)
       implements HostMessage {
     /** The capacity of a pipe on Linux. */
     public static final int MAX_BYTES = 64 * 1024;
@@ -319,7 +324,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * each proc has stopped, with {@link io.rankmesh.protocol.system.HostReport.ProcsStopped}.
    * Unknown procs are omitted. If this message is lost, StopWorld terminates the procs later.
    */
-  record StopProcs(Epoch epoch, ProcStarts procs, Duration timeout, String reason)
+  record StopProcs(Epoch epoch, ProcIncarnations procs, Duration timeout, String reason)
       implements HostMessage, OfEpoch {
     public StopProcs {
       Timeouts.check(timeout);
@@ -332,7 +337,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * The control plane repeats this message until the host replies. On a repetition, the host
    * reports again the procs that have exited.
    */
-  record TerminateProcs(Epoch epoch, ProcStarts procs, ActorRef<Ack> replyTo)
+  record TerminateProcs(Epoch epoch, ProcIncarnations procs, ActorRef<Ack> replyTo)
       implements HostMessage, OfEpoch {}
 
   /**
@@ -380,18 +385,18 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @param incarnation the incarnation number; higher than in any earlier incarnation of these
    *     procs
    */
-  record ProcStarts(WorldId world, RankSet ranks, long incarnation) {
+  record ProcIncarnations(WorldId world, RankSet ranks, long incarnation) {
     /** Groups procs by world and incarnation number. */
-    public static List<ProcStarts> of(Collection<ProcStart> procs) {
-      Map<ProcStarts, List<Integer>> ranks = new LinkedHashMap<>();
-      for (ProcStart proc : procs) {
-        var key = new ProcStarts(proc.proc().world(), RankSet.none(), proc.incarnation());
+    public static List<ProcIncarnations> of(Collection<ProcIncarnation> procs) {
+      Map<ProcIncarnations, List<Integer>> ranks = new LinkedHashMap<>();
+      for (ProcIncarnation proc : procs) {
+        var key = new ProcIncarnations(proc.proc().world(), RankSet.none(), proc.incarnation());
         ranks.computeIfAbsent(key, k -> new ArrayList<>()).add(proc.proc().rank().value());
       }
       return ranks.entrySet().stream()
           .map(
               same ->
-                  new ProcStarts(
+                  new ProcIncarnations(
                       same.getKey().world, RankSet.of(same.getValue()), same.getKey().incarnation))
           .toList();
     }
@@ -401,8 +406,8 @@ public sealed interface HostMessage extends ProtocolMessage {
     }
 
     /** Returns each proc, in rank order. */
-    public Stream<ProcStart> stream() {
-      return ranks.stream().mapToObj(rank -> new ProcStart(world.proc(rank), incarnation));
+    public Stream<ProcIncarnation> stream() {
+      return ranks.stream().mapToObj(rank -> new ProcIncarnation(world.proc(rank), incarnation));
     }
   }
 
@@ -536,7 +541,7 @@ public sealed interface HostMessage extends ProtocolMessage {
       long subscription,
       long sequence,
       long session,
-      List<ProcStart> begun,
+      List<ProcIncarnation> begun,
       List<RankOutput> events,
       boolean isLast)
       implements ProtocolMessage {

@@ -3,11 +3,11 @@ package io.rankmesh.protocol.system;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.protocol.ProtocolMessage.Ack;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -55,10 +55,10 @@ public sealed interface HostReport extends SystemMessage {
   record ProcWarning(ProcId proc, long incarnation, String warning) implements HostReport {}
 
   /** Same as {@link ProcStarted}, for many procs inside the host's own process. */
-  record ProcsStarted(ProcStarts procs, String hostNode, long pid) implements HostReport {}
+  record ProcsStarted(ProcIncarnations procs, String hostNode, long pid) implements HostReport {}
 
   /** Same as {@link ProcExited}, for many procs that exited in the same way. */
-  record ProcsExited(ProcStarts procs, ProcExit exit) implements ExitReport {}
+  record ProcsExited(ProcIncarnations procs, ProcExit exit) implements ExitReport {}
 
   /**
    * A report that procs have exited. It must not be lost, because nothing else would detect the
@@ -83,7 +83,7 @@ public sealed interface HostReport extends SystemMessage {
    * @param others the results of all other procs
    */
   record ProcsStopped(
-      ProcStarts procs, long nodeUid, List<ProcStopResult> others, ActorRef<Ack> replyTo)
+      ProcIncarnations procs, long nodeUid, List<ProcStopResult> others, ActorRef<Ack> replyTo)
       implements HostReport {
     /** Returns a copy with a different {@code replyTo}. */
     public ProcsStopped withReplyTo(ActorRef<Ack> recipient) {
@@ -95,7 +95,7 @@ public sealed interface HostReport extends SystemMessage {
       return Stream.concat(procs.stream().map(this::plain), others.stream());
     }
 
-    private ProcStopResult plain(ProcStart proc) {
+    private ProcStopResult plain(ProcIncarnation proc) {
       Incarnation incarnation = new Incarnation(proc.incarnation(), nodeUid);
       return ProcStopResult.done(proc.proc(), incarnation, List.of(), List.of(), List.of());
     }

@@ -22,7 +22,7 @@ import io.rankmesh.protocol.Epoch.OfEpoch;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
@@ -36,7 +36,7 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.ProcId.ProcAddress;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldRef;
 import java.time.Duration;
@@ -105,11 +105,11 @@ public sealed interface SystemMessage extends ProtocolMessage
    * @param pid operating system process id of the host
    * @param labels labels of each proc
    * @param host address of the host's agent. The agent of each proc is its child {@link
-   *     ProcStart#agentName()}.
+   *     ProcIncarnation#agentName()}.
    * @param uids the Akka uids of the procs' agents, in rank order
    */
   record JoinLocal(
-      ProcStarts procs,
+      ProcIncarnations procs,
       long nodeUid,
       String node,
       long pid,
@@ -130,7 +130,7 @@ public sealed interface SystemMessage extends ProtocolMessage
      * Returns the address of a proc's agent; {@code index} is the position of the proc in rank
      * order.
      */
-    public ProcAddress agent(ProcStart proc, int index) {
+    public ProcAddress agent(ProcIncarnation proc, int index) {
       return new ProcAddress(host.reference() + "/" + proc.agentName() + "#" + uids.get(index));
     }
   }
@@ -248,7 +248,8 @@ public sealed interface SystemMessage extends ProtocolMessage
    *     {@code user}. If the asker's world has stopped, the asker gets no address in a later world
    *     of the same name.
    */
-  record Resolve(ProcStart asker, ProcId proc, ActorRef<ProcMessage> replyTo) implements Request {}
+  record Resolve(ProcIncarnation asker, ProcId proc, ActorRef<ProcMessage> replyTo)
+      implements Request {}
 
   /**
    * Reports that an envelope was returned because the proc was unreachable. Each proc that loses
@@ -261,7 +262,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * Reports that an actor has committed a checkpoint. Its proc sends this message once. There is no
    * reply. If the message is lost, so is the {@link WorldEvent.Checkpointed}.
    */
-  record ReportCheckpoint(ProcStart proc, String checkpoint) implements SystemMessage {}
+  record ReportCheckpoint(ProcIncarnation proc, String checkpoint) implements SystemMessage {}
 
   /**
    * Reports the state of a proc. The proc's agent sends this message when actors have failed, and
@@ -298,7 +299,8 @@ public sealed interface SystemMessage extends ProtocolMessage
    * @param refused the procs that cannot join and should exit
    * @param why the reason for the first refusal; empty when no proc was refused
    */
-  record JoinLocalReply(ProcStarts joined, Epoch epoch, ProcStarts refused, Optional<Refusal> why)
+  record JoinLocalReply(
+      ProcIncarnations joined, Epoch epoch, ProcIncarnations refused, Optional<Refusal> why)
       implements ProtocolMessage {}
 
   /** Reply to UpsertWorld. */

@@ -9,7 +9,7 @@ import io.rankmesh.admin.ShutdownReport.ProcTermination;
 import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostMessage.SpawnProc;
 import io.rankmesh.protocol.host.HostMessage.StopProcs;
 import io.rankmesh.protocol.system.SystemMessage.JoinLocal;
@@ -54,7 +54,7 @@ class LargeWorldsOnTheWireTest {
   @ParameterizedTest
   @MethodSource("ranks")
   void startRequestsFitAFrame(RankSet ranks) {
-    ProcStarts procs = new ProcStarts(TRAIN, ranks, 4711);
+    ProcIncarnations procs = new ProcIncarnations(TRAIN, ranks, 4711);
 
     fits(
         new SpawnProc(
@@ -94,7 +94,7 @@ class LargeWorldsOnTheWireTest {
 
     fits(
         new JoinLocal(
-            new ProcStarts(TRAIN, some, 4711),
+            new ProcIncarnations(TRAIN, some, 4711),
             1,
             "akka://mesh@127.0.0.1:25520",
             4711,
@@ -109,16 +109,16 @@ class LargeWorldsOnTheWireTest {
   void theAnswerToJoinsFitsAFrame(RankSet ranks) {
     fits(
         new JoinLocalReply(
-            new ProcStarts(TRAIN, ranks, 4711),
+            new ProcIncarnations(TRAIN, ranks, 4711),
             new Epoch(1),
-            new ProcStarts(TRAIN, RankSet.none(), 4711),
+            new ProcIncarnations(TRAIN, RankSet.none(), 4711),
             Optional.empty()));
   }
 
   @ParameterizedTest
   @MethodSource("ranks")
   void stopRequestsFitAFrame(RankSet ranks) {
-    ProcStarts procs = new ProcStarts(TRAIN, ranks, 4711);
+    ProcIncarnations procs = new ProcIncarnations(TRAIN, ranks, 4711);
 
     fits(new StopProcs(new Epoch(1), procs, Duration.ofSeconds(5), "a test"));
   }

@@ -8,7 +8,7 @@ import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Environment.Ready;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.system.SystemMessage;
@@ -234,8 +234,9 @@ final class Samples {
     return switch (component.getName()) {
       case "procs" ->
           List.of(
-              new ProcStarts(new WorldId("train"), RankSet.none(), 0),
-              new ProcStarts(new WorldId("train"), RankSet.of(IntStream.of(1, 4)), Long.MAX_VALUE));
+              new ProcIncarnations(new WorldId("train"), RankSet.none(), 0),
+              new ProcIncarnations(
+                  new WorldId("train"), RankSet.of(IntStream.of(1, 4)), Long.MAX_VALUE));
       case "uids" -> List.of(List.of(), List.of(Integer.MIN_VALUE, 42));
       default -> of(component.getGenericType());
     };

@@ -15,7 +15,7 @@ import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.FindPortReply;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
@@ -25,7 +25,7 @@ import io.rankmesh.protocol.system.SystemMessage.JoinLocalReply;
 import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
 import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.time.Instant;
@@ -141,7 +141,7 @@ public final class Reports {
   private Runnable onJoinLocal(SystemMessage.JoinLocal join) {
     List<Integer> joined = new ArrayList<>();
     SortedMap<Integer, Refusal> refused = new TreeMap<>();
-    for (ProcStart proc : join.procs().stream().toList()) {
+    for (ProcIncarnation proc : join.procs().stream().toList()) {
       JoinRequest request =
           new JoinRequest(
               proc.proc(),
@@ -166,8 +166,9 @@ public final class Reports {
     return () -> join.replyTo().tell(reply);
   }
 
-  private static ProcStarts some(SystemMessage.JoinLocal join, Collection<Integer> ranks) {
-    return new ProcStarts(join.procs().world(), RankSet.of(ranks), join.procs().incarnation());
+  private static ProcIncarnations some(SystemMessage.JoinLocal join, Collection<Integer> ranks) {
+    return new ProcIncarnations(
+        join.procs().world(), RankSet.of(ranks), join.procs().incarnation());
   }
 
   public void onHostReplied(ControlPlaneCommand.HostReplied replied) {

@@ -108,7 +108,7 @@ public final class Requests {
 
   /**
    * Drops a request that its sender will repeat, so that nothing piles up behind an overdue write.
-   * A client is told that the control plane is unavailable.
+   * The client learns that the control plane is unavailable.
    *
    * @return false if the request is sent only once, and must be handled
    */

@@ -15,7 +15,7 @@ import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage.ReportSupervision;
 import io.rankmesh.testing.TestKits;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -206,7 +206,8 @@ class JoinAgainTest {
   private void joined(Join join, Epoch epoch) {
     join.replyTo().tell(new JoinReply.Joined(TestProc.ID, epoch));
     ProcReady ready = proc.host.expectMessageClass(ProcReady.class);
-    assertThat(ready.proc()).isEqualTo(new ProcStart(TestProc.ID, TestProc.INCARNATION.number()));
+    assertThat(ready.proc())
+        .isEqualTo(new ProcIncarnation(TestProc.ID, TestProc.INCARNATION.number()));
     assertThat(ready.epoch()).isEqualTo(epoch);
     assertThat(ready.agent()).isEqualTo(proc.agent);
     ready.replyTo().tell(new Ack());

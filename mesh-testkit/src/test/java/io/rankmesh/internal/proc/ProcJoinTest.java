@@ -15,7 +15,7 @@ import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -149,7 +149,8 @@ class ProcJoinTest {
   void notifiesItsHostWhenItHasJoined() {
     nextJoin().replyTo().tell(JOINED);
     ProcReady first = proc.host.expectMessageClass(ProcReady.class);
-    assertThat(first.proc()).isEqualTo(new ProcStart(TestProc.ID, TestProc.INCARNATION.number()));
+    assertThat(first.proc())
+        .isEqualTo(new ProcIncarnation(TestProc.ID, TestProc.INCARNATION.number()));
 
     proc.timePasses(TestProc.SETTINGS.joinInterval());
     proc.host.expectMessage(first);

@@ -32,7 +32,7 @@ import io.rankmesh.testkit.TestProcAgent;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.Shape;
 import java.time.Duration;
 import java.util.Arrays;
@@ -44,7 +44,7 @@ import java.util.concurrent.CountDownLatch;
 final class TestProc implements AutoCloseable {
   static final ProcId ID = ProcId.parse("train[3]");
   static final Incarnation INCARNATION = TestProcAgent.INCARNATION;
-  static final ProcStart START = new ProcStart(ID, INCARNATION.number());
+  static final ProcIncarnation START = new ProcIncarnation(ID, INCARNATION.number());
   static final Shape SHAPE = Shape.parse("host=2,gpu=4");
   static final Epoch EPOCH = new Epoch(5);
   static final ProcSettings SETTINGS = ProcSettings.from(ConfigFactory.load(config()));

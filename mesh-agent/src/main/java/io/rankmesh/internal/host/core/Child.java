@@ -15,8 +15,8 @@ import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
 import io.rankmesh.admin.Signal;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -41,7 +41,7 @@ public final class Child {
   private final Launch launch;
   private final int localRank;
   private final Instant began;
-  private ProcStarts sharing;
+  private ProcIncarnations sharing;
   private ChildState state = STARTING;
   private Step step = Step.STOPPED;
   private long pid;
@@ -53,15 +53,15 @@ public final class Child {
     this.launch = launch;
     this.localRank = localRank;
     this.began = began;
-    this.sharing = ProcStarts.of(List.of(launch.proc())).get(0);
+    this.sharing = ProcIncarnations.of(List.of(launch.proc())).get(0);
   }
 
-  void share(ProcStarts procs) {
+  void share(ProcIncarnations procs) {
     sharing = procs;
   }
 
   /** Returns the procs that start and exit with this one: those of its JVM, or only itself. */
-  public ProcStarts sharing() {
+  public ProcIncarnations sharing() {
     return sharing;
   }
 
@@ -139,7 +139,7 @@ public final class Child {
         : FAILED;
   }
 
-  public ProcStart proc() {
+  public ProcIncarnation proc() {
     return launch.proc();
   }
 

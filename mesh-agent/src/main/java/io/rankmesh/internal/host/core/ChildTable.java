@@ -10,9 +10,9 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ShutdownReport.ProcTermination;
 import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
@@ -44,7 +44,7 @@ public final class ChildTable {
   private long nextStop;
 
   /** The starts of each world until it is stopped. */
-  private final Map<WorldId, StartHistory> histories = new HashMap<>();
+  private final Map<WorldId, IncarnationHistory> histories = new HashMap<>();
 
   /** A stop of one world, or of all worlds, and the procs whose exit it waits for. */
   private record Stop(
@@ -60,7 +60,8 @@ public final class ChildTable {
    * @param stops the stops that this exit completes
    * @param forgotten the oldest exited proc, if it was removed because the limit was exceeded
    */
-  public record ExitEffect(ProcExit report, List<StopDone> stops, Optional<ProcStart> forgotten) {}
+  public record ExitEffect(
+      ProcExit report, List<StopDone> stops, Optional<ProcIncarnation> forgotten) {}
 
   /**
    * Creates an empty table.
@@ -76,7 +77,7 @@ public final class ChildTable {
    * a newer incarnation of it has begun before.
    */
   public boolean begin(Launch launch, Instant now) {
-    ProcStart proc = launch.proc();
+    ProcIncarnation proc = launch.proc();
     if (children.containsKey(proc.proc()) || hasBegun(proc)) {
       return false;
     }
@@ -93,14 +94,15 @@ public final class ChildTable {
       jvms.computeIfAbsent(jvm, first -> new ArrayList<>()).add(launch);
     }
     for (List<Launch> launches : jvms.values()) {
-      ProcStarts procs = ProcStarts.of(launches.stream().map(Launch::proc).toList()).get(0);
+      ProcIncarnations procs =
+          ProcIncarnations.of(launches.stream().map(Launch::proc).toList()).get(0);
       procs.stream().forEach(proc -> requireNonNull(children.get(proc.proc())).share(procs));
     }
     return List.copyOf(jvms.values());
   }
 
   /** Returns the procs that share a process with this one, including it; none if it has exited. */
-  public List<ProcStart> sharing(ProcStart proc) {
+  public List<ProcIncarnation> sharing(ProcIncarnation proc) {
     return running(proc).stream().flatMap(child -> child.sharing().stream()).toList();
   }
 
@@ -131,20 +133,20 @@ public final class ChildTable {
    * Returns whether this or a newer incarnation of the proc has begun. That start may have exited
    * since.
    */
-  boolean hasBegun(ProcStart proc) {
+  boolean hasBegun(ProcIncarnation proc) {
     return history(proc.proc().world()).contains(proc)
         || find(proc.proc())
             .filter(child -> child.proc().incarnation() >= proc.incarnation())
             .isPresent();
   }
 
-  /** Returns the start of the proc that has not exited. */
+  /** Returns the incarnation of the proc that has not exited. */
   Optional<Child> running(ProcId proc) {
     return Optional.ofNullable(children.get(proc));
   }
 
-  /** Returns this start of the proc; empty if it never began or is no longer kept. */
-  public Optional<Child> find(ProcStart proc) {
+  /** Returns this incarnation of the proc; empty if it never began or is no longer kept. */
+  public Optional<Child> find(ProcIncarnation proc) {
     return running(proc)
         .or(() -> exited.stream().filter(child -> child.proc().equals(proc)).findFirst());
   }
@@ -159,7 +161,7 @@ public final class ChildTable {
    * Records that a proc's process has started, and returns the new state. STOPPING: a stop was
    * requested before the launch.
    */
-  public Optional<ChildState> launched(ProcStart proc, long pid) {
+  public Optional<ChildState> launched(ProcIncarnation proc, long pid) {
     Optional<Child> child = running(proc);
     child.ifPresent(launched -> launched.launched(pid));
     return child.map(Child::state);
@@ -169,7 +171,7 @@ public final class ChildTable {
    * Records that the proc has joined the mesh. Returns false if the proc is not running or has been
    * declared lost.
    */
-  public boolean joined(ProcStart proc) {
+  public boolean joined(ProcIncarnation proc) {
     return running(proc).filter(Child::joined).isPresent();
   }
 
@@ -177,7 +179,7 @@ public final class ChildTable {
    * Gives up on a proc that did not join in time, and on those of its JVM. {@code how} is reported
    * in place of their actual exit. Returns false if the proc has joined, is stopping or has exited.
    */
-  public boolean giveUp(ProcStart proc, ProcExit how) {
+  public boolean giveUp(ProcIncarnation proc, ProcExit how) {
     boolean isLate = running(proc).filter(child -> child.giveUp(how)).isPresent();
     if (isLate) {
       sharing(proc).forEach(each -> requireNonNull(children.get(each.proc())).failWith(how));
@@ -189,14 +191,16 @@ public final class ChildTable {
    * Records how the host is about to stop the proc. A weaker step than before is ignored. Returns
    * false if the proc has exited.
    */
-  public boolean stoppingBy(ProcStart proc, Step step) {
+  public boolean stoppingBy(ProcIncarnation proc, Step step) {
     Optional<Child> child = running(proc);
     child.ifPresent(ending -> ending.stoppingBy(step));
     return child.isPresent();
   }
 
-  /** Records the exit of a proc. Returns its effect, or empty if this start was not running. */
-  public Optional<ExitEffect> exited(ProcStart proc, ProcExit exit) {
+  /**
+   * Records the exit of a proc. Returns its effect, or empty if this incarnation was not running.
+   */
+  public Optional<ExitEffect> exited(ProcIncarnation proc, ProcExit exit) {
     return running(proc).map(child -> exited(child, exit));
   }
 
@@ -214,7 +218,7 @@ public final class ChildTable {
     return new ExitEffect(report, complete(), forgetOldest());
   }
 
-  private Optional<ProcStart> forgetOldest() {
+  private Optional<ProcIncarnation> forgetOldest() {
     return exited.size() > maxExited ? Optional.of(exited.removeLast().proc()) : Optional.empty();
   }
 
@@ -245,11 +249,12 @@ public final class ChildTable {
           }
         });
     done.forEach(
-        stop -> requireNonNull(stops.remove(stop.stop())).world().ifPresent(this::forgetStarts));
+        stop ->
+            requireNonNull(stops.remove(stop.stop())).world().ifPresent(this::forgetIncarnations));
     return done;
   }
 
-  private void forgetStarts(StoppedWorld world) {
+  private void forgetIncarnations(StoppedWorld world) {
     if (!history(world.name()).forget(world.newestIncarnation(), children.keySet())) {
       histories.remove(world.name());
     }
@@ -262,19 +267,19 @@ public final class ChildTable {
             .anyMatch(start -> start.number() > world.newestIncarnation());
   }
 
-  private StartHistory history(WorldId world) {
-    return histories.computeIfAbsent(world, w -> new StartHistory());
+  private IncarnationHistory history(WorldId world) {
+    return histories.computeIfAbsent(world, w -> new IncarnationHistory());
   }
 
   /** Returns the procs that the stop still waits for. */
-  public List<ProcStart> awaited(long stop) {
+  public List<ProcIncarnation> awaited(long stop) {
     return requireNonNull(stops.get(stop)).awaited().stream()
         .map(proc -> requireNonNull(children.get(proc)).proc())
         .toList();
   }
 
   /** Returns the procs that have not exited, in order. */
-  public List<ProcStart> procs() {
+  public List<ProcIncarnation> procs() {
     return children.values().stream().map(Child::proc).toList();
   }
 
@@ -292,7 +297,7 @@ public final class ChildTable {
   }
 
   /** Returns the launch of a proc that has not exited. */
-  public Launch launch(ProcStart proc) {
+  public Launch launch(ProcIncarnation proc) {
     return running(proc).orElseThrow().launch();
   }
 
@@ -310,33 +315,33 @@ public final class ChildTable {
     return procs.subList(0, Math.min(procs.size(), HostProcs.MAX_PROCS));
   }
 
-  /** Returns this start of the proc, unless it has exited. */
-  public Optional<Child> running(ProcStart proc) {
+  /** Returns this incarnation of the proc, unless it has exited. */
+  public Optional<Child> running(ProcIncarnation proc) {
     return running(proc.proc()).filter(child -> child.proc().equals(proc));
   }
 
   /**
    * The newest incarnation of each proc of one world, including procs whose exit is no longer kept.
-   * Prevents a start from beginning twice, and gives each running proc a local rank of its own.
-   * Holds two numbers per rank.
+   * Prevents an incarnation from beginning twice, and gives each running proc a local rank of its
+   * own. Holds two numbers per rank.
    */
-  static final class StartHistory {
+  static final class IncarnationHistory {
     private final Map<ProcId, Start> newest = new HashMap<>();
     private final BitSet usedLocalRanks = new BitSet();
 
     private record Start(long number, int localRank) {}
 
     /** Returns whether this or a newer incarnation of the proc has begun. */
-    boolean contains(ProcStart proc) {
+    boolean contains(ProcIncarnation proc) {
       Start start = newest.get(proc.proc());
       return start != null && start.number() >= proc.incarnation();
     }
 
     /**
-     * Adds a start and returns its local rank: that of the proc's previous incarnation if it is
-     * free, otherwise the lowest free one.
+     * Adds an incarnation and returns its local rank: that of the proc's previous incarnation if it
+     * is free, otherwise the lowest free one.
      */
-    int begin(ProcStart proc) {
+    int begin(ProcIncarnation proc) {
       Start previous = newest.get(proc.proc());
       int localRank =
           previous != null && !usedLocalRanks.get(previous.localRank())
@@ -352,7 +357,9 @@ public final class ChildTable {
       usedLocalRanks.clear(requireNonNull(newest.get(proc)).localRank());
     }
 
-    /** Forgets the starts up to a number, except those that run. Returns whether any is left. */
+    /**
+     * Forgets the incarnations up to a number, except those that run. Returns whether any is left.
+     */
     boolean forget(long upTo, Set<ProcId> running) {
       newest
           .entrySet()

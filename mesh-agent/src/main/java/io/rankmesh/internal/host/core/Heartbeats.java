@@ -1,6 +1,6 @@
 package io.rankmesh.internal.host.core;
 
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.Map;
 public final class Heartbeats {
   private final int unreachableAfter;
   private final int lostAfter;
-  private final Map<ProcStart, Integer> unanswered = new HashMap<>();
+  private final Map<ProcIncarnation, Integer> unanswered = new HashMap<>();
 
   /**
    * The unresponsive procs.
@@ -21,7 +21,7 @@ public final class Heartbeats {
    * @param unreachable procs that have missed several heartbeats
    * @param lost procs that have missed so many heartbeats that they are declared lost
    */
-  public record Silent(List<ProcStart> unreachable, List<ProcStart> lost) {}
+  public record Silent(List<ProcIncarnation> unreachable, List<ProcIncarnation> lost) {}
 
   /**
    * Creates an instance without procs.
@@ -35,7 +35,7 @@ public final class Heartbeats {
   }
 
   /** Starts counting for a proc that has joined; has no effect if it is already known. */
-  public void add(ProcStart proc) {
+  public void add(ProcIncarnation proc) {
     unanswered.putIfAbsent(proc, 0);
   }
 
@@ -43,8 +43,8 @@ public final class Heartbeats {
    * Records that a heartbeat was requested from each proc, and returns those that are unresponsive.
    */
   public Silent next() {
-    List<ProcStart> unreachable = new ArrayList<>();
-    List<ProcStart> lost = new ArrayList<>();
+    List<ProcIncarnation> unreachable = new ArrayList<>();
+    List<ProcIncarnation> lost = new ArrayList<>();
     unanswered.replaceAll((proc, count) -> count + 1);
     unanswered.forEach(
         (proc, count) -> {
@@ -58,17 +58,17 @@ public final class Heartbeats {
   }
 
   /** Records a heartbeat. Returns whether the proc was unreachable and is reachable again. */
-  public boolean received(ProcStart proc) {
+  public boolean received(ProcIncarnation proc) {
     Integer before = unanswered.replace(proc, 0);
     return before != null && before > unreachableAfter;
   }
 
   /** Returns whether the proc is known and responsive. */
-  public boolean isResponsive(ProcStart proc) {
+  public boolean isResponsive(ProcIncarnation proc) {
     return unanswered.getOrDefault(proc, Integer.MAX_VALUE) <= unreachableAfter;
   }
 
-  public void remove(ProcStart proc) {
+  public void remove(ProcIncarnation proc) {
     unanswered.remove(proc);
   }
 }

@@ -3,7 +3,7 @@ package io.rankmesh.internal.host.core;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostMessage.Extent;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.util.HashSet;
 import java.util.Optional;
@@ -18,10 +18,10 @@ public final class HostLifecycle {
   private final ChildTable table;
 
   /** The agents of LOCAL procs that will terminate. The proc's exit may have been reported. */
-  private final Set<ProcStart> agents = new HashSet<>();
+  private final Set<ProcIncarnation> agents = new HashSet<>();
 
   /** The agents of LOCAL procs whose actors may never stop. */
-  private final Set<ProcStart> abandoned = new HashSet<>();
+  private final Set<ProcIncarnation> abandoned = new HashSet<>();
 
   private Optional<Extent> stop = Optional.empty();
   private boolean isExiting;
@@ -41,18 +41,18 @@ public final class HostLifecycle {
     return stop.map(extent -> new Refusal(host, "it is stopping", "start them on another host"));
   }
 
-  public void agentStarted(ProcStart proc) {
+  public void agentStarted(ProcIncarnation proc) {
     agents.add(proc);
   }
 
-  public void procExited(ProcStart proc, ProcExit exit) {
+  public void procExited(ProcIncarnation proc, ProcExit exit) {
     if (!exit.isClean() && agents.remove(proc)) {
       abandoned.add(proc);
     }
   }
 
   /** Returns false if the agent is not that of a LOCAL proc. */
-  public boolean agentTerminated(ProcStart proc) {
+  public boolean agentTerminated(ProcIncarnation proc) {
     return agents.remove(proc) || abandoned.remove(proc);
   }
 

@@ -6,7 +6,7 @@ import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.protocol.host.HostMessage.SpawnProc;
 import io.rankmesh.protocol.host.ProcessGroup;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
@@ -27,7 +27,7 @@ public final class SpawnPlanner {
 
   /** One proc of a SpawnProc, with everything that is needed to start it. */
   public record Launch(
-      ProcStart proc,
+      ProcIncarnation proc,
       WorldUid uid,
       Environment environment,
       Shape shape,
@@ -76,10 +76,10 @@ public final class SpawnPlanner {
   }
 
   /** A proc that was started before and is still running. */
-  public record Running(ProcStart proc, long pid) {}
+  public record Running(ProcIncarnation proc, long pid) {}
 
   /** A start that has exited or will never begin. */
-  public record Exited(ProcStart proc, ProcExit exit) {}
+  public record Exited(ProcIncarnation proc, ProcExit exit) {}
 
   /**
    * The actions that a SpawnProc requires.
@@ -90,7 +90,10 @@ public final class SpawnPlanner {
    * @param exited exited starts to report, possibly again
    */
   public record Plan(
-      List<Launch> start, List<ProcStart> replace, List<Running> running, List<Exited> exited) {
+      List<Launch> start,
+      List<ProcIncarnation> replace,
+      List<Running> running,
+      List<Exited> exited) {
     Plan() {
       this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     }
@@ -109,7 +112,7 @@ public final class SpawnPlanner {
   }
 
   private void spawn(Launch launch, Plan plan, Instant now) {
-    ProcStart proc = launch.proc();
+    ProcIncarnation proc = launch.proc();
     Launch next = waiting.get(proc.proc());
     if (table.begin(launch, now)) {
       plan.start().add(launch);
@@ -126,7 +129,7 @@ public final class SpawnPlanner {
     }
   }
 
-  private void reportAgain(ProcStart proc, Plan plan) {
+  private void reportAgain(ProcIncarnation proc, Plan plan) {
     exitOf(proc).ifPresent(plan.exited()::add);
     table
         .running(proc)
@@ -146,17 +149,17 @@ public final class SpawnPlanner {
    * Cancels a start. Returns the exit to report for it, or empty if it is running and must be
    * stopped.
    */
-  public Optional<Exited> cancel(ProcStart proc) {
+  public Optional<Exited> cancel(ProcIncarnation proc) {
     Launch next = waiting.get(proc.proc());
     if (next != null && next.proc().equals(proc)) {
       waiting.remove(proc.proc());
-      String why = "it was stopped before its previous start had exited";
+      String why = "it was stopped before its previous incarnation had exited";
       return Optional.of(notRunning(next, new Outcome.NotStarted(why)));
     }
     return exitOf(proc);
   }
 
-  private Optional<Exited> exitOf(ProcStart proc) {
+  private Optional<Exited> exitOf(ProcIncarnation proc) {
     ProcExit forgotten = new ProcExit(new Outcome.Forgotten(), List.of());
     return table
         .find(proc)
@@ -173,11 +176,11 @@ public final class SpawnPlanner {
             .toList();
     cancelled.forEach(next -> waiting.remove(next.proc().proc()));
     String stopped = world.isEmpty() ? "its host" : "its world";
-    String why = stopped + " was stopped before its previous start had exited";
+    String why = stopped + " was stopped before its previous incarnation had exited";
     return cancelled.stream().map(next -> notRunning(next, new Outcome.NotStarted(why))).toList();
   }
 
-  private static Exited replaced(Launch launch, ProcStart by) {
+  private static Exited replaced(Launch launch, ProcIncarnation by) {
     String why =
         "incarnation "
             + by.incarnation()

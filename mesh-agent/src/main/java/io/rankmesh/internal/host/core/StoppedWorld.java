@@ -1,6 +1,6 @@
 package io.rankmesh.internal.host.core;
 
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 
 /**
@@ -9,7 +9,7 @@ import io.rankmesh.topology.WorldId;
  * @param newestIncarnation higher incarnation numbers belong to later worlds of the same name
  */
 public record StoppedWorld(WorldId name, long newestIncarnation) {
-  boolean contains(ProcStart proc) {
+  boolean contains(ProcIncarnation proc) {
     return proc.proc().world().equals(name) && proc.incarnation() <= newestIncarnation;
   }
 }

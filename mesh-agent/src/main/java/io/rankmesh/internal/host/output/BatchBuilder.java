@@ -4,7 +4,7 @@ import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.RankOutput.Bytes;
 import io.rankmesh.admin.RankOutput.Lost;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,13 +15,13 @@ final class BatchBuilder {
   /** Upper bound for the type, the field names and the numbers of an event. */
   private static final int FIELD_BYTES = 120;
 
-  private final List<ProcStart> begun = new ArrayList<>();
+  private final List<ProcIncarnation> begun = new ArrayList<>();
   private final List<Placed> placed = new ArrayList<>();
   private int sizeBytes;
 
   private record Placed(long place, RankOutput event) {}
 
-  void begin(ProcStart proc) {
+  void begin(ProcIncarnation proc) {
     begun.add(proc);
     count(proc.proc(), 0);
   }
@@ -44,7 +44,7 @@ final class BatchBuilder {
     return sizeBytes;
   }
 
-  List<ProcStart> begun() {
+  List<ProcIncarnation> begun() {
     return begun;
   }
 

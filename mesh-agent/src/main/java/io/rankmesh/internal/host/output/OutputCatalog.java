@@ -2,7 +2,7 @@ package io.rankmesh.internal.host.output;
 
 import io.rankmesh.internal.process.output.Spool;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.util.Collection;
 import java.util.HashMap;
@@ -21,10 +21,11 @@ import java.util.function.Predicate;
  * a reader is kept regardless.
  */
 final class OutputCatalog {
-  private final Map<ProcStart, StoredOutput> outputs = new LinkedHashMap<>();
+  private final Map<ProcIncarnation, StoredOutput> outputs = new LinkedHashMap<>();
   private final Set<WorldId> worlds = new HashSet<>(); // until they are removed
-  private final Set<WorldId> stopped = new HashSet<>(); // the next start belongs to a new world
-  private final Map<ProcId, ProcStart> forgotten = new HashMap<>(); // of these worlds
+  private final Set<WorldId> stopped =
+      new HashSet<>(); // the next incarnation belongs to a new world
+  private final Map<ProcId, ProcIncarnation> forgotten = new HashMap<>(); // of these worlds
 
   void add(StoredOutput output) {
     WorldId world = output.proc().proc().world();
@@ -56,7 +57,7 @@ final class OutputCatalog {
   }
 
   /** Called when the host has forgotten an exited proc. */
-  void forget(ProcStart proc) {
+  void forget(ProcIncarnation proc) {
     if (worlds.contains(proc.proc().world())) {
       Optional.ofNullable(forgotten.put(proc.proc(), proc)).ifPresent(this::unlist);
     } else {
@@ -75,7 +76,7 @@ final class OutputCatalog {
   void remove(WorldId world) {
     stopped.remove(world);
     worlds.remove(world);
-    for (ProcStart proc : List.copyOf(forgotten.values())) {
+    for (ProcIncarnation proc : List.copyOf(forgotten.values())) {
       if (proc.proc().world().equals(world)) {
         forgotten.remove(proc.proc());
         unlist(proc);
@@ -83,7 +84,7 @@ final class OutputCatalog {
     }
   }
 
-  private void unlist(ProcStart proc) {
+  private void unlist(ProcIncarnation proc) {
     StoredOutput output = outputs.get(proc);
     if (output != null) {
       output.unlist();

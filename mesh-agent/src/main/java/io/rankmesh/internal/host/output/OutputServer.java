@@ -8,7 +8,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.internal.process.output.Spool;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.host.HostMessage.ReadOutput;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ final class OutputServer {
 
   record Begun(StoredOutput output) implements Command {}
 
-  record Forgotten(ProcStart proc) implements Command {}
+  record Forgotten(ProcIncarnation proc) implements Command {}
 
   record WorldStopped(WorldId world) implements Command {}
 

@@ -13,7 +13,7 @@ import io.rankmesh.internal.process.output.Spool;
 import io.rankmesh.internal.process.output.SpoolDirectory;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.host.HostMessage.ReadOutput;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.Optional;
@@ -83,7 +83,7 @@ public final class OutputStore {
   }
 
   /** Called when the host has forgotten an exited proc. */
-  public void forget(ProcStart proc) {
+  public void forget(ProcIncarnation proc) {
     server.tell(new OutputServer.Forgotten(proc));
   }
 

@@ -53,7 +53,7 @@ final class ReadSession {
     newestFirst.forEach(output -> cursors.add(0, cursor(output, beginning(output, linesLeft))));
   }
 
-  /** The last lines of a rank may belong to several of its starts. */
+  /** The last lines of a rank may belong to several of its incarnations. */
   private Position beginning(StoredOutput output, Map<ProcId, Integer> linesLeft) {
     if (!(selection instanceof OfRanks some)) {
       return output.acknowledged();

@@ -5,13 +5,13 @@ import io.rankmesh.internal.process.output.Spool.Position;
 import io.rankmesh.protocol.host.HostMessage.OutputSelection;
 import io.rankmesh.protocol.host.HostMessage.OutputSelection.OfRanks;
 import io.rankmesh.protocol.host.HostMessage.OutputSelection.OfReader;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId.WorldUid;
 import java.util.Optional;
 
 /** The output of one start of a proc. It is needed while it is listed, or owed to its reader. */
 final class StoredOutput {
-  private final ProcStart proc;
+  private final ProcIncarnation proc;
   private final WorldUid uid;
   private final Optional<Spool> spool;
   private Optional<String> owedTo;
@@ -22,14 +22,14 @@ final class StoredOutput {
   /**
    * @param spool empty for a LOCAL proc
    */
-  StoredOutput(ProcStart proc, WorldUid uid, Optional<Spool> spool, Optional<String> reader) {
+  StoredOutput(ProcIncarnation proc, WorldUid uid, Optional<Spool> spool, Optional<String> reader) {
     this.proc = proc;
     this.uid = uid;
     this.spool = spool;
     this.owedTo = reader;
   }
 
-  ProcStart proc() {
+  ProcIncarnation proc() {
     return proc;
   }
 

@@ -16,7 +16,7 @@ import io.rankmesh.internal.os.ProcessTreeMeter.TreeUsage;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.IntrospectMessage.ProcUsage;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ final class ProcessSampler {
   private final Executor thread;
   private final ProcessTable table = new ProcessTable();
   private final ProcessTreeMeter trees = new ProcessTreeMeter();
-  private final Map<ProcStart, Jvm> jvms = new HashMap<>();
+  private final Map<ProcIncarnation, Jvm> jvms = new HashMap<>();
 
   /** A JVM proc. It has at most one pending request, so none pile up while it is paused. */
   private static final class Jvm {

@@ -9,7 +9,7 @@ import io.rankmesh.internal.proc.inspection.LocalSampler;
 import io.rankmesh.protocol.host.HostMessage.HostUsage;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -50,7 +50,7 @@ public final class UsageSampler implements AutoCloseable {
    * @param agent the agent of a JVM proc that can reply
    */
   public record ProcProcess(
-      ProcStart proc, RankSet ranks, long pid, Optional<ActorRef<ProcMessage>> agent) {}
+      ProcIncarnation proc, RankSet ranks, long pid, Optional<ActorRef<ProcMessage>> agent) {}
 
   /** The running procs of a host. */
   public record Procs(List<ProcProcess> processes, List<ProcId> local) {}

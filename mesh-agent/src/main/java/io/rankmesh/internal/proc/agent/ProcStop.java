@@ -12,7 +12,7 @@ import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.ProtocolMessage.Ack;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
 import io.rankmesh.protocol.proc.ResourceMessage;
@@ -163,8 +163,8 @@ public record ProcStop(
    * cluster first.
    */
   private CompletionStage<Ack> confirm(ProcStopResult result) {
-    ProcStarts none =
-        new ProcStarts(setup.proc().world(), RankSet.none(), setup.incarnation().number());
+    ProcIncarnations none =
+        new ProcIncarnations(setup.proc().world(), RankSet.none(), setup.incarnation().number());
     return AskPattern.ask(
         setup.controlPlane(),
         replyTo ->

@@ -112,7 +112,7 @@ public final class SystemJoin {
       return Behaviors.stopped();
     }
     HostMessage ready =
-        new HostMessage.ProcReady(setup.start(), reply.epoch(), agent, context.getSelf().narrow());
+        new HostMessage.ProcReady(setup.id(), reply.epoch(), agent, context.getSelf().narrow());
     hasJoined = true;
     request = () -> setup.host().get().tell(ready);
     return onAsk(new Ask(setup.settings().joinInterval()));

@@ -185,7 +185,7 @@ public final class ActorLifecycle {
   /** Thread-safe. */
   private void sendCheckpoint(String checkpoint) {
     if (setup.mode() == ProcMode.JOINING) {
-      setup.controlPlane().tell(new ReportCheckpoint(setup.start(), checkpoint));
+      setup.controlPlane().tell(new ReportCheckpoint(setup.id(), checkpoint));
     }
   }
 

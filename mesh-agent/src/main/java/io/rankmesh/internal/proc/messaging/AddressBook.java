@@ -296,7 +296,7 @@ public final class AddressBook {
   /** Requests the address of a proc, and subscribes to its changes. Replies go to the agent. */
   private synchronized void resolve(ProcId to) {
     if (isConfigured) {
-      controlPlane.tell(new SystemMessage.Resolve(setup.start(), to, agent));
+      controlPlane.tell(new SystemMessage.Resolve(setup.id(), to, agent));
     }
   }
 

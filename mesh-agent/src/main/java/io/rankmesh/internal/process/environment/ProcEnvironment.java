@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param host the node of the host that starts the child
  * @param shape shape of the proc's world; must be known and contain the proc's rank
  * @param localRank from 0; no other running proc of the world has this local rank on its host
- * @param isPlannedRestart whether the previous start of the rank was stopped on request
+ * @param isPlannedRestart whether the previous incarnation of the rank was stopped on request
  */
 public record ProcEnvironment(
     ProcId proc,

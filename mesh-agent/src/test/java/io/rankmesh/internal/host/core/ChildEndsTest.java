@@ -15,7 +15,7 @@ import io.rankmesh.admin.ShutdownReport.ProcTermination;
 import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
 import io.rankmesh.internal.host.core.ChildTable.ExitEffect;
 import io.rankmesh.internal.host.core.ChildTable.StopDone;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,9 +30,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ChildEndsTest {
   private static final int KEPT = 100;
   private static final WorldId TRAIN = new WorldId("train");
-  private static final ProcStart TRAIN0 = new ProcStart(TRAIN.proc(0), 5);
-  private static final ProcStart TRAIN1 = new ProcStart(TRAIN.proc(1), 5);
-  private static final ProcStart SERVE0 = new ProcStart(new WorldId("serve").proc(0), 5);
+  private static final ProcIncarnation TRAIN0 = new ProcIncarnation(TRAIN.proc(0), 5);
+  private static final ProcIncarnation TRAIN1 = new ProcIncarnation(TRAIN.proc(1), 5);
+  private static final ProcIncarnation SERVE0 =
+      new ProcIncarnation(new WorldId("serve").proc(0), 5);
   private static final ProcExit CLEAN = new ProcExit(new Exited(0), List.of());
   private static final ProcExit BAD = new ProcExit(new Exited(3), List.of());
   private static final ProcExit TERM = new ProcExit(new Signaled(15), List.of());
@@ -131,12 +132,13 @@ class ChildEndsTest {
     table.launched(TRAIN0, 10);
     table.exited(TRAIN1, CLEAN);
     table.exited(TRAIN0, TERM);
-    table.begin(Launches.of(new ProcStart(TRAIN1.proc(), 6), false), NOW.plusSeconds(3));
+    table.begin(Launches.of(new ProcIncarnation(TRAIN1.proc(), 6), false), NOW.plusSeconds(3));
 
     assertThat(table.show(NOW.plusSeconds(5)))
         .containsExactly(
             new HostProc(SERVE0, STARTING, 0, Duration.ofSeconds(3), ""),
-            new HostProc(new ProcStart(TRAIN1.proc(), 6), STARTING, 0, Duration.ofSeconds(2), ""),
+            new HostProc(
+                new ProcIncarnation(TRAIN1.proc(), 6), STARTING, 0, Duration.ofSeconds(2), ""),
             new HostProc(TRAIN0, FAILED, 10, Duration.ofSeconds(5), "was killed by signal 15"),
             new HostProc(
                 TRAIN1, ChildState.STOPPED, 11, Duration.ofSeconds(5), "exited with code 0"));
@@ -147,7 +149,7 @@ class ChildEndsTest {
   void forgetsTheOldestEndsAndCutsLongOnes() {
     ProcExit wordy = new ProcExit(new Outcome.NotStarted("no such program".repeat(100)), List.of());
     for (int rank = 0; rank <= KEPT; rank++) {
-      ProcStart proc = new ProcStart(TRAIN.proc(rank), 5);
+      ProcIncarnation proc = new ProcIncarnation(TRAIN.proc(rank), 5);
       begin(table, proc);
       assertThat(table.exited(proc, wordy).orElseThrow().forgotten())
           .isEqualTo(rank < KEPT ? Optional.empty() : Optional.of(TRAIN0));
@@ -159,7 +161,7 @@ class ChildEndsTest {
     assertThat(table.show(NOW)).allMatch(proc -> proc.exit().length() < 210);
   }
 
-  private static void begin(ChildTable table, ProcStart proc) {
+  private static void begin(ChildTable table, ProcIncarnation proc) {
     table.begin(Launches.of(proc, false), NOW);
   }
 }

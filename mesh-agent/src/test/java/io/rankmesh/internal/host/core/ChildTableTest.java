@@ -15,7 +15,7 @@ import io.rankmesh.admin.ShutdownReport.ProcTermination;
 import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
 import io.rankmesh.internal.host.core.ChildTable.ExitEffect;
 import io.rankmesh.internal.host.core.ChildTable.StopDone;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,9 +31,9 @@ class ChildTableTest {
   private static final int KEPT = 100;
   private static final WorldId TRAIN = new WorldId("train");
   private static final WorldId SERVE = new WorldId("serve");
-  private static final ProcStart TRAIN0 = new ProcStart(TRAIN.proc(0), 5);
-  private static final ProcStart TRAIN1 = new ProcStart(TRAIN.proc(1), 5);
-  private static final ProcStart SERVE0 = new ProcStart(SERVE.proc(0), 5);
+  private static final ProcIncarnation TRAIN0 = new ProcIncarnation(TRAIN.proc(0), 5);
+  private static final ProcIncarnation TRAIN1 = new ProcIncarnation(TRAIN.proc(1), 5);
+  private static final ProcIncarnation SERVE0 = new ProcIncarnation(SERVE.proc(0), 5);
   private static final ProcExit CLEAN = new ProcExit(new Exited(0), List.of());
   private static final Outcome NEVER_JOINED = new Outcome.NeverJoined(Duration.ofSeconds(60));
   private static final ProcExit GIVEN_UP = new ProcExit(NEVER_JOINED, List.of());
@@ -78,7 +78,7 @@ class ChildTableTest {
   @CsvSource(
       textBlock =
           """
-          # stage,    is there, same start begins, newer begins, its end completes, a stop waits
+          # stage,    is there, same incarnation begins, newer begins, its end completes, a stop waits
           UNKNOWN,    false,    true,              true,         ,                  false
           BEGUN,      true,     false,             false,        ,                  true
           STOPPING,   true,     false,             false,        STOPPED,           true
@@ -88,8 +88,8 @@ class ChildTableTest {
           """)
   void everyStageAndOperation(
       Stage stage, boolean isThere, boolean again, boolean newer, Step step, boolean waits) {
-    ProcStart other = new ProcStart(TRAIN0.proc(), 4);
-    ProcStart next = new ProcStart(TRAIN0.proc(), 6);
+    ProcIncarnation other = new ProcIncarnation(TRAIN0.proc(), 4);
+    ProcIncarnation next = new ProcIncarnation(TRAIN0.proc(), 6);
     List<StopDone> done =
         step == null
             ? List.of()
@@ -212,11 +212,11 @@ class ChildTableTest {
   }
 
   @Test
-  @DisplayName("SA-21: the end of an older start has no effect")
-  void theEndOfAnOlderStartHasNoEffect() {
+  @DisplayName("SA-21: the end of an older incarnation has no effect")
+  void theEndOfAnOlderIncarnationHasNoEffect() {
     begin(table, TRAIN0);
     end(TRAIN0, CLEAN);
-    ProcStart again = new ProcStart(TRAIN0.proc(), 6);
+    ProcIncarnation again = new ProcIncarnation(TRAIN0.proc(), 6);
     begin(table, again);
     long stop = table.stop(Optional.of(new StoppedWorld(TRAIN, Long.MAX_VALUE)));
 
@@ -226,10 +226,10 @@ class ChildTableTest {
   }
 
   @Test
-  @DisplayName("SA-21: events of an older start have no effect")
-  void eventsOfAnOlderStartHaveNoEffect() {
+  @DisplayName("SA-21: events of an older incarnation have no effect")
+  void eventsOfAnOlderIncarnationHaveNoEffect() {
     begin(table, TRAIN0);
-    ProcStart older = new ProcStart(TRAIN0.proc(), 4);
+    ProcIncarnation older = new ProcIncarnation(TRAIN0.proc(), 4);
 
     assertThat(table.launched(older, 1)).isEmpty();
     assertThat(table.joined(older)).isFalse();
@@ -246,7 +246,7 @@ class ChildTableTest {
     end(TRAIN0, CLEAN);
     end(SERVE0, CLEAN);
     for (int rank = 1; rank <= KEPT; rank++) {
-      ProcStart other = new ProcStart(SERVE.proc(rank), 5);
+      ProcIncarnation other = new ProcIncarnation(SERVE.proc(rank), 5);
       begin(table, other);
       end(other, CLEAN);
     }
@@ -261,11 +261,11 @@ class ChildTableTest {
     assertThat(table.hasBegun(SERVE0)).isTrue();
   }
 
-  private static List<ProcStart> begin(ChildTable table, ProcStart... procs) {
+  private static List<ProcIncarnation> begin(ChildTable table, ProcIncarnation... procs) {
     return Stream.of(procs).filter(proc -> table.begin(Launches.of(proc, false), NOW)).toList();
   }
 
-  private List<StopDone> end(ProcStart proc, ProcExit exit) {
+  private List<StopDone> end(ProcIncarnation proc, ProcExit exit) {
     table.launched(proc, 4711);
     return table.exited(proc, exit).map(ExitEffect::stops).orElse(List.of());
   }

@@ -6,7 +6,7 @@ import io.rankmesh.admin.Inspection.ChildState;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.List;
@@ -36,7 +36,9 @@ class ChildTest {
   void eventsLeadToTheExpectedState(String events, ChildState state) {
     Child child =
         new Child(
-            Launches.of(new ProcStart(new WorldId("train").proc(0), 5), false), 0, Instant.EPOCH);
+            Launches.of(new ProcIncarnation(new WorldId("train").proc(0), 5), false),
+            0,
+            Instant.EPOCH);
     for (String event : events.split(" ")) {
       switch (event) {
         case "launched" -> child.launched(4711);

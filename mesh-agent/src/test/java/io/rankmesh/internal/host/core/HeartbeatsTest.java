@@ -3,14 +3,14 @@ package io.rankmesh.internal.host.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class HeartbeatsTest {
-  private static final ProcStart PROC = new ProcStart(ProcId.parse("train[0]"), 1);
-  private static final ProcStart OTHER = new ProcStart(ProcId.parse("train[1]"), 1);
+  private static final ProcIncarnation PROC = new ProcIncarnation(ProcId.parse("train[0]"), 1);
+  private static final ProcIncarnation OTHER = new ProcIncarnation(ProcId.parse("train[1]"), 1);
   private final Heartbeats heartbeats = new Heartbeats(2, 4);
 
   @Test

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Environment;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.List;
@@ -51,7 +51,7 @@ class JvmCountTest {
     Environment jvm = new Environment.Jvm(List.of()).withProcsPerJvm(procsPerJvm);
     List<Launch> launches =
         IntStream.of(ranks)
-            .mapToObj(rank -> new ProcStart(new WorldId(world).proc(rank), 1))
+            .mapToObj(rank -> new ProcIncarnation(new WorldId(world).proc(rank), 1))
             .map(proc -> Launches.of(proc, jvm, 10, 4))
             .toList();
     launches.forEach(launch -> table.begin(launch, Instant.EPOCH));

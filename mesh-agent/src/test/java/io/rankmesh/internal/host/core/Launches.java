@@ -2,7 +2,7 @@ package io.rankmesh.internal.host.core;
 
 import io.rankmesh.admin.Environment;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
@@ -13,13 +13,13 @@ final class Launches {
   private Launches() {}
 
   /** Returns the launch of a LOCAL proc or of a program. */
-  static Launch of(ProcStart proc, boolean insideHost) {
+  static Launch of(ProcIncarnation proc, boolean insideHost) {
     Environment environment =
         insideHost ? new Environment.Local() : new Environment.Exec("sleep", List.of("600"));
     return of(proc, environment, 1000, 1000);
   }
 
-  static Launch of(ProcStart proc, Environment environment, int size, int procsPerHost) {
+  static Launch of(ProcIncarnation proc, Environment environment, int size, int procsPerHost) {
     return new Launch(
         proc,
         WorldUid.NONE,

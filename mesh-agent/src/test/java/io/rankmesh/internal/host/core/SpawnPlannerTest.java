@@ -9,7 +9,7 @@ import io.rankmesh.internal.host.core.SpawnPlanner.Exited;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
 import io.rankmesh.internal.host.core.SpawnPlanner.Plan;
 import io.rankmesh.internal.host.core.SpawnPlanner.Running;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,7 +63,8 @@ class SpawnPlannerTest {
   }
 
   @Test
-  @DisplayName("SA-19: a start that was given up is reported as such, but not before its end")
+  @DisplayName(
+      "SA-19: an incarnation that was given up is reported as such, but not before its end")
   void aStartThatWasGivenUpIsReportedAgain() {
     running(train(5));
     table.giveUp(train(5).proc(), NEVER_JOINED);
@@ -75,7 +76,7 @@ class SpawnPlannerTest {
   }
 
   @Test
-  @DisplayName("SA-19: a start whose exit is no longer kept does not begin again")
+  @DisplayName("SA-19: an incarnation whose exit is no longer kept does not begin again")
   void aForgottenStartDoesNotBeginAgain() {
     for (int rank = 0; rank <= KEPT; rank++) {
       Launch launch = launch(TRAIN, rank, 5);
@@ -90,8 +91,8 @@ class SpawnPlannerTest {
   }
 
   @Test
-  @DisplayName("SA-19: a start that is older than the running one is reported as ended")
-  void anOlderStartIsReportedAsEnded() {
+  @DisplayName("SA-19: an incarnation that is older than the running one is reported as ended")
+  void anOlderIncarnationIsReportedAsEnded() {
     running(train(5));
 
     Plan plan = spawn(train(4));
@@ -102,7 +103,7 @@ class SpawnPlannerTest {
 
   @Test
   @DisplayName("SA-14: a newer incarnation begins when the older one has ended")
-  void aNewerStartBeginsWhenTheOlderHasEnded() {
+  void aNewerIncarnationBeginsWhenTheOlderHasEnded() {
     running(train(5));
 
     Plan plan = spawn(train(6));
@@ -120,8 +121,8 @@ class SpawnPlannerTest {
   }
 
   @Test
-  @DisplayName("SA-14: the newest start replaces a waiting one")
-  void theNewestStartReplacesAWaitingOne() {
+  @DisplayName("SA-14: the newest incarnation replaces a waiting one")
+  void theNewestIncarnationReplacesAWaitingOne() {
     running(train(5));
     spawn(train(6));
     String why = "incarnation 8 has replaced incarnation ";
@@ -144,7 +145,7 @@ class SpawnPlannerTest {
     running(launch(SERVE, 0, 5));
     spawn(train(6));
     spawn(serve);
-    String why = " was stopped before its previous start had exited";
+    String why = " was stopped before its previous incarnation had exited";
 
     assertThat(planner.stop(Optional.of(new StoppedWorld(TRAIN, Long.MAX_VALUE))))
         .containsExactly(over(train(6), new Outcome.NotStarted("its world" + why)));
@@ -165,9 +166,9 @@ class SpawnPlannerTest {
       "SA-14, SA-19: in random histories no start begins twice, and each start ends or runs")
   void noStartBeginsTwice(long seed) {
     Random random = new Random(seed);
-    Set<ProcStart> wanted = new HashSet<>();
-    Set<ProcStart> begun = new HashSet<>();
-    Set<ProcStart> over = new HashSet<>();
+    Set<ProcIncarnation> wanted = new HashSet<>();
+    Set<ProcIncarnation> begun = new HashSet<>();
+    Set<ProcIncarnation> over = new HashSet<>();
     for (int step = 0; step < 300; step++) {
       if (random.nextInt(3) > 0) {
         Launch launch = launch(TRAIN, random.nextInt(3), step / 10 + random.nextInt(6));
@@ -176,7 +177,7 @@ class SpawnPlannerTest {
         plan.start().forEach(b -> assertThat(begun.add(b.proc())).as("%s", b).isTrue());
         plan.exited().forEach(o -> over.add(o.proc()));
       } else if (!table.procs().isEmpty()) {
-        ProcStart proc = table.procs().get(random.nextInt(table.procs().size()));
+        ProcIncarnation proc = table.procs().get(random.nextInt(table.procs().size()));
         table.launched(proc, 4711);
         table.exited(proc, BAD);
         over.add(proc);
@@ -184,7 +185,7 @@ class SpawnPlannerTest {
             .exited(proc.proc(), NOW)
             .ifPresent(b -> assertThat(begun.add(b.proc())).as("%s", b).isTrue());
       }
-      assertThat(table.procs()).extracting(ProcStart::proc).doesNotHaveDuplicates();
+      assertThat(table.procs()).extracting(ProcIncarnation::proc).doesNotHaveDuplicates();
     }
     planner.stop(Optional.empty()).forEach(o -> over.add(o.proc()));
     over.addAll(table.procs());
@@ -204,11 +205,11 @@ class SpawnPlannerTest {
     return new Exited(launch.proc(), new ProcExit(outcome, List.of()));
   }
 
-  private static Launch train(long start) {
-    return launch(TRAIN, 0, start);
+  private static Launch train(long incarnation) {
+    return launch(TRAIN, 0, incarnation);
   }
 
-  private static Launch launch(WorldId world, int rank, long start) {
-    return Launches.of(new ProcStart(world.proc(rank), start), false);
+  private static Launch launch(WorldId world, int rank, long incarnation) {
+    return Launches.of(new ProcIncarnation(world.proc(rank), incarnation), false);
   }
 }

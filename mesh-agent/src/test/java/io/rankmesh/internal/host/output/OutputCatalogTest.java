@@ -2,7 +2,7 @@ package io.rankmesh.internal.host.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldUid;
 import java.util.List;
@@ -11,16 +11,16 @@ import org.junit.jupiter.api.Test;
 
 class OutputCatalogTest {
   private static final WorldId TRAIN = new WorldId("train");
-  private static final ProcStart FIRST = new ProcStart(TRAIN.proc(0), 1);
-  private static final ProcStart SECOND = new ProcStart(TRAIN.proc(0), 2);
+  private static final ProcIncarnation FIRST = new ProcIncarnation(TRAIN.proc(0), 1);
+  private static final ProcIncarnation SECOND = new ProcIncarnation(TRAIN.proc(0), 2);
 
   private final OutputCatalog catalog = new OutputCatalog();
 
-  private void add(ProcStart proc) {
+  private void add(ProcIncarnation proc) {
     catalog.add(new StoredOutput(proc, WorldUid.NONE, Optional.empty(), Optional.empty()));
   }
 
-  private List<ProcStart> kept() {
+  private List<ProcIncarnation> kept() {
     return catalog.all().stream().map(StoredOutput::proc).toList();
   }
 

@@ -14,7 +14,7 @@ import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.WorldShutdown;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.topology.WorldId;
@@ -71,7 +71,7 @@ public record HostEvents(
    * Handles the announcement of a host, and stops whatever should not be running there. A new
    * incarnation of the host on the same node replaces the old one.
    */
-  public void reported(HostNode host, List<ProcStarts> procs, Instant now) {
+  public void reported(HostNode host, List<ProcIncarnations> procs, Instant now) {
     Optional<HostNode> known = state.hosts().on(host.node());
     if (state.isRemoved(host.clusterNode())) {
       return;

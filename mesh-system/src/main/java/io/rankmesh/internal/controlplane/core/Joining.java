@@ -16,7 +16,7 @@ import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.Optional;
@@ -135,7 +135,7 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
     if (proc.world().equals(WorldId.USER)) {
       return refuse(proc, "procs of world user are detached", "join with lifecycle DETACHED");
     }
-    if (state.isOfStoppedWorld(new ProcStart(proc, incarnation))) {
+    if (state.isOfStoppedWorld(new ProcIncarnation(proc, incarnation))) {
       return refuse(proc, "the world it was started for has stopped", STOP_IT);
     }
     Optional<WorldState> world = state.world(proc.world());

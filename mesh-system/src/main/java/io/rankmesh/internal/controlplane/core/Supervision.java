@@ -24,13 +24,13 @@ import io.rankmesh.internal.controlplane.core.state.SupervisionLedger;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostMessage.FindPortReply;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
 import io.rankmesh.protocol.system.SystemMessage.ProcSupervisionState;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate.Notice;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId.WorldRef;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -65,11 +65,11 @@ public record Supervision(
   }
 
   /** Publishes a checkpoint, even if its proc has exited or was replaced since. */
-  public void checkpointed(ProcStart start, String checkpoint) {
-    ProcId proc = start.proc();
+  public void checkpointed(ProcIncarnation writer, String checkpoint) {
+    ProcId proc = writer.proc();
     state
         .world(proc.world())
-        .filter(world -> !state.isOfStoppedWorld(start))
+        .filter(world -> !state.isOfStoppedWorld(writer))
         .ifPresent(
             world -> world.publish(new Notice(new WorldEvent.Checkpointed(proc, checkpoint))));
   }
@@ -160,7 +160,7 @@ public record Supervision(
   }
 
   /** Marks procs that the host refuses to start as lost, with the refusal as the reason. */
-  public void refused(ProcStarts procs, Refusal refusal, Instant now) {
+  public void refused(ProcIncarnations procs, Refusal refusal, Instant now) {
     List<ProcSlot> refused =
         state
             .slots(procs)
@@ -260,7 +260,9 @@ public record Supervision(
         || (!world.status().isUp() && !world.failures().isEmpty() && isOwnFailure(slot, health));
   }
 
-  /** Handles a start that has ended unasked. A removed node has failed when it became silent. */
+  /**
+   * Handles an incarnation that has ended unasked. A removed node has failed when it became silent.
+   */
   private void lost(WorldState world, ProcSlot slot, ProcHealth health, Instant now) {
     boolean isCompleted = health instanceof ProcHealth.Completed;
     boolean hadJoined =

@@ -40,7 +40,7 @@ import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.ProcAddress;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
@@ -85,7 +85,7 @@ public final class Worlds {
   }
 
   /**
-   * @param onTransition is told each transition of a rank
+   * @param onTransition receives each transition of a rank
    */
   Worlds(Epoch epoch, Limits limits, Consumer<Transition> onTransition) {
     this.state = new MeshState(epoch, limits, onTransition);
@@ -237,7 +237,7 @@ public final class Worlds {
   // Messages
 
   /** Resolves the address of a proc and sends the reply to {@code replyTo}. */
-  public void resolve(ProcStart asker, ProcId proc, ProcAddress replyTo) {
+  public void resolve(ProcIncarnation asker, ProcId proc, ProcAddress replyTo) {
     routing.resolve(asker, proc, replyTo);
   }
 

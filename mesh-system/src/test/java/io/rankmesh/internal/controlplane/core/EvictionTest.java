@@ -61,7 +61,7 @@ class EvictionTest {
     assertThat(scene.all(Effect.StopWorldOnHost.class))
         .containsExactly(
             new Effect.StopWorldOnHost(
-                poolHost("p"), TRAIN, scene.startOf(TRAIN.proc(0)), Given.GRACE_PERIOD));
+                poolHost("p"), TRAIN, scene.incarnationOf(TRAIN.proc(0)), Given.GRACE_PERIOD));
   }
 
   @Test
@@ -144,7 +144,7 @@ class EvictionTest {
   void aNewerIncarnationCancelsTheEviction() {
     scene.join(TRAIN, 2);
     scene.exits(FIRST, 1);
-    scene.join(FIRST, scene.startOf(FIRST) + 1);
+    scene.join(FIRST, scene.incarnationOf(FIRST) + 1);
 
     assertThat(scene.deadlines()).isEmpty();
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());

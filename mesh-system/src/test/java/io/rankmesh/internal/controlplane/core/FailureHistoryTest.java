@@ -131,7 +131,7 @@ class FailureHistoryTest {
   @DisplayName("SA-24: a cause that is reported after a joint restart has begun comes first")
   void aLateCauseIsKnown() {
     aWorldOfTwo(new Recovery.Respawn(3, Duration.ofMinutes(5), true));
-    long before = scene.startOf(TRAIN.proc(1));
+    long before = scene.incarnationOf(TRAIN.proc(1));
     scene.passes(Duration.ofSeconds(1));
     Instant failed = scene.now;
     scene.passes(Duration.ofMillis(10));
@@ -153,7 +153,7 @@ class FailureHistoryTest {
   @DisplayName("SA-24: the end of a process that its host replaces is no failure")
   void aReplacedProcessHasNotFailed() {
     aWorldOfTwo(new Recovery.Respawn(3, Duration.ofMinutes(5), true));
-    long before = scene.startOf(TRAIN.proc(1));
+    long before = scene.incarnationOf(TRAIN.proc(1));
     scene.passes(Duration.ofSeconds(1));
     scene.exits(TRAIN.proc(0), 1);
 
@@ -355,7 +355,8 @@ class FailureHistoryTest {
     scene.create(TRAIN, 4, 2);
     for (int rank = 0; rank < 4; rank++) {
       scene.join(
-          Given.request(TRAIN.proc(rank), scene.startOf(TRAIN.proc(rank)), rank < 2 ? "p" : "q"));
+          Given.request(
+              TRAIN.proc(rank), scene.incarnationOf(TRAIN.proc(rank)), rank < 2 ? "p" : "q"));
     }
   }
 
@@ -365,8 +366,8 @@ class FailureHistoryTest {
         Given.worldSpec(
             TRAIN, Shape.of(2), 1, new Environment.Exec("train.py", List.of()), Labels.none()));
     scene.portIsFound(29_500);
-    scene.join(Given.request(TRAIN.proc(0), scene.startOf(TRAIN.proc(0)), "p:1"));
-    scene.join(Given.request(TRAIN.proc(1), scene.startOf(TRAIN.proc(1)), "q:1"));
+    scene.join(Given.request(TRAIN.proc(0), scene.incarnationOf(TRAIN.proc(0)), "p:1"));
+    scene.join(Given.request(TRAIN.proc(1), scene.incarnationOf(TRAIN.proc(1)), "q:1"));
   }
 
   private List<Integer> lostRanks() {

@@ -145,12 +145,12 @@ final class Given {
     return "node-" + proc;
   }
 
-  static ProcAddress address(ProcId proc, long start) {
-    return new ProcAddress("agent-" + proc + "-" + start);
+  static ProcAddress address(ProcId proc, long incarnation) {
+    return new ProcAddress("agent-" + proc + "-" + incarnation);
   }
 
-  static JoinRequest request(ProcId proc, long start, String node) {
-    return request(proc, new Incarnation(start, 1), node, ProcLifecycle.MANAGED_BY_SYSTEM);
+  static JoinRequest request(ProcId proc, long incarnation, String node) {
+    return request(proc, new Incarnation(incarnation, 1), node, ProcLifecycle.MANAGED_BY_SYSTEM);
   }
 
   static JoinRequest request(

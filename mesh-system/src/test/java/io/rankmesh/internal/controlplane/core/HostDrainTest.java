@@ -40,7 +40,7 @@ class HostDrainTest {
 
   private void endsAndJoins(ProcId proc) {
     scene.exits(proc, 0);
-    scene.join(proc, scene.startOf(proc));
+    scene.join(proc, scene.incarnationOf(proc));
   }
 
   private List<String> endedHosts() {
@@ -57,7 +57,7 @@ class HostDrainTest {
     assertThat(endedHosts()).isEmpty();
     scene.exits(LAST, 0);
     assertThat(endedHosts()).isEmpty();
-    scene.join(LAST, scene.startOf(LAST));
+    scene.join(LAST, scene.incarnationOf(LAST));
 
     assertThat(scene.spawned()).containsExactly("r: train[2]", "r: train[3]");
     assertThat(endedHosts()).containsExactly("q");
@@ -180,8 +180,8 @@ class HostDrainTest {
     assertThat(scene.deadlines()).isEmpty();
     scene.poolHosts("r");
     assertThat(scene.spawned()).containsExactly("r: train[2] train[3]");
-    scene.join(THIRD, scene.startOf(THIRD));
-    scene.join(LAST, scene.startOf(LAST));
+    scene.join(THIRD, scene.incarnationOf(THIRD));
+    scene.join(LAST, scene.incarnationOf(LAST));
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
   }
 

@@ -69,7 +69,7 @@ class HostLossTest {
     two.poolHosts("p");
     two.create(respawning(TRAIN, 2, 2));
     two.join(TRAIN, 2);
-    long firstStart = two.startOf(SECOND);
+    long firstIncarnation = two.incarnationOf(SECOND);
     two.exits(FIRST, 1);
     two.removed("p");
     two.poolHosts("s");
@@ -77,7 +77,7 @@ class HostLossTest {
     two.arrives(poolHost("s"));
 
     assertThat(two.all(Effect.SpawnProcs.class))
-        .allMatch(spawn -> spawn.procs().incarnation() > firstStart);
+        .allMatch(spawn -> spawn.procs().incarnation() > firstIncarnation);
     assertThat(two.spawned()).containsExactly("s: train[0] train[1]");
   }
 }

@@ -35,20 +35,20 @@ class JoiningTest {
   void aJoinRegistersTheAddress() {
     scene.poolHosts("p");
     scene.create(TRAIN, 1, 1);
-    long start = scene.startOf(PROC);
+    long incarnation = scene.incarnationOf(PROC);
 
-    assertThat(scene.join(PROC, start)).isEqualTo(new JoinReply.Joined(PROC, Scene.EPOCH));
-    assertThat(scene.worlds.lookup(PROC)).contains(address(PROC, start));
+    assertThat(scene.join(PROC, incarnation)).isEqualTo(new JoinReply.Joined(PROC, Scene.EPOCH));
+    assertThat(scene.worlds.lookup(PROC)).contains(address(PROC, incarnation));
     assertThat(scene.worlds.supervision(TRAIN))
         .isEqualTo(new WorldSupervisionReply.Supervised(TRAIN, List.of()));
     assertThat(scene.snapshot(TRAIN).procs())
         .containsExactly(
             new WorldSnapshot.ProcInfo(
                 PROC,
-                new Incarnation(start, 1),
+                new Incarnation(incarnation, 1),
                 ownNode(PROC),
                 100,
-                address(PROC, start),
+                address(PROC, incarnation),
                 Labels.none(),
                 new ProcHealth.Alive(),
                 Optional.empty(),
@@ -98,8 +98,8 @@ class JoiningTest {
   }
 
   @Test
-  @DisplayName("SA-21: the join of an older start is refused")
-  void anOlderStartIsRefused() {
+  @DisplayName("SA-21: the join of an older incarnation is refused")
+  void anOlderIncarnationIsRefused() {
     scene.create(TRAIN, 1, 1);
     scene.join(PROC, 6);
 
@@ -115,21 +115,22 @@ class JoiningTest {
     scene.poolHosts("p");
     scene.create(TRAIN, 1, 1);
 
-    assertThat(refused(request(PROC, scene.startOf(PROC) - 1, "old")))
+    assertThat(refused(request(PROC, scene.incarnationOf(PROC) - 1, "old")))
         .contains("newer incarnation");
     assertThat(scene.worlds.lookup(PROC)).isEmpty();
   }
 
   @Test
-  @DisplayName("SA-21: the join of a start that has ended is refused, and a later start can join")
+  @DisplayName(
+      "SA-21: the join of an incarnation that has ended is refused, and a later incarnation can join")
   void anEndedStartIsRefused() {
     scene.poolHosts("p");
     scene.create(TRAIN, 1, 1);
-    long start = scene.startOf(PROC);
+    long incarnation = scene.incarnationOf(PROC);
     scene.exits(PROC, 3);
 
-    assertThat(refused(request(PROC, start, "late"))).contains("exited with code 3");
-    assertThat(scene.join(PROC, start + 1)).isInstanceOf(JoinReply.Joined.class);
+    assertThat(refused(request(PROC, incarnation, "late"))).contains("exited with code 3");
+    assertThat(scene.join(PROC, incarnation + 1)).isInstanceOf(JoinReply.Joined.class);
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
   }
 
@@ -190,7 +191,7 @@ class JoiningTest {
     scene.stop(TRAIN);
     scene.forgetEffects();
 
-    assertThat(refused(request(PROC, scene.startOf(PROC), "n"))).contains("is being stopped");
+    assertThat(refused(request(PROC, scene.incarnationOf(PROC), "n"))).contains("is being stopped");
     assertThat(refused(with(ProcLifecycle.DETACHED, TRAIN.proc(9)))).contains("is being stopped");
     assertThat(scene.effects()).isEmpty();
   }

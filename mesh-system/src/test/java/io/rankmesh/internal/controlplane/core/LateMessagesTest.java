@@ -32,7 +32,7 @@ class LateMessagesTest {
     scene.create(TRAIN, 1, 1);
     scene.removed(ownNode(FIRST));
 
-    assertThat(scene.join(FIRST, scene.startOf(FIRST)))
+    assertThat(scene.join(FIRST, scene.incarnationOf(FIRST)))
         .isInstanceOfSatisfying(
             JoinReply.Refused.class,
             refused -> assertThat(refused.refusal().reason()).contains("was removed"));
@@ -44,7 +44,7 @@ class LateMessagesTest {
   void aNewerNodeIsNotAffected() {
     scene.poolHosts("p");
     scene.create(TRAIN, 1, 1);
-    scene.join(request(FIRST, scene.startOf(FIRST), "same"));
+    scene.join(request(FIRST, scene.incarnationOf(FIRST), "same"));
     scene.worlds.hosts().removed(new ClusterNode("same", 99), scene.now);
     scene.worlds.hosts().unreachable(new ClusterNode("same", 99), scene.now);
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
@@ -58,12 +58,12 @@ class LateMessagesTest {
   void aLateJoinDoesNotRestoreAWorld() {
     scene.poolHosts("p");
     scene.create(TRAIN, 2, 2);
-    long start = scene.startOf(FIRST);
+    long incarnation = scene.incarnationOf(FIRST);
     scene.stop(TRAIN);
     scene.hostAnswers("p", Optional.of(TRAIN));
     assertThat(scene.snapshots()).isEmpty();
 
-    assertThat(scene.join(FIRST, start))
+    assertThat(scene.join(FIRST, incarnation))
         .isInstanceOfSatisfying(
             JoinReply.Refused.class,
             refused ->
@@ -72,8 +72,8 @@ class LateMessagesTest {
                         "proc train[0]: the world it was started for has stopped; stop this proc"));
     assertThat(scene.snapshots()).isEmpty();
     scene.create(TRAIN, 2, 2);
-    assertThat(scene.join(FIRST, start)).isInstanceOf(JoinReply.Refused.class);
-    assertThat(scene.join(FIRST, scene.startOf(FIRST))).isInstanceOf(JoinReply.Joined.class);
+    assertThat(scene.join(FIRST, incarnation)).isInstanceOf(JoinReply.Refused.class);
+    assertThat(scene.join(FIRST, scene.incarnationOf(FIRST))).isInstanceOf(JoinReply.Joined.class);
   }
 
   @Test
@@ -82,7 +82,7 @@ class LateMessagesTest {
     HostNode old = poolHost("h");
     scene.arrives(old);
     scene.create(TRAIN, 2, 2);
-    scene.join(request(FIRST, scene.startOf(FIRST), "h"));
+    scene.join(request(FIRST, scene.incarnationOf(FIRST), "h"));
     scene.arrives(anotherLife(old));
 
     assertThat(scene.snapshot(TRAIN).procs().get(0).health())

@@ -260,8 +260,8 @@ class ManagingProcTest {
     scene.forgetEffects();
   }
 
-  private JoinReply join(ProcId proc, long start, ProcLifecycle lifecycle) {
-    JoinRequest managed = request(proc, start, ownNode(proc));
+  private JoinReply join(ProcId proc, long incarnation, ProcLifecycle lifecycle) {
+    JoinRequest managed = request(proc, incarnation, ownNode(proc));
     return scene.join(
         new JoinRequest(
             proc,

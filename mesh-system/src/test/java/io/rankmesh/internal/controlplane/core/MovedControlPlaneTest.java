@@ -47,7 +47,7 @@ class MovedControlPlaneTest {
   void aSilentRankIsRestarted() {
     scene.movesControlPlane();
     scene.poolHosts("p", "q");
-    scene.join(FIRST, scene.startOf(FIRST));
+    scene.join(FIRST, scene.incarnationOf(FIRST));
     scene.forgetEffects();
 
     scene.restoreTimeIsOver();
@@ -63,7 +63,7 @@ class MovedControlPlaneTest {
     scene.exits(LAST, 137);
     scene.movesControlPlane();
     scene.poolHosts("p", "q");
-    scene.join(FIRST, scene.startOf(FIRST));
+    scene.join(FIRST, scene.incarnationOf(FIRST));
     scene.evictionIsDue(TRAIN);
     scene.graceIsOver(TRAIN);
 

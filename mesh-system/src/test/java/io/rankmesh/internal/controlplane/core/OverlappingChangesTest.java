@@ -46,7 +46,7 @@ class OverlappingChangesTest {
 
   private void join(int... ranks) {
     for (int rank : ranks) {
-      scene.join(TRAIN.proc(rank), scene.startOf(TRAIN.proc(rank)));
+      scene.join(TRAIN.proc(rank), scene.incarnationOf(TRAIN.proc(rank)));
     }
   }
 
@@ -139,7 +139,7 @@ class OverlappingChangesTest {
   void recordsNameTwoIncarnationsOfAHost() {
     twoRanksOnTwoHosts();
     WorldRecord before = scene.recordOf(TRAIN);
-    long lostStart = scene.startOf(TRAIN.proc(1));
+    long lostIncarnation = scene.incarnationOf(TRAIN.proc(1));
     HostNode successor = Given.anotherLife(Given.poolHost(Q));
     scene.arrives(successor);
     scene.create(respawning(new WorldId("other"), 2, 1));
@@ -148,7 +148,7 @@ class OverlappingChangesTest {
     scene.movesControlPlane();
     scene.arrives(successor);
 
-    assertThat(scene.startOf(TRAIN.proc(1))).isGreaterThan(lostStart);
+    assertThat(scene.incarnationOf(TRAIN.proc(1))).isGreaterThan(lostIncarnation);
     assertThat(scene.recordOf(TRAIN).hosts())
         .extracting(WorldRecord.Host::host)
         .contains(successor);

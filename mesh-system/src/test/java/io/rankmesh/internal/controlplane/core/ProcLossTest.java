@@ -77,14 +77,14 @@ class ProcLossTest {
   }
 
   @Test
-  @DisplayName("SA-21: reports on an older start are ignored")
-  void anOlderStartChangesNothing() {
-    long start = scene.startOf(FIRST);
+  @DisplayName("SA-21: reports on an older incarnation are ignored")
+  void anOlderIncarnationChangesNothing() {
+    long incarnation = scene.incarnationOf(FIRST);
     scene.join(TRAIN, 2);
     scene.forgetEffects();
 
-    scene.exits(FIRST, start - 1, 1);
-    scene.worlds.procs().started(FIRST, start - 1, "h", 5);
+    scene.exits(FIRST, incarnation - 1, 1);
+    scene.worlds.procs().started(FIRST, incarnation - 1, "h", 5);
     scene.exits(EVAL.proc(0), 1, 1);
     scene.exits(TRAIN.proc(7), 1, 1);
 
@@ -106,8 +106,8 @@ class ProcLossTest {
   @Test
   @DisplayName("SA-12: the exit of a proc in its host's JVM does not down the host's node")
   void anExitNeverDownsTheHost() {
-    scene.join(request(FIRST, scene.startOf(FIRST), "h"));
-    scene.join(request(SECOND, scene.startOf(SECOND), "h"));
+    scene.join(request(FIRST, scene.incarnationOf(FIRST), "h"));
+    scene.join(request(SECOND, scene.incarnationOf(SECOND), "h"));
     scene.exits(FIRST, 1);
 
     assertThat(scene.all(Effect.DownNode.class)).isEmpty();
@@ -162,7 +162,7 @@ class ProcLossTest {
   @DisplayName(
       "SA-12: all procs of a removed host are lost, and the host is removed from its worlds")
   void aRemovedHostTakesItsProcsAlong() {
-    scene.join(request(FIRST, scene.startOf(FIRST), "h"));
+    scene.join(request(FIRST, scene.incarnationOf(FIRST), "h"));
     scene.removed("h");
     scene.removed("h");
 
@@ -194,7 +194,7 @@ class ProcLossTest {
   void theLastOutputIsKept() {
     ProcExit exit =
         new ProcExit(new ProcExit.Outcome.Signaled(9), List.of("loading", "out of memory"));
-    scene.worlds.procs().exited(FIRST, scene.startOf(FIRST), exit, scene.now);
+    scene.worlds.procs().exited(FIRST, scene.incarnationOf(FIRST), exit, scene.now);
 
     assertThat(scene.snapshot(TRAIN).pending().get(0).activity())
         .startsWith("lost before it joined: it was killed by signal 9")
@@ -208,10 +208,10 @@ class ProcLossTest {
         new ProcExit(
             new ProcExit.Outcome.NeverJoined(Duration.ofSeconds(60)), List.of("no license"));
     String why = "lost before it joined: it was started but did not join within 60000 ms";
-    scene.worlds.procs().started(FIRST, scene.startOf(FIRST), "h", 4711);
-    scene.worlds.procs().exited(FIRST, scene.startOf(FIRST), exit, scene.now);
+    scene.worlds.procs().started(FIRST, scene.incarnationOf(FIRST), "h", 4711);
+    scene.worlds.procs().exited(FIRST, scene.incarnationOf(FIRST), exit, scene.now);
 
-    JoinReply late = scene.join(FIRST, scene.startOf(FIRST));
+    JoinReply late = scene.join(FIRST, scene.incarnationOf(FIRST));
     scene.exits(FIRST, 0);
 
     assertThat(late)

@@ -49,12 +49,12 @@ class ProgramWorldsTest {
   private void join(int... ranks) {
     for (int rank : ranks) {
       ProcId proc = TRAIN.proc(rank);
-      scene.join(Given.request(proc, scene.startOf(proc), rank < 2 ? P : Q));
+      scene.join(Given.request(proc, scene.incarnationOf(proc), rank < 2 ? P : Q));
     }
   }
 
   private void startLast() {
-    scene.worlds.procs().started(LAST, scene.startOf(LAST), Q, 4711);
+    scene.worlds.procs().started(LAST, scene.incarnationOf(LAST), Q, 4711);
   }
 
   @Test
@@ -178,12 +178,12 @@ class ProgramWorldsTest {
   }
 
   @Test
-  @DisplayName("a warning is published, unless it is about an earlier start")
+  @DisplayName("a warning is published, unless it is about an earlier incarnation")
   void aWarningIsPublished() {
     create(new Recovery.Evict());
 
-    scene.worlds.procs().warning(LAST, scene.startOf(LAST), "left a process behind");
-    scene.worlds.procs().warning(LAST, scene.startOf(LAST) - 1, "is stale");
+    scene.worlds.procs().warning(LAST, scene.incarnationOf(LAST), "left a process behind");
+    scene.worlds.procs().warning(LAST, scene.incarnationOf(LAST) - 1, "is stale");
     join(0);
 
     assertThat(scene.events())

@@ -114,13 +114,13 @@ class RankStateTest {
       "SA-26: a proc that is killed after its grace period has not failed, however often that is reported")
   void aPlannedExitIsNoFailure() {
     Scene scene = running(RESPAWN);
-    long start = scene.startOf(FIRST);
+    long incarnation = scene.incarnationOf(FIRST);
     ProcExit exit = new ProcExit(new ProcExit.Outcome.Exited(1), List.of(), Optional.of(scene.now));
     scene.restart(TRAIN, 0);
 
-    scene.effectsOf(worlds -> worlds.procs().responsiveness(FIRST, start, false, scene.now));
+    scene.effectsOf(worlds -> worlds.procs().responsiveness(FIRST, incarnation, false, scene.now));
     scene.exits(FIRST, exit);
-    scene.effectsOf(worlds -> worlds.procs().exited(FIRST, start, exit, scene.now));
+    scene.effectsOf(worlds -> worlds.procs().exited(FIRST, incarnation, exit, scene.now));
 
     assertThat(scene.snapshot(TRAIN).problems().isEmpty()).isTrue();
     assertThat(scene.wasThreatened()).isFalse();
@@ -166,9 +166,9 @@ class RankStateTest {
 
   @Test
   @DisplayName("SA-19: after a takeover, a snapshot tells a planned restart from one after a loss")
-  void theLostStartIsStored() {
+  void theLostIncarnationIsStored() {
     Scene scene = running(RESPAWN);
-    long start = scene.startOf(FIRST);
+    long incarnation = scene.incarnationOf(FIRST);
     scene.restart(TRAIN, 0);
     scene.endAndJoin(TRAIN, 0, 1);
 
@@ -176,7 +176,7 @@ class RankStateTest {
     scene.join(TRAIN, 2);
 
     assertThat(scene.snapshot(TRAIN).procs())
-        .extracting(proc -> proc.lostIncarnation() < start)
+        .extracting(proc -> proc.lostIncarnation() < incarnation)
         .containsExactly(true, false);
   }
 
@@ -194,12 +194,12 @@ class RankStateTest {
   }
 
   @Test
-  @DisplayName("SA-26, SA-19: the next start learns of a planned stop, across a takeover")
+  @DisplayName("SA-26, SA-19: the next incarnation learns of a planned stop, across a takeover")
   void aPlannedStopIsStored() {
     Scene scene = running(EVICT);
     scene.restart(TRAIN, 0);
     scene.exits(FIRST, Given.exit(0));
-    scene.restart(TRAIN, 0); // before the next start has joined
+    scene.restart(TRAIN, 0); // before the next incarnation has joined
     scene.movesControlPlane();
 
     scene.exits(FIRST, 143);

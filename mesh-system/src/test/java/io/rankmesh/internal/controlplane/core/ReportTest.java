@@ -231,7 +231,7 @@ class ReportTest {
   @DisplayName("SA-21: a report of an older incarnation is refused")
   void anOlderIncarnationIsIgnored() {
     ProcSupervisionState old = report(FIRST, ALIVE, failed("boom"));
-    scene.join(FIRST, scene.startOf(FIRST) + 1);
+    scene.join(FIRST, scene.incarnationOf(FIRST) + 1);
 
     assertThat(scene.reports(old)).isPresent();
     assertThat(unhealthy()).isEmpty();
@@ -267,9 +267,13 @@ class ReportTest {
 
   private ProcSupervisionState report(
       ProcId proc, ProcHealth health, ActorSupervisionEvent... failed) {
-    long start = scene.startOf(proc);
+    long incarnation = scene.incarnationOf(proc);
     return new ProcSupervisionState(
-        proc, new Incarnation(start, 1), Given.address(proc, start), health, List.of(failed));
+        proc,
+        new Incarnation(incarnation, 1),
+        Given.address(proc, incarnation),
+        health,
+        List.of(failed));
   }
 
   private static ActorSupervisionEvent failed(String error) {

@@ -40,7 +40,7 @@ class RequestedRestartTest {
 
   private void endsAndJoins(ProcId proc) {
     scene.exits(proc, 0);
-    scene.join(proc, scene.startOf(proc));
+    scene.join(proc, scene.incarnationOf(proc));
   }
 
   @Test
@@ -75,7 +75,7 @@ class RequestedRestartTest {
     scene.restart(TRAIN, 3);
     scene.exits(LAST, 0);
     assertThat(scene.snapshot(TRAIN).problems().isEmpty()).isTrue();
-    scene.join(LAST, scene.startOf(LAST));
+    scene.join(LAST, scene.incarnationOf(LAST));
 
     assertThat(scene.wasThreatened()).isFalse();
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
@@ -86,7 +86,7 @@ class RequestedRestartTest {
   }
 
   @Test
-  @DisplayName("a planned stop is reported to subscribers, to senders and to the next start")
+  @DisplayName("a planned stop is reported to subscribers, to senders and to the next incarnation")
   void reportsAPlannedStop() {
     ProcHealth restarting = new ProcHealth.Restarting();
     scene.asks(TRAIN.proc(0), LAST);
@@ -111,7 +111,7 @@ class RequestedRestartTest {
   }
 
   @Test
-  @DisplayName("SA-26: a new start that fails is a failure")
+  @DisplayName("SA-26: a new incarnation that fails is a failure")
   void aFailedRestartIsAFailure() {
     ChangeReply restart = scene.restart(TRAIN, 3);
     scene.exits(LAST, 0);
@@ -150,7 +150,7 @@ class RequestedRestartTest {
     assertThat(scene.spawned()).containsExactly("q: train[3]");
     assertThat(scene.deadlines()).isEmpty();
 
-    scene.join(LAST, scene.startOf(LAST));
+    scene.join(LAST, scene.incarnationOf(LAST));
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
   }
 
@@ -207,7 +207,7 @@ class RequestedRestartTest {
     scene.arrives(Given.poolHost("q"));
     scene.arrives(Given.poolHost("r"));
     for (int rank = 0; rank < 4; rank++) {
-      scene.join(TRAIN.proc(rank), scene.startOf(TRAIN.proc(rank)));
+      scene.join(TRAIN.proc(rank), scene.incarnationOf(TRAIN.proc(rank)));
     }
     scene.forgetEffects();
     scene.restart(TRAIN, 3);

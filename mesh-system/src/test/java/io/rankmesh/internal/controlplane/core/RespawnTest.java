@@ -57,11 +57,11 @@ class RespawnTest {
   @Test
   @DisplayName("SA-14: a killed proc is restarted on its host, with a higher incarnation number")
   void aKilledProcIsStartedAgainOnItsHost() {
-    long before = scene.startOf(LAST);
+    long before = scene.incarnationOf(LAST);
     scene.exits(LAST, 137);
 
     assertThat(scene.spawned()).containsExactly("q: train[3]");
-    assertThat(scene.startOf(LAST)).isGreaterThan(before);
+    assertThat(scene.incarnationOf(LAST)).isGreaterThan(before);
   }
 
   @Test
@@ -73,7 +73,7 @@ class RespawnTest {
     assertThat(scene.status(TRAIN)).isInstanceOf(WorldStatus.Unhealthy.class);
     assertThat(scene.deadlines()).containsExactly(EVICTION);
 
-    scene.join(LAST, scene.startOf(LAST));
+    scene.join(LAST, scene.incarnationOf(LAST));
 
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
     assertThat(scene.deadlines()).isEmpty();
@@ -197,7 +197,7 @@ class RespawnTest {
   void oldDeathsDoNotCount() {
     for (int i = 0; i < 5; i++) {
       scene.exits(LAST, 1);
-      scene.join(LAST, scene.startOf(LAST));
+      scene.join(LAST, scene.incarnationOf(LAST));
       scene.passes(Duration.ofSeconds(31));
     }
 
@@ -209,7 +209,7 @@ class RespawnTest {
   void deathsInTheFutureDoNotCount() {
     for (int i = 0; i < 5; i++) {
       scene.exits(LAST, 1);
-      scene.join(LAST, scene.startOf(LAST));
+      scene.join(LAST, scene.incarnationOf(LAST));
       scene.passes(Duration.ofHours(-1));
     }
 
@@ -231,7 +231,7 @@ class RespawnTest {
   }
 
   private void joinsFromANewNode(ProcId proc) {
-    Incarnation next = new Incarnation(scene.startOf(proc), 2);
+    Incarnation next = new Incarnation(scene.incarnationOf(proc), 2);
     scene.join(Given.request(proc, next, "new-" + proc, ProcLifecycle.MANAGED_BY_SYSTEM));
   }
 
@@ -267,12 +267,12 @@ class RespawnTest {
     assertThat(scene.spawned()).isEmpty();
     scene.reachable("q");
     assertThat(scene.spawned())
-        .as("notified again, then about the new start")
+        .as("notified again, then about the new incarnation")
         .containsExactly("q: train[2]", "q: train[3]");
     assertThat(scene.recordOf(TRAIN).ranks())
-        .as("SA-19: the next control plane knows of the new start")
+        .as("SA-19: the next control plane knows of the new incarnation")
         .extracting(some -> some.assignment().incarnation())
-        .contains(scene.startOf(LAST));
+        .contains(scene.incarnationOf(LAST));
   }
 
   @Test
@@ -289,13 +289,13 @@ class RespawnTest {
   }
 
   @Test
-  @DisplayName("SA-14: a replaced start cannot join, and its exit has no effect")
-  void theReplacedStartIsRefused() {
-    long old = scene.startOf(LAST);
+  @DisplayName("SA-14: a replaced incarnation cannot join, and its exit has no effect")
+  void theReplacedIncarnationIsRefused() {
+    long old = scene.incarnationOf(LAST);
     scene.exits(LAST, 137);
 
     assertThat(scene.join(LAST, old)).isInstanceOf(JoinReply.Refused.class);
-    scene.join(LAST, scene.startOf(LAST));
+    scene.join(LAST, scene.incarnationOf(LAST));
     scene.exits(LAST, old, 1);
     scene.removed(ownNode(LAST), 99);
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());

@@ -93,7 +93,7 @@ class RestoreTest {
   @Test
   @DisplayName("SA-19: a world that is being created becomes LIVE after a takeover")
   void creationContinues() {
-    scene.join(FIRST, scene.startOf(FIRST));
+    scene.join(FIRST, scene.incarnationOf(FIRST));
     scene.movesControlPlane();
     scene.poolHosts("p", "q");
     scene.join(TRAIN, 4);
@@ -121,14 +121,15 @@ class RestoreTest {
     scene.passes(Duration.ofSeconds(10));
     scene.movesControlPlane();
     scene.poolHosts("p", "q");
-    List.of(0, 1, 2).forEach(rank -> scene.join(TRAIN.proc(rank), scene.startOf(TRAIN.proc(rank))));
+    List.of(0, 1, 2)
+        .forEach(rank -> scene.join(TRAIN.proc(rank), scene.incarnationOf(TRAIN.proc(rank))));
 
     assertThat(scene.all(Effect.StartDeadline.class))
         .containsExactly(
             new Effect.StartDeadline(
                 new Deadline.Eviction(TRAIN), LIMITS.worldEviction().minusSeconds(10)));
     assertThat(scene.status(TRAIN)).isEqualTo(before);
-    assertThat(scene.join(LAST, scene.startOf(LAST))).isInstanceOf(JoinReply.Refused.class);
+    assertThat(scene.join(LAST, scene.incarnationOf(LAST))).isInstanceOf(JoinReply.Refused.class);
     scene.evictionIsDue(TRAIN);
     assertThat(scene.all(Effect.StopProc.class)).hasSize(3);
   }
@@ -194,7 +195,8 @@ class RestoreTest {
     scene.join(TRAIN, 4);
     scene.movesControlPlane();
     scene.poolHosts("p", "q");
-    List.of(0, 1, 2).forEach(rank -> scene.join(TRAIN.proc(rank), scene.startOf(TRAIN.proc(rank))));
+    List.of(0, 1, 2)
+        .forEach(rank -> scene.join(TRAIN.proc(rank), scene.incarnationOf(TRAIN.proc(rank))));
     scene.exits(LAST, 137);
 
     assertThat(scene.worlds.isRestored()).isTrue();
@@ -222,13 +224,14 @@ class RestoreTest {
     scene.join(TRAIN, 4);
     scene.movesControlPlane();
     scene.poolHosts("p", "q");
-    List.of(0, 1, 2).forEach(rank -> scene.join(TRAIN.proc(rank), scene.startOf(TRAIN.proc(rank))));
+    List.of(0, 1, 2)
+        .forEach(rank -> scene.join(TRAIN.proc(rank), scene.incarnationOf(TRAIN.proc(rank))));
     scene.restoreTimeIsOver();
 
     assertThat(scene.worlds.isRestored()).isTrue();
     assertThat(scene.status(TRAIN)).isInstanceOf(WorldStatus.Unhealthy.class);
     assertThat(scene.deadlines()).containsExactly(new Deadline.Eviction(TRAIN));
-    scene.join(LAST, scene.startOf(LAST));
+    scene.join(LAST, scene.incarnationOf(LAST));
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
     assertThat(scene.deadlines()).isEmpty();
   }
@@ -246,7 +249,7 @@ class RestoreTest {
         .extracting(stop -> stop.host().node())
         .containsExactlyInAnyOrder("p", "q");
     assertThat(scene.spawned()).isEmpty();
-    assertThat(scene.join(FIRST, scene.startOf(FIRST))).isInstanceOf(JoinReply.Joined.class);
+    assertThat(scene.join(FIRST, scene.incarnationOf(FIRST))).isInstanceOf(JoinReply.Joined.class);
     assertThat(scene.all(Effect.StopProc.class))
         .extracting(Effect.StopProc::proc)
         .containsExactly(FIRST);
@@ -281,13 +284,13 @@ class RestoreTest {
   @Test
   @DisplayName("SA-19, SA-21: a late join to a world that ended before a takeover is refused")
   void aLateProcOfAnEndedWorldIsRefused() {
-    long start = scene.startOf(FIRST);
+    long incarnation = scene.incarnationOf(FIRST);
     scene.stop(TRAIN);
     scene.graceIsOver(TRAIN);
     scene.movesControlPlane();
 
     assertThat(scene.snapshots()).isEmpty();
-    assertThat(scene.join(FIRST, start)).isInstanceOf(JoinReply.Refused.class);
+    assertThat(scene.join(FIRST, incarnation)).isInstanceOf(JoinReply.Refused.class);
   }
 
   @Test
@@ -298,11 +301,11 @@ class RestoreTest {
     respawns.create(respawning(TRAIN, 4, 2));
     respawns.join(TRAIN, 4);
     respawns.exits(LAST, 137);
-    long start = respawns.startOf(LAST);
+    long incarnation = respawns.incarnationOf(LAST);
     respawns.movesControlPlane();
     respawns.poolHosts("p", "q");
 
-    assertThat(respawns.startOf(LAST)).isEqualTo(start);
+    assertThat(respawns.incarnationOf(LAST)).isEqualTo(incarnation);
     respawns.join(TRAIN, 4);
     assertThat(respawns.status(TRAIN)).isEqualTo(new WorldStatus.Live());
     assertThat(respawns.deadlines()).isEmpty();
@@ -358,14 +361,14 @@ class RestoreTest {
   @DisplayName(
       "SA-19, SA-21: incarnation numbers grow after a takeover, even if the clock went back")
   void incarnationsGrow() {
-    long before = scene.startOf(LAST);
+    long before = scene.incarnationOf(LAST);
     scene.passes(Duration.ofDays(-1));
     scene.movesControlPlane();
     scene.poolHosts("p", "q");
 
     scene.create(EVAL, 1, 1);
 
-    assertThat(scene.startOf(EVAL.proc(0))).isGreaterThan(before);
+    assertThat(scene.incarnationOf(EVAL.proc(0))).isGreaterThan(before);
   }
 
   @Test
@@ -376,7 +379,8 @@ class RestoreTest {
     WorldRecord before = scene.recordOf(TRAIN);
     scene.movesControlPlane();
     scene.poolHosts("p", "q");
-    List.of(0, 1, 2).forEach(rank -> scene.join(TRAIN.proc(rank), scene.startOf(TRAIN.proc(rank))));
+    List.of(0, 1, 2)
+        .forEach(rank -> scene.join(TRAIN.proc(rank), scene.incarnationOf(TRAIN.proc(rank))));
 
     assertThat(scene.recordOf(TRAIN)).isEqualTo(before);
     assertThat(scene.recordOf(TRAIN).evictionAt()).isPresent().get().isInstanceOf(Instant.class);

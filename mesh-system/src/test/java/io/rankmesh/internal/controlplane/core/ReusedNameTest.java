@@ -14,7 +14,7 @@ import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage.StopScope;
 import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId.WorldRef;
 import java.util.List;
@@ -28,7 +28,7 @@ class ReusedNameTest {
   private final Scene scene = new Scene();
   private WorldRequest request;
   private WorldRef old;
-  private ProcStart survivor;
+  private ProcIncarnation survivor;
 
   @BeforeEach
   void stopAWorld() {
@@ -37,7 +37,7 @@ class ReusedNameTest {
     scene.join(TRAIN, 2);
     request = scene.recordOf(TRAIN).request();
     old = scene.ref(TRAIN);
-    survivor = new ProcStart(TRAIN.proc(1), scene.startOf(TRAIN.proc(1)));
+    survivor = new ProcIncarnation(TRAIN.proc(1), scene.incarnationOf(TRAIN.proc(1)));
     scene.stop(TRAIN);
     scene.removed("p");
     scene.graceIsOver(TRAIN);

@@ -50,7 +50,8 @@ class RoutingTest {
   void anAddressRequestIsAnswered() {
     scene.asks(ASKER, PROC);
 
-    assertThat(scene.effects()).containsExactly(tell(askerAt(ASKER), PROC, scene.startOf(PROC)));
+    assertThat(scene.effects())
+        .containsExactly(tell(askerAt(ASKER), PROC, scene.incarnationOf(PROC)));
   }
 
   @Test
@@ -61,7 +62,7 @@ class RoutingTest {
 
     assertThat(scene.effects())
         .hasSize(2)
-        .containsOnly(tell(askerAt(ASKER), PROC, scene.startOf(PROC)));
+        .containsOnly(tell(askerAt(ASKER), PROC, scene.incarnationOf(PROC)));
   }
 
   static Stream<Arguments> missing() {
@@ -102,7 +103,8 @@ class RoutingTest {
     scene.forgetEffects();
     scene.asks(ASKER, PROC);
 
-    assertThat(scene.effects()).containsExactly(tell(askerAt(ASKER), PROC, scene.startOf(PROC)));
+    assertThat(scene.effects())
+        .containsExactly(tell(askerAt(ASKER), PROC, scene.incarnationOf(PROC)));
   }
 
   static Stream<ProcId> strangers() {
@@ -116,9 +118,10 @@ class RoutingTest {
           + "subscribed")
   void someAreNotSubscribed(ProcId asker) {
     scene.asks(asker, PROC);
-    assertThat(scene.effects()).containsExactly(tell(askerAt(asker), PROC, scene.startOf(PROC)));
+    assertThat(scene.effects())
+        .containsExactly(tell(askerAt(asker), PROC, scene.incarnationOf(PROC)));
     scene.forgetEffects();
-    scene.join(PROC, scene.startOf(PROC) + 1);
+    scene.join(PROC, scene.incarnationOf(PROC) + 1);
 
     assertThat(scene.notifications()).isEmpty();
   }
@@ -141,7 +144,7 @@ class RoutingTest {
     scene.asks(ASKER, OTHER);
     scene.asks(CLIENT, PROC);
     scene.forgetEffects();
-    long next = scene.startOf(PROC) + 1;
+    long next = scene.incarnationOf(PROC) + 1;
     scene.join(PROC, next);
 
     assertThat(scene.effects())
@@ -157,12 +160,12 @@ class RoutingTest {
   @DisplayName("RT-3: a subscriber receives each further address")
   void subscribersReceiveEachFurtherAddress() {
     scene.asks(ASKER, PROC);
-    scene.join(PROC, scene.startOf(PROC) + 1);
+    scene.join(PROC, scene.incarnationOf(PROC) + 1);
     scene.forgetEffects();
-    scene.join(PROC, scene.startOf(PROC) + 2);
+    scene.join(PROC, scene.incarnationOf(PROC) + 2);
 
     assertThat(scene.notifications())
-        .contains(tell(addressOf(ASKER), PROC, scene.startOf(PROC) + 2));
+        .contains(tell(addressOf(ASKER), PROC, scene.incarnationOf(PROC) + 2));
   }
 
   @Test
@@ -170,7 +173,7 @@ class RoutingTest {
   void theSameAddressNotifiesNoSubscribers() {
     scene.asks(ASKER, PROC);
     scene.forgetEffects();
-    scene.join(PROC, scene.startOf(PROC));
+    scene.join(PROC, scene.incarnationOf(PROC));
 
     assertThat(scene.effects()).isEmpty();
   }
@@ -179,17 +182,18 @@ class RoutingTest {
   @DisplayName("RT-3: a new incarnation of a subscriber is not subscribed")
   void aNewIncarnationIsNotSubscribed() {
     scene.asks(ASKER, PROC);
-    scene.join(ASKER, scene.startOf(ASKER) + 1);
+    scene.join(ASKER, scene.incarnationOf(ASKER) + 1);
     scene.forgetEffects();
-    scene.join(PROC, scene.startOf(PROC) + 1);
+    scene.join(PROC, scene.incarnationOf(PROC) + 1);
 
     assertThat(scene.notifications()).isEmpty();
   }
 
-  private static Effect tell(ProcAddress recipient, ProcId of, long start) {
+  private static Effect tell(ProcAddress recipient, ProcId of, long incarnation) {
     return new Effect.NotifyProcs(
         List.of(recipient),
-        new UpdateAddress(Scene.EPOCH, of, new Incarnation(start, 1), address(of, start)));
+        new UpdateAddress(
+            Scene.EPOCH, of, new Incarnation(incarnation, 1), address(of, incarnation)));
   }
 
   private static Effect noSuchProc(ProcId proc, MeshName missing) {
@@ -198,6 +202,6 @@ class RoutingTest {
   }
 
   private ProcAddress addressOf(ProcId proc) {
-    return address(proc, scene.startOf(proc));
+    return address(proc, scene.incarnationOf(proc));
   }
 }

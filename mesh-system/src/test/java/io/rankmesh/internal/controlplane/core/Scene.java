@@ -22,7 +22,7 @@ import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.FindPortReply;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
@@ -38,7 +38,7 @@ import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.ProcId.ProcAddress;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldRef;
@@ -84,7 +84,7 @@ final class Scene {
   private final List<Effect> effects = new ArrayList<>();
   private final WorldCache subscriber = new WorldCache();
   private final List<WorldEvent.Change> events = new ArrayList<>();
-  private final Map<ProcId, Long> starts = new HashMap<>();
+  private final Map<ProcId, Long> incarnations = new HashMap<>();
   private final Map<WorldId, WorldRecord> records = new TreeMap<>();
   private Epoch epoch = EPOCH;
   private int requests;
@@ -163,9 +163,10 @@ final class Scene {
   }
 
   /** Lets a pool host list these procs, and returns the effects. */
-  List<Effect> lists(String node, ProcStart... procs) {
+  List<Effect> lists(String node, ProcIncarnation... procs) {
     return effectsOf(
-        core -> core.hosts().reported(Given.poolHost(node), ProcStarts.of(List.of(procs)), now));
+        core ->
+            core.hosts().reported(Given.poolHost(node), ProcIncarnations.of(List.of(procs)), now));
   }
 
   /** Answers the newest stop of a world or, if it is empty, of the host. */
@@ -326,13 +327,14 @@ final class Scene {
     Arrays.stream(ranks).forEach(rank -> exits(world.proc(rank), 0));
   }
 
-  /** Lets the ranks exit, then joins their next starts. */
+  /** Lets the ranks exit, then joins their next incarnations. */
   void endAndJoin(WorldId world, int... ranks) {
     end(world, ranks);
     Arrays.stream(ranks)
         .mapToObj(world::proc)
         .forEach(
-            proc -> assertThat(join(proc, startOf(proc))).isInstanceOf(JoinReply.Joined.class));
+            proc ->
+                assertThat(join(proc, incarnationOf(proc))).isInstanceOf(JoinReply.Joined.class));
   }
 
   /** Returns the procs that hosts were requested to end, as {@code node: train[0] train[1]}. */
@@ -342,7 +344,7 @@ final class Scene {
             end ->
                 end.host().node()
                     + end.procs().stream()
-                        .map(start -> " " + start.proc())
+                        .map(proc -> " " + proc.proc())
                         .collect(Collectors.joining("", ":", "")))
         .toList();
   }
@@ -418,10 +420,10 @@ final class Scene {
   // Envelopes
 
   void asks(ProcId asker, ProcId proc) {
-    asks(new ProcStart(asker, Long.MAX_VALUE), proc);
+    asks(new ProcIncarnation(asker, Long.MAX_VALUE), proc);
   }
 
-  void asks(ProcStart asker, ProcId proc) {
+  void asks(ProcIncarnation asker, ProcId proc) {
     worlds.resolve(asker, proc, EffectQueries.askerAt(asker.proc()));
     keep();
   }
@@ -437,12 +439,12 @@ final class Scene {
     return keep(worlds.join(request, now));
   }
 
-  JoinReply join(ProcId proc, long start) {
-    return join(Given.request(proc, start, Given.ownNode(proc)));
+  JoinReply join(ProcId proc, long incarnation) {
+    return join(Given.request(proc, incarnation, Given.ownNode(proc)));
   }
 
-  void joinDetached(ProcId proc, long start) {
-    Incarnation incarnation = new Incarnation(start, 1);
+  void joinDetached(ProcId proc, long number) {
+    Incarnation incarnation = new Incarnation(number, 1);
     join(Given.request(proc, incarnation, Given.ownNode(proc), ProcLifecycle.DETACHED));
   }
 
@@ -450,26 +452,26 @@ final class Scene {
   void join(WorldId world, int count) {
     for (int rank = 0; rank < count; rank++) {
       ProcId proc = world.proc(rank);
-      assertThat(join(proc, startOf(proc))).isInstanceOf(JoinReply.Joined.class);
+      assertThat(join(proc, incarnationOf(proc))).isInstanceOf(JoinReply.Joined.class);
     }
   }
 
   /** Returns the incarnation number with which the proc was last scheduled, or 1. */
-  long startOf(ProcId proc) {
-    return starts.getOrDefault(proc, 1L);
+  long incarnationOf(ProcId proc) {
+    return incarnations.getOrDefault(proc, 1L);
   }
 
   void loads(ProcId proc, String progress) {
-    worlds.procs().loading(proc, startOf(proc), progress);
+    worlds.procs().loading(proc, incarnationOf(proc), progress);
     keep();
   }
 
   void exits(ProcId proc, int code) {
-    exits(proc, startOf(proc), code);
+    exits(proc, incarnationOf(proc), code);
   }
 
-  void exits(ProcId proc, long start, int code) {
-    worlds.procs().exited(proc, start, Given.exit(code), now);
+  void exits(ProcId proc, long incarnation, int code) {
+    worlds.procs().exited(proc, incarnation, Given.exit(code), now);
     keep();
   }
 
@@ -478,14 +480,14 @@ final class Scene {
   }
 
   void exits(ProcId proc, ProcExit exit) {
-    worlds.procs().exited(proc, startOf(proc), exit, now);
+    worlds.procs().exited(proc, incarnationOf(proc), exit, now);
     keep();
   }
 
   void answers(ProcId proc) {
     answers(
         ProcStopResult.done(
-            proc, new Incarnation(startOf(proc), 1), List.of(), List.of(), List.of()));
+            proc, new Incarnation(incarnationOf(proc), 1), List.of(), List.of(), List.of()));
   }
 
   void answers(ProcStopResult result) {
@@ -558,8 +560,8 @@ final class Scene {
       if (effect instanceof Effect.Publish publish) {
         events.addAll(subscriber.apply(publish.delta()).changes());
       } else if (effect instanceof Effect.SpawnProcs spawn) {
-        for (ProcStart start : spawn.procs().stream().toList()) {
-          starts.put(start.proc(), start.incarnation());
+        for (ProcIncarnation proc : spawn.procs().stream().toList()) {
+          incarnations.put(proc.proc(), proc.incarnation());
         }
       }
     }

@@ -128,7 +128,7 @@ class SnapshotsTest {
     scene.arrives(dedicatedHost("h1", TRAIN, 1));
     scene.create(TRAIN, 7, 3);
     join(0, GPU);
-    scene.worlds.procs().started(TRAIN.proc(1), scene.startOf(TRAIN.proc(1)), "h0", 4711);
+    scene.worlds.procs().started(TRAIN.proc(1), scene.incarnationOf(TRAIN.proc(1)), "h0", 4711);
     scene.exits(TRAIN.proc(2), 3);
     scene.removed("h1");
 
@@ -153,7 +153,7 @@ class SnapshotsTest {
         .isEqualTo("scheduled on h0, no process reported yet");
 
     join(0, GPU);
-    scene.worlds.procs().started(TRAIN.proc(0), scene.startOf(TRAIN.proc(0)), "h0", 4711);
+    scene.worlds.procs().started(TRAIN.proc(0), scene.incarnationOf(TRAIN.proc(0)), "h0", 4711);
     assertThat(scene.snapshot(TRAIN).pending()).isEmpty();
     assertThat(scene.snapshot(TRAIN).procs()).hasSize(1);
   }
@@ -202,7 +202,7 @@ class SnapshotsTest {
     scene.join(
         new JoinRequest(
             proc,
-            new Incarnation(scene.startOf(proc), 1),
+            new Incarnation(scene.incarnationOf(proc), 1),
             "n" + rank,
             1,
             Given.address(proc, 1),

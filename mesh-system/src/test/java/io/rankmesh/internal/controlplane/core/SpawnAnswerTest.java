@@ -89,7 +89,7 @@ class SpawnAnswerTest {
         .isEmpty();
     scene.removed("p");
     assertThat(scene.effectsOf(worlds -> worlds.timedOut(second))).isEmpty();
-    assertThat(scene.join(TRAIN.proc(0), scene.startOf(TRAIN.proc(0))))
+    assertThat(scene.join(TRAIN.proc(0), scene.incarnationOf(TRAIN.proc(0))))
         .as("it was given up with its host")
         .isInstanceOf(JoinReply.Refused.class);
   }

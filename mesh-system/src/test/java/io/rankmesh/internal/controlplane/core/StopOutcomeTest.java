@@ -217,7 +217,7 @@ class StopOutcomeTest {
   }
 
   private Incarnation life(ProcId proc) {
-    return new Incarnation(scene.startOf(proc), 1);
+    return new Incarnation(scene.incarnationOf(proc), 1);
   }
 
   private static ProcTermination end(ProcId proc) {

@@ -40,14 +40,14 @@ class StopWorldTest {
   void eachProcAndHostReceivesOneRequest() {
     scene.join(TRAIN, 2);
     scene.forgetEffects();
-    long start = scene.startOf(FIRST);
+    long incarnation = scene.incarnationOf(FIRST);
 
     assertThat(scene.stop(TRAIN)).containsExactly(TRAIN);
     assertThat(scene.effects())
         .containsExactlyInAnyOrder(
-            stopProc(FIRST, start),
-            stopProc(SECOND, start),
-            new Effect.StopWorldOnHost(poolHost("p"), TRAIN, start, PROC_TIMEOUT),
+            stopProc(FIRST, incarnation),
+            stopProc(SECOND, incarnation),
+            new Effect.StopWorldOnHost(poolHost("p"), TRAIN, incarnation, PROC_TIMEOUT),
             new Effect.StartDeadline(
                 new Deadline.StopTimeout(TRAIN), Scene.LIMITS.stopTimeout(PROC_TIMEOUT)));
   }
@@ -112,13 +112,13 @@ class StopWorldTest {
   }
 
   @Test
-  @DisplayName("SA-21: the exit of an older start does not count as an answer")
+  @DisplayName("SA-21: the exit of an older incarnation does not count as an answer")
   void anOlderExitIsNoAnswer() {
     scene.join(TRAIN, 2);
     scene.stop(TRAIN);
     scene.hostAnswers("p", Optional.of(TRAIN));
     scene.answers(SECOND);
-    scene.exits(FIRST, scene.startOf(FIRST) - 1, 0);
+    scene.exits(FIRST, scene.incarnationOf(FIRST) - 1, 0);
 
     assertThat(scene.snapshots()).hasSize(1);
   }
@@ -217,7 +217,7 @@ class StopWorldTest {
       "SA-21: a late answer from an earlier world does not count for the next one of that name")
   void anAnswerFromAnEarlierWorldDoesNotCount() {
     scene.join(TRAIN, 2);
-    long earlier = scene.startOf(FIRST);
+    long earlier = scene.incarnationOf(FIRST);
     scene.stop(TRAIN);
     scene.hostAnswers("p", Optional.of(TRAIN));
     scene.graceIsOver(TRAIN);
@@ -233,8 +233,12 @@ class StopWorldTest {
     assertThat(scene.snapshots()).isEmpty();
   }
 
-  private static Effect stopProc(ProcId proc, long start) {
+  private static Effect stopProc(ProcId proc, long incarnation) {
     return new Effect.StopProc(
-        proc, new Incarnation(start, 1), address(proc, start), Optional.empty(), PROC_TIMEOUT);
+        proc,
+        new Incarnation(incarnation, 1),
+        address(proc, incarnation),
+        Optional.empty(),
+        PROC_TIMEOUT);
   }
 }

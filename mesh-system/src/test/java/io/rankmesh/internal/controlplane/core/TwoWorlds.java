@@ -47,7 +47,7 @@ final class TwoWorlds {
   }
 
   Incarnation life(ProcId proc) {
-    return new Incarnation(scene.startOf(proc), uid(proc));
+    return new Incarnation(scene.incarnationOf(proc), uid(proc));
   }
 
   /** Returns the uid of the node of a proc of EVAL. */
@@ -67,6 +67,7 @@ final class TwoWorlds {
 
   private Effect notify(Unbind unbind, ProcId... whom) {
     return new Effect.NotifyProcs(
-        Arrays.stream(whom).map(proc -> Given.address(proc, scene.startOf(proc))).toList(), unbind);
+        Arrays.stream(whom).map(proc -> Given.address(proc, scene.incarnationOf(proc))).toList(),
+        unbind);
   }
 }

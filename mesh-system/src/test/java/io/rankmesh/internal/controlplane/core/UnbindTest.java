@@ -140,7 +140,7 @@ class UnbindTest {
   @DisplayName("RT-3: procs that end together are not notified of each other")
   void procsThatEndTogetherAreNotNotified() {
     scene.asks(FIRST, ASKER);
-    scene.join(Given.request(SIBLING, 1 + scene.startOf(SIBLING), ownNode(ASKER)));
+    scene.join(Given.request(SIBLING, 1 + scene.incarnationOf(SIBLING), ownNode(ASKER)));
     scene.asks(ASKER, SIBLING);
     scene.asks(SIBLING, ASKER);
     scene.forgetEffects();

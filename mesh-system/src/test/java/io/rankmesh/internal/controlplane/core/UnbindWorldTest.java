@@ -81,8 +81,8 @@ class UnbindWorldTest {
     scene.create(EVAL, 2, 2);
     scene.forgetEffects();
     scene.join(EVAL, 2);
-    scene.join(FIRST, scene.startOf(FIRST) + 1);
-    scene.join(ASKER, scene.startOf(ASKER) + 1);
+    scene.join(FIRST, scene.incarnationOf(FIRST) + 1);
+    scene.join(ASKER, scene.incarnationOf(ASKER) + 1);
 
     assertThat(scene.notifications()).isEmpty();
   }
@@ -99,8 +99,8 @@ class UnbindWorldTest {
     assertThat(scene.worlds.lookup(proc)).isEmpty();
 
     scene.create(EVAL, 3, 3);
-    scene.join(Given.request(proc, scene.startOf(proc), "elsewhere"));
+    scene.join(Given.request(proc, scene.incarnationOf(proc), "elsewhere"));
     scene.removed(Given.ownNode(proc));
-    assertThat(scene.worlds.lookup(proc)).contains(Given.address(proc, scene.startOf(proc)));
+    assertThat(scene.worlds.lookup(proc)).contains(Given.address(proc, scene.incarnationOf(proc)));
   }
 }

@@ -9,13 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Environment;
 import io.rankmesh.internal.controlplane.core.state.Effect;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
 import io.rankmesh.protocol.system.SystemMessage.WorldComparison;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.Shape;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +28,7 @@ class UnconfirmedStopTest {
   private static final ProcId FIRST = TRAIN.proc(0);
 
   private final Scene scene = new Scene();
-  private ProcStart old;
+  private ProcIncarnation old;
   private Effect.StopWorldOnHost stop;
 
   @BeforeEach
@@ -36,7 +36,7 @@ class UnconfirmedStopTest {
     scene.poolHosts("p", "q");
     scene.create(respawning(TRAIN, 1, 1));
     scene.join(TRAIN, 1);
-    old = new ProcStart(FIRST, scene.startOf(FIRST));
+    old = new ProcIncarnation(FIRST, scene.incarnationOf(FIRST));
     stop = new Effect.StopWorldOnHost(poolHost("p"), TRAIN, old.incarnation(), PROC_TIMEOUT);
   }
 
@@ -158,9 +158,9 @@ class UnconfirmedStopTest {
     assertThat(scene.lists("p", old)).isEmpty();
     scene.move(TRAIN, 0);
     scene.endAndJoin(TRAIN, 0);
-    ProcStart unknown = new ProcStart(EVAL.proc(0), old.incarnation());
+    ProcIncarnation unknown = new ProcIncarnation(EVAL.proc(0), old.incarnation());
 
-    assertThat(scene.lists("q", new ProcStart(FIRST, scene.startOf(FIRST)))).isEmpty();
+    assertThat(scene.lists("q", new ProcIncarnation(FIRST, scene.incarnationOf(FIRST)))).isEmpty();
     assertThat(scene.lists("p", old, unknown)).containsExactly(terminate(old), terminate(unknown));
   }
 
@@ -191,7 +191,7 @@ class UnconfirmedStopTest {
     return ((UpsertWorldReply.Refused) reply).refusal().toString();
   }
 
-  private static Effect terminate(ProcStart proc) {
-    return new Effect.TerminateProcs(poolHost("p"), ProcStarts.of(List.of(proc)).get(0));
+  private static Effect terminate(ProcIncarnation proc) {
+    return new Effect.TerminateProcs(poolHost("p"), ProcIncarnations.of(List.of(proc)).get(0));
   }
 }

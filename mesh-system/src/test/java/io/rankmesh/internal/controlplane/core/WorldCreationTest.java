@@ -227,15 +227,15 @@ class WorldCreationTest {
   @Test
   @DisplayName(
       "SA-21: a world that is created again has higher incarnation numbers, even if the clock goes back")
-  void theNextWorldHasHigherStarts() {
+  void theNextWorldHasHigherIncarnations() {
     scene.poolHosts("p");
     scene.create(TRAIN, 1, 1);
-    long first = scene.startOf(TRAIN.proc(0));
+    long first = scene.incarnationOf(TRAIN.proc(0));
     scene.stop(TRAIN);
     scene.hostAnswers("p", Optional.of(TRAIN));
     scene.now = scene.now.minusSeconds(3600);
     scene.create(TRAIN, 1, 1);
 
-    assertThat(scene.startOf(TRAIN.proc(0))).isGreaterThan(first);
+    assertThat(scene.incarnationOf(TRAIN.proc(0))).isGreaterThan(first);
   }
 }

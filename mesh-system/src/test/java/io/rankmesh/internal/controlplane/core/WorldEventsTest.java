@@ -26,7 +26,7 @@ class WorldEventsTest {
   void eventsArePublishedInOrder() {
     scene.poolHosts("p");
     scene.create(TRAIN, 2, 2);
-    long start = scene.startOf(FIRST);
+    long incarnation = scene.incarnationOf(FIRST);
     scene.join(TRAIN, 2);
     scene.exits(SECOND, 9);
     WorldProblems causes = scene.snapshot(TRAIN).causes();
@@ -35,15 +35,15 @@ class WorldEventsTest {
     scene.answers(FIRST);
     scene.removed(ownNode(FIRST));
     scene.removed("p");
-    scene.exits(FIRST, start, 0);
+    scene.exits(FIRST, incarnation, 0);
     scene.answers(FIRST);
     scene.graceIsOver(TRAIN);
 
     assertThat(scene.events())
         .containsExactly(
             new WorldEvent.Created(TRAIN, scene.uid(TRAIN), Shape.of(2)),
-            joined(FIRST, start, Optional.of("p")),
-            joined(SECOND, start, Optional.of("p")),
+            joined(FIRST, incarnation, Optional.of("p")),
+            joined(SECOND, incarnation, Optional.of("p")),
             new WorldEvent.Live(TRAIN),
             new WorldEvent.ProcLost(SECOND, new ProcHealth.Exited(exit(9))),
             new WorldEvent.Unhealthy(TRAIN, causes),
@@ -147,7 +147,7 @@ class WorldEventsTest {
     scene.poolHosts("p");
     scene.create(Given.respawning(TRAIN, 1, 1));
     scene.join(TRAIN, 1);
-    long incarnation = scene.startOf(FIRST);
+    long incarnation = scene.incarnationOf(FIRST);
     scene.movesControlPlane();
     scene.restoreTimeIsOver();
 
@@ -161,17 +161,18 @@ class WorldEventsTest {
         .hasSize(1);
   }
 
-  private static WorldEvent.ProcJoined joined(ProcId proc, long start) {
-    return joined(proc, start, Optional.empty());
+  private static WorldEvent.ProcJoined joined(ProcId proc, long incarnation) {
+    return joined(proc, incarnation, Optional.empty());
   }
 
-  private static WorldEvent.ProcJoined joined(ProcId proc, long start, Optional<String> host) {
+  private static WorldEvent.ProcJoined joined(
+      ProcId proc, long incarnation, Optional<String> host) {
     return new WorldEvent.ProcJoined(
         proc,
-        new Incarnation(start, 1),
+        new Incarnation(incarnation, 1),
         ownNode(proc),
         100 + proc.rank().value(),
-        Given.address(proc, start),
+        Given.address(proc, incarnation),
         host);
   }
 }

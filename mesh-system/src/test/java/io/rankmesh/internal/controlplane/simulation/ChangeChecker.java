@@ -6,7 +6,7 @@ import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.Change.ChangeReply;
 import io.rankmesh.protocol.system.Change.Progress;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +24,7 @@ final class ChangeChecker {
   private final Mesh mesh;
   private final List<ChangeHistory> all = new ArrayList<>();
   private final List<ChangeHistory> open = new ArrayList<>();
-  private final Set<ProcStart> spawned = new HashSet<>();
+  private final Set<ProcIncarnation> spawned = new HashSet<>();
   private long drainIdleSince = Long.MAX_VALUE;
 
   ChangeChecker(Mesh mesh) {
@@ -259,7 +259,7 @@ final class ChangeChecker {
 
   /** Checks that a draining host gets no new ranks. Programs may have been waiting for a port. */
   void spawning(Plane plane, SimulatedHost host, Effect.SpawnProcs spawn) {
-    for (ProcStart start : spawn.procs().stream().toList()) {
+    for (ProcIncarnation start : spawn.procs().stream().toList()) {
       if (spawned.add(start) && spawn.group().isEmpty()) {
         check(
             lastChange(host)

@@ -9,7 +9,7 @@ import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.Change.ChangeReply;
@@ -223,7 +223,7 @@ final class Plane {
     }
   }
 
-  void onHost(HostNode host, List<ProcStarts> procs) {
+  void onHost(HostNode host, List<ProcIncarnations> procs) {
     if (announceRequests.hasAnswered(host.incarnation().nodeUid())) {
       worlds.hosts().reported(host, procs, now());
       commit();

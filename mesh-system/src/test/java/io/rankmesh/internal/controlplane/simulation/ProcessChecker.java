@@ -1,6 +1,6 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,7 +13,7 @@ final class ProcessChecker {
 
   private final Mesh mesh;
   private final List<SimulatedProc> alive = new ArrayList<>();
-  private final Set<ProcStart> everBegun = new HashSet<>();
+  private final Set<ProcIncarnation> everBegun = new HashSet<>();
 
   ProcessChecker(Mesh mesh) {
     this.mesh = mesh;

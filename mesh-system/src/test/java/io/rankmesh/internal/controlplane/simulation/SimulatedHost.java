@@ -7,12 +7,12 @@ import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.ProcId.ProcAddress;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,14 +37,14 @@ final class SimulatedHost {
   private final Map<ProcId, Launch> waiting = new TreeMap<>();
 
   private final Map<ProcId, Long> newest = new HashMap<>();
-  private final Map<ProcStart, ProcExit> exits = new HashMap<>();
+  private final Map<ProcIncarnation, ProcExit> exits = new HashMap<>();
   private final List<HostStop> stops = new ArrayList<>();
   private final Map<WorldId, WorldRecord> records = new TreeMap<>();
   private long newestEpoch;
   private long leaseUntil = -1;
   private boolean isShuttingDown;
 
-  private record Launch(ProcStart start, Effect.SpawnProcs spawn) {}
+  private record Launch(ProcIncarnation start, Effect.SpawnProcs spawn) {}
 
   SimulatedHost(Mesh mesh, Node node) {
     this.mesh = mesh;
@@ -69,8 +69,8 @@ final class SimulatedHost {
 
   void announce(Plane plane) {
     if (!isOld(plane)) {
-      List<ProcStarts> procs =
-          ProcStarts.of(children.values().stream().map(child -> child.start).toList());
+      List<ProcIncarnations> procs =
+          ProcIncarnations.of(children.values().stream().map(child -> child.start).toList());
       mesh.network.send(node, plane.node, () -> plane.onHost(id, procs));
     }
   }
@@ -150,12 +150,12 @@ final class SimulatedHost {
         () -> replyTo.accept(refusal.map(why -> new Refusal("host on " + node, why, "none"))));
     if (refusal.isEmpty()) {
       spawn.procs().stream().forEach(start -> spawn(new Launch(start, spawn)));
-      beginIfPossible(spawn.procs().stream().map(ProcStart::proc).toList());
+      beginIfPossible(spawn.procs().stream().map(ProcIncarnation::proc).toList());
     }
   }
 
   private void spawn(Launch launch) {
-    ProcStart start = launch.start;
+    ProcIncarnation start = launch.start;
     if (newest.getOrDefault(start.proc(), -1L) >= start.incarnation()) {
       reportAgain(start);
       return;
@@ -177,7 +177,7 @@ final class SimulatedHost {
     }
   }
 
-  private void reportAgain(ProcStart start) {
+  private void reportAgain(ProcIncarnation start) {
     SimulatedProc child = children.get(start.proc());
     if (exits.containsKey(start)) {
       report(start, exits.get(start));
@@ -189,7 +189,7 @@ final class SimulatedHost {
     }
   }
 
-  private boolean isWaiting(ProcStart start) {
+  private boolean isWaiting(ProcIncarnation start) {
     Launch launch = waiting.get(start.proc());
     return launch != null && launch.start.equals(start);
   }
@@ -217,7 +217,7 @@ final class SimulatedHost {
     }
   }
 
-  private void reportStart(ProcStart start) {
+  private void reportStart(ProcIncarnation start) {
     tell((worlds, now) -> worlds.procs().started(start.proc(), start.incarnation(), id.node(), 1));
   }
 
@@ -235,17 +235,17 @@ final class SimulatedHost {
   }
 
   /** Reports an exit until a control plane has acknowledged it. */
-  private void report(ProcStart start, ProcExit exit) {
+  private void report(ProcIncarnation start, ProcExit exit) {
     exits.put(start, exit);
     new ExitReport(List.of(start), exit).send();
   }
 
   private final class ExitReport {
-    private final List<ProcStart> starts;
+    private final List<ProcIncarnation> starts;
     private final ProcExit exit;
     private boolean isAcknowledged;
 
-    ExitReport(List<ProcStart> starts, ProcExit exit) {
+    ExitReport(List<ProcIncarnation> starts, ProcExit exit) {
       this.starts = starts;
       this.exit = exit;
     }
@@ -272,7 +272,7 @@ final class SimulatedHost {
       return;
     }
     mesh.network.send(node, plane.node, replyTo);
-    for (ProcStart start : end.procs().stream().toList()) {
+    for (ProcIncarnation start : end.procs().stream().toList()) {
       SimulatedProc child = children.get(start.proc());
       if (exits.containsKey(start)) {
         report(start, exits.get(start));
@@ -286,7 +286,7 @@ final class SimulatedHost {
     }
   }
 
-  void stopProcs(Plane plane, ProcStarts procs, Duration timeout) {
+  void stopProcs(Plane plane, ProcIncarnations procs, Duration timeout) {
     if (!isOld(plane)) {
       procs().stream()
           .filter(child -> procs.stream().anyMatch(child.start::equals))
@@ -302,7 +302,7 @@ final class SimulatedHost {
       return;
     }
     isShuttingDown |= request instanceof Effect.StopHost;
-    Predicate<ProcStart> isMeant =
+    Predicate<ProcIncarnation> isMeant =
         start -> request.covers(start.proc().world(), start.incarnation());
     List.copyOf(waiting.values()).stream()
         .map(Launch::start)

@@ -12,7 +12,7 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.ProcId.ProcAddress;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.Optional;
  * host.
  */
 final class SimulatedProc {
-  final ProcStart start;
+  final ProcIncarnation start;
   final SimulatedHost host;
   final Effect.SpawnProcs spawn;
   final WorldHistory world;
@@ -50,7 +50,7 @@ final class SimulatedProc {
   SimulatedProc(
       Mesh mesh,
       SimulatedHost host,
-      ProcStart start,
+      ProcIncarnation start,
       Effect.SpawnProcs spawn,
       long epoch,
       List<SimulatedProc> sharing) {

@@ -31,7 +31,7 @@ public final class Publisher {
 
   /**
    * Adds the changed ranks to the next delta as they are now. Call it before the reconciler, which
-   * may replace the exit of a rank by its next start.
+   * may replace the exit of a rank by its next incarnation.
    */
   public void capture() {
     state.unpublished().forEach(this::capture);

@@ -104,7 +104,7 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
     return Causes.first(Progress.Pending.MAX_LINES, obstacles);
   }
 
-  /** Returns the ranks whose next start would be on the host. */
+  /** Returns the ranks whose next incarnation would be on the host. */
   private static List<ProcSlot> toMove(WorldState world, HostNode host) {
     if (world.hosts().rankOf(host).isEmpty()) {
       return List.of();

@@ -10,7 +10,7 @@ import io.rankmesh.internal.controlplane.core.state.RankState.Unknown;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.host.HostMessage.OutputSelection.OfReader;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ProcessGroup;
 import io.rankmesh.protocol.host.ProcessGroup.Rendezvous;
@@ -121,7 +121,7 @@ public record Launcher(MeshState state) {
    * Terminates those of a host's procs that have no goal: their world has ended, or their start was
    * replaced or given up. A start never gets a goal again, so the host's list may be outdated.
    */
-  public void terminateUnwanted(HostNode host, ProcStarts running) {
+  public void terminateUnwanted(HostNode host, ProcIncarnations running) {
     Optional<WorldState> world =
         state.world(running.world()).filter(knownWorld -> knownWorld.request().isPresent());
     RankSet unwanted =
@@ -135,7 +135,7 @@ public record Launcher(MeshState state) {
     if (!unwanted.isEmpty()) {
       state.emit(
           new Effect.TerminateProcs(
-              host, new ProcStarts(running.world(), unwanted, running.incarnation())));
+              host, new ProcIncarnations(running.world(), unwanted, running.incarnation())));
     }
   }
 
@@ -172,7 +172,7 @@ public record Launcher(MeshState state) {
     }
   }
 
-  private void repeat(ProcStarts procs, Predicate<ProcSlot> isAwaited) {
+  private void repeat(ProcIncarnations procs, Predicate<ProcSlot> isAwaited) {
     List<ProcSlot> awaited = state.slots(procs).filter(isAwaited).toList();
     state.converging(procs.world()).ifPresent(world -> repeat(world, awaited));
   }

@@ -99,7 +99,8 @@ public record Reconciler(
     /** The rank has ended and has a new goal: it becomes pending. */
     RESET,
     /**
-     * Reserves a host for the next start. Then the old incarnation stops, or the next one begins.
+     * Reserves a host for the next incarnation. Then the old incarnation stops, or the next one
+     * begins.
      */
     RESERVE,
     /** Stops the rank at once, because it is lost already. */
@@ -165,7 +166,7 @@ public record Reconciler(
     state.ledger().remove(slot.proc());
   }
 
-  /** Reserves hosts for the next starts, so that no rank is stopped with nowhere to go. */
+  /** Reserves hosts for the next incarnations, so that no rank is stopped with nowhere to go. */
   private void place(WorldState world, List<Integer> ranks) {
     WorkQueue queue = world.queue();
     Map<Integer, Target> plan = Placement.of(state, world, ranks);

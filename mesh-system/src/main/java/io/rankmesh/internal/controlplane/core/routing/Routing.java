@@ -18,7 +18,7 @@ import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.ProcAddress;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.util.HashMap;
 import java.util.List;
@@ -52,9 +52,9 @@ public final class Routing {
   /**
    * Replies to a request for the address of a proc, and notifies the requester of later changes.
    */
-  public void resolve(ProcStart start, ProcId proc, ProcAddress replyTo) {
-    ProcId asker = start.proc();
-    if (proc.world().equals(asker.world()) && state.isOfStoppedWorld(start)) {
+  public void resolve(ProcIncarnation from, ProcId proc, ProcAddress replyTo) {
+    ProcId asker = from.proc();
+    if (proc.world().equals(asker.world()) && state.isOfStoppedWorld(from)) {
       send(List.of(replyTo), new NoSuchProc(state.epoch(), proc, proc.world(), Optional.empty()));
       return;
     }

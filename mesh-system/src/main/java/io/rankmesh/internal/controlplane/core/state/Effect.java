@@ -6,7 +6,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.internal.protocol.LastState;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostMessage.Extent;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.host.ProcessGroup;
@@ -55,7 +55,7 @@ public sealed interface Effect {
   /** Asks the host to start these procs and awaits its reply. */
   record SpawnProcs(
       HostNode host,
-      ProcStarts procs,
+      ProcIncarnations procs,
       WorldUid uid,
       Environment environment,
       Shape shape,
@@ -74,7 +74,7 @@ public sealed interface Effect {
   record RefuseHost(HostNode host, Refusal refusal) implements Effect {}
 
   /** Asks the host to terminate procs that are being restarted, or have no goal. */
-  record TerminateProcs(HostNode host, ProcStarts procs) implements HostRequest {}
+  record TerminateProcs(HostNode host, ProcIncarnations procs) implements HostRequest {}
 
   /**
    * Asks the proc to stop.
@@ -90,7 +90,8 @@ public sealed interface Effect {
       implements Effect {}
 
   /** Asks the host to stop procs inside its JVM. */
-  record StopLocalProcs(HostNode host, ProcStarts procs, Duration timeout) implements Effect {}
+  record StopLocalProcs(HostNode host, ProcIncarnations procs, Duration timeout)
+      implements Effect {}
 
   /** Notifies the host that the creator of a world with an output reader is gone. */
   record AbandonOutput(HostNode host, WorldId world, String reader) implements Effect {}

@@ -6,13 +6,13 @@ import io.rankmesh.internal.controlplane.core.state.RankState.Transition;
 import io.rankmesh.internal.protocol.WorldRecord.UnconfirmedStop;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Epoch.RecordVersion;
-import io.rankmesh.protocol.host.HostMessage.ProcStarts;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldRef;
 import io.rankmesh.topology.WorldId.WorldUid;
@@ -122,17 +122,19 @@ public final class MeshState {
   }
 
   /** Emits one request per host and incarnation number. Hosts that are gone get none. */
-  public void emitToHosts(List<ProcSlot> slots, BiFunction<HostNode, ProcStarts, Effect> request) {
-    Map<HostNode, List<ProcStart>> byHost = new LinkedHashMap<>();
+  public void emitToHosts(
+      List<ProcSlot> slots, BiFunction<HostNode, ProcIncarnations, Effect> request) {
+    Map<HostNode, List<ProcIncarnation>> byHost = new LinkedHashMap<>();
     for (ProcSlot slot : slots) {
       if (slot.host().filter(hosts::contains).isPresent()) {
         byHost
             .computeIfAbsent(slot.host().get(), first -> new ArrayList<>())
-            .add(new ProcStart(slot.proc(), slot.incarnation()));
+            .add(new ProcIncarnation(slot.proc(), slot.incarnation()));
       }
     }
     byHost.forEach(
-        (host, procs) -> ProcStarts.of(procs).forEach(some -> emit(request.apply(host, some))));
+        (host, procs) ->
+            ProcIncarnations.of(procs).forEach(some -> emit(request.apply(host, some))));
   }
 
   /** Returns the effects since the last call. */
@@ -270,7 +272,7 @@ public final class MeshState {
   }
 
   /** Returns the slots whose newest incarnations are these. */
-  public Stream<ProcSlot> slots(ProcStarts procs) {
+  public Stream<ProcSlot> slots(ProcIncarnations procs) {
     return procs.stream()
         .flatMap(proc -> slot(proc.proc()).stream())
         .filter(slot -> slot.incarnation() == procs.incarnation());
@@ -425,7 +427,7 @@ public final class MeshState {
   }
 
   /** Returns whether the proc belongs to a world that has stopped, whichever has its name now. */
-  public boolean isOfStoppedWorld(ProcStart proc) {
+  public boolean isOfStoppedWorld(ProcIncarnation proc) {
     return proc.incarnation() <= newestStoppedIncarnation(proc.proc().world());
   }
 

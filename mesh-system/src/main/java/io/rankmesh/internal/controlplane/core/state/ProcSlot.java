@@ -26,7 +26,7 @@ import java.util.Optional;
  * @param hostRank the host rank to which it belongs; empty for a proc that joined by itself
  * @param incarnation number of the newest incarnation; joins and reports of older incarnations are
  *     ignored
- * @param host the host that was asked for that start
+ * @param host the host that was asked to start that incarnation
  * @param lostIncarnation number of the newest incarnation that was lost, not stopped as planned
  */
 public record ProcSlot(
@@ -103,7 +103,7 @@ public record ProcSlot(
             proc, started, on.node(), pid(), on.agent(), Labels.none(), MANAGED_BY_SYSTEM));
   }
 
-  /** Returns the failure of this start. */
+  /** Returns the failure of this incarnation. */
   public RankFailure failure(ProcHealth health, Instant now) {
     return RankFailure.ofProc(proc, health, now, node(), pid());
   }

@@ -53,12 +53,12 @@ public final class WorkQueue {
     return had;
   }
 
-  /** Returns the ranks whose next start has no usable host. */
+  /** Returns the ranks whose next incarnation has no usable host. */
   public RankRuns needHost() {
     return needHost;
   }
 
-  /** Returns the outdated ranks whose next start has a host. */
+  /** Returns the outdated ranks whose next incarnation has a host. */
   public RankRuns readyToStop() {
     return readyToStop;
   }

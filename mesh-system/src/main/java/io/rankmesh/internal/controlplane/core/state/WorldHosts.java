@@ -29,7 +29,7 @@ public final class WorldHosts {
   /** All host ranks that have room or a reservation, and some that have become full since. */
   private final Set<Integer> mayHaveRoom = new TreeSet<>();
 
-  /** The host for the next start of a rank, with the host rank that it has or gets. */
+  /** The host for the next incarnation of a rank, with the host rank that it has or gets. */
   public record Target(int hostRank, HostNode host) {}
 
   WorldHosts(MeshState mesh, WorldState world) {
@@ -67,7 +67,9 @@ public final class WorldHosts {
     return at(world.ranks().get(0).flatMap(ProcSlot::hostRank).orElse(0));
   }
 
-  /** Returns the host rank for the next start of a rank. By default, its number determines it. */
+  /**
+   * Returns the host rank for the next incarnation of a rank. By default, its number determines it.
+   */
   public int nextHostRank(int rank) {
     return world
         .goal()
@@ -96,7 +98,8 @@ public final class WorldHosts {
   }
 
   /**
-   * Reserves the host for the next start of a rank. The current start keeps its own until it exits.
+   * Reserves the host for the next incarnation of a rank. The current incarnation keeps its own
+   * until it exits.
    */
   public void reserve(int rank, Target target) {
     if (at(target.hostRank()).isEmpty()) {

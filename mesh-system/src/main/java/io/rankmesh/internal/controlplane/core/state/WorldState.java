@@ -262,7 +262,7 @@ public final class WorldState {
     return runsPrograms() && !restartsJointly();
   }
 
-  /** Returns whether the next start of a rank has no usable host. */
+  /** Returns whether the next incarnation of a rank has no usable host. */
   public boolean lacksHosts() {
     return ranks.countUnplaced() > 0 || !queue.needHost().isEmpty();
   }

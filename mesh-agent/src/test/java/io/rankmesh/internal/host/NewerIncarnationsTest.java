@@ -20,7 +20,7 @@ import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,8 +34,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Ranks that start again on a host where an older start has not ended. */
-class NewerStartsTest extends HostTest {
+/** Ranks that start again on a host where an older incarnation has not ended. */
+class NewerIncarnationsTest extends HostTest {
   private static final WorldId TRAIN = TestHost.TRAIN;
   private static final Environment LOCAL = new Environment.Local();
   private static final Duration SHORT = Duration.ofMillis(20);
@@ -58,7 +58,7 @@ class NewerStartsTest extends HostTest {
     assertThat(older.isAlive()).isFalse();
     assertThat(newer).isEqualTo(new ProcStarted(TRAIN.proc(0), NEXT, TestHost.NODE, newer.pid()));
     host.exits.expectMessage(TestHost.exited(TRAIN.proc(0), new Signaled(signal)));
-    assertThat(host.procs()).containsExactly(start(NEXT));
+    assertThat(host.procs()).containsExactly(incarnation(NEXT));
   }
 
   @Test
@@ -78,21 +78,21 @@ class NewerStartsTest extends HostTest {
 
   @Test
   @DisplayName(
-      "SA-14: an older process that is still being launched is killed, and only the newest start begins")
+      "SA-14: an older process that is still being launched is killed, and only the newest incarnation begins")
   void aProcessBeingLaunchedIsReplaced() {
     CountDownLatch release = host.holdUpStarts();
     spawn(TestHost.START, TestHost.sleep());
     spawn(NEXT, TestHost.sleep());
     spawn(NEXT + 1, TestHost.sleep());
     host.exits.expectMessage(notStarted("incarnation 9 has replaced incarnation 8"));
-    assertThat(host.procs()).containsExactly(start(TestHost.START));
+    assertThat(host.procs()).containsExactly(incarnation(TestHost.START));
 
     release.countDown();
 
     assertThat(endOfTheOlder()).isInstanceOf(Signaled.class);
     assertThat(host.starts.receiveMessage().incarnation()).isEqualTo(TestHost.START);
     assertThat(host.starts.receiveMessage().incarnation()).isEqualTo(NEXT + 1);
-    assertThat(host.procs()).containsExactly(start(NEXT + 1));
+    assertThat(host.procs()).containsExactly(incarnation(NEXT + 1));
   }
 
   @Test
@@ -105,7 +105,7 @@ class NewerStartsTest extends HostTest {
     TestProbe<HostStopResult> stop = host.stopWorld(TRAIN, TestHost.LONG);
 
     host.exits.expectMessage(
-        notStarted("its world was stopped before its previous start had exited"));
+        notStarted("its world was stopped before its previous incarnation had exited"));
     release.countDown();
     Outcome outcome = endOfTheOlder();
     stop.expectMessage(
@@ -125,7 +125,7 @@ class NewerStartsTest extends HostTest {
     TestProbe<HostStopResult> stop = host.stop(TestHost.LONG);
 
     host.exits.expectMessage(
-        notStarted("its host was stopped before its previous start had exited"));
+        notStarted("its host was stopped before its previous incarnation had exited"));
     release.countDown();
     Outcome outcome = endOfTheOlder();
     stop.expectMessage(
@@ -137,7 +137,7 @@ class NewerStartsTest extends HostTest {
 
   @Test
   @DisplayName("SA-14: a newer LOCAL start begins after the older one has ended")
-  void theOlderLocalStartEndsFirst() {
+  void theOlderLocalIncarnationEndsFirst() {
     spawn(TestHost.START, LOCAL);
     Join older = host.joins.receiveMessage();
 
@@ -147,7 +147,7 @@ class NewerStartsTest extends HostTest {
     Join newer = nextJoin(NEXT);
     assertThat(newer.agent()).isNotEqualTo(older.agent());
     host.exits.expectTerminated(older.agent());
-    assertThat(host.procs()).containsExactly(start(NEXT));
+    assertThat(host.procs()).containsExactly(incarnation(NEXT));
   }
 
   @Test
@@ -165,7 +165,7 @@ class NewerStartsTest extends HostTest {
     nextJoin(NEXT);
     host.blockedActors.release();
     host.exits.expectTerminated(older.agent());
-    assertThat(host.procs()).containsExactly(start(NEXT));
+    assertThat(host.procs()).containsExactly(incarnation(NEXT));
     host.exits.expectNoMessage(Duration.ZERO);
   }
 
@@ -176,18 +176,19 @@ class NewerStartsTest extends HostTest {
     return report.exit().outcome();
   }
 
-  private Join nextJoin(long start) {
+  private Join nextJoin(long incarnation) {
     Join join = host.joins.receiveMessage();
-    assertThat(join.incarnation().number()).isEqualTo(start);
+    assertThat(join.incarnation().number()).isEqualTo(incarnation);
     return join;
   }
 
-  private void spawn(long start, Environment environment) {
-    assertThat(host.spawn(start(start), environment)).isEqualTo(new SpawnProcReply.Starting(TRAIN));
+  private void spawn(long incarnation, Environment environment) {
+    assertThat(host.spawn(incarnation(incarnation), environment))
+        .isEqualTo(new SpawnProcReply.Starting(TRAIN));
   }
 
-  private static ProcStart start(long start) {
-    return new ProcStart(TRAIN.proc(0), start);
+  private static ProcIncarnation incarnation(long incarnation) {
+    return new ProcIncarnation(TRAIN.proc(0), incarnation);
   }
 
   private static ProcExited notStarted(String why) {

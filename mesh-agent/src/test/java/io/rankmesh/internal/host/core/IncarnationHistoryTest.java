@@ -2,15 +2,15 @@ package io.rankmesh.internal.host.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.internal.host.core.ChildTable.StartHistory;
-import io.rankmesh.topology.ProcId.ProcStart;
+import io.rankmesh.internal.host.core.ChildTable.IncarnationHistory;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-class StartHistoryTest {
-  private final StartHistory history = new StartHistory();
+class IncarnationHistoryTest {
+  private final IncarnationHistory history = new IncarnationHistory();
 
   @Test
   @DisplayName("HA-3: a rank that starts again gets its previous local rank if it is free")
@@ -35,7 +35,7 @@ class StartHistoryTest {
     assertThat(history.begin(start(4, 1))).isEqualTo(1);
   }
 
-  private static ProcStart start(int rank, long number) {
-    return new ProcStart(new WorldId("train").proc(rank), number);
+  private static ProcIncarnation start(int rank, long number) {
+    return new ProcIncarnation(new WorldId("train").proc(rank), number);
   }
 }
