@@ -12,7 +12,7 @@ import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.cli.client.PendingRanks;
+import io.rankmesh.cli.client.SlowRanks;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
@@ -107,7 +107,7 @@ final class ProgramJob implements Workload {
 
   private void onAccepted(Mesh mesh) {
     accepted.complete(Done.getInstance());
-    PendingRanks.report(mesh, own, failures.exitCode(), messages::say);
+    SlowRanks.report(mesh, own, failures.exitCode(), messages::say);
     if (failFast) {
       failures.whenFailed().thenRun(() -> mesh.admin().stop(own));
     }

@@ -7,8 +7,8 @@ import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
-import io.rankmesh.cli.client.PendingRanks;
 import io.rankmesh.cli.client.RestartProgress;
+import io.rankmesh.cli.client.SlowRanks;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.internal.view.RankView;
 import io.rankmesh.internal.view.TextRenderer;
@@ -44,7 +44,7 @@ public final class RankCommand {
               this::log,
               () -> {
                 CompletableFuture<List<ProcInfo>> restarted = restart(mesh, where);
-                PendingRanks.report(mesh, world, restarted, this::log);
+                SlowRanks.report(mesh, world, restarted, this::log);
                 return restarted;
               });
       return print(

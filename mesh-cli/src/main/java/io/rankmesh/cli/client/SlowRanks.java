@@ -7,10 +7,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Reports the ranks that a slow operation is still waiting for. */
-public final class PendingRanks {
+public final class SlowRanks {
   private static final long DELAY_MS = 5_000;
 
-  private PendingRanks() {}
+  private SlowRanks() {}
 
   /** Logs the ranks that have not started after 5 s, unless the operation has completed. */
   public static void report(
