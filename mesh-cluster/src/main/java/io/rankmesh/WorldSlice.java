@@ -71,6 +71,12 @@ public sealed class WorldSlice permits World {
     return client.watch().state().summary().restartsLostRanks();
   }
 
+  /** Returns whether the world is being stopped or evicted, as far as this node knows. */
+  @InternalApi
+  public boolean isStopping() {
+    return client.watch().state().summary().isStopping();
+  }
+
   /** Returns the {@linkplain Ownership#lease lease} that actors get here, unless they set one. */
   @InternalApi
   public Duration defaultLease() {

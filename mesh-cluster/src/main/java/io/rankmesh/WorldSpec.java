@@ -231,6 +231,9 @@ public final class WorldSpec {
    * it makes progress: its creation fails when no rank joins for {@code
    * mesh.client.create-world-timeout}.
    *
+   * <p>When the time is up, the client asks the control plane once more. If that is unavailable,
+   * the error can take {@code mesh.client.control-plane-timeout} longer.
+   *
    * @param timeout positive, at most 10 days
    */
   public WorldSpec withTimeout(Duration timeout) {

@@ -146,7 +146,8 @@ class SuggestedCommandsTest {
         WorldProblems.none(),
         respawns,
         Duration.ZERO,
-        Map.of());
+        Map.of(),
+        false);
   }
 
   private static FinishedWorld finished(String id) {

@@ -5,13 +5,17 @@ import static io.rankmesh.compute.Relaxation.LARGE;
 import static io.rankmesh.compute.Relaxation.SMALL;
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.Ownership;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.actor.ActorType;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.compute.Relaxation.State;
@@ -59,6 +63,22 @@ class RecoveryTest {
   private static final Set<Integer> BLOCKED = ConcurrentHashMap.newKeySet();
 
   private static final Map<String, CompletableFuture<Void>> GATES = new ConcurrentHashMap<>();
+
+  /** An actor that does not terminate until the gate of this name is opened. */
+  static final ActorType<String, String> SLOW_TO_STOP =
+      ActorType.of(
+          "slow-to-stop",
+          String.class,
+          String.class,
+          (spawn, name) ->
+              Behaviors.receive(String.class)
+                  .onSignal(
+                      PostStop.class,
+                      stopped -> {
+                        gate(name).join();
+                        return Behaviors.same();
+                      })
+                  .build());
 
   @TempDir Path directory;
   private TestMesh mesh;
@@ -444,5 +464,32 @@ class RecoveryTest {
         .hasMessageContaining("checkpoint 3 is damaged: " + file + " has 4 bytes instead of");
     assertThat(failureOf(Compute.on(world).execute(rank -> rank.checkpoint("x"))))
         .hasMessageContaining("the job has no checkpoint directory");
+  }
+
+  @Test
+  @Tag("slow")
+  @DisplayName("a job whose world is slow to stop names the stop as its cause")
+  void aSlowStopIsTheCause() {
+    world = mesh.world(WORLD.withGracePeriod(HOUR));
+    get(world.at(0).spawn("slow", SLOW_TO_STOP, "stop"));
+    CompletableFuture<?> job =
+        Compute.on(world.at(0))
+            .run(
+                rank -> {
+                  BLOCKED.add(rank.attempt());
+                  Relaxation.block();
+                  return 0;
+                });
+    Waiting.until("the job", () -> !BLOCKED.isEmpty());
+
+    try {
+      world.stop();
+
+      assertThatThrownBy(() -> get(job)).hasMessageContaining("world w is being stopped");
+      assertThatThrownBy(() -> get(mesh.mesh().world(world.id())))
+          .hasMessageStartingWith("world w: it is being stopped");
+    } finally {
+      gate("stop").complete(null);
+    }
   }
 }

@@ -216,7 +216,10 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
     }
   }
 
-  /** The world was stopped and removed. */
+  /**
+   * The world was stopped and removed. A subscriber that has missed an eviction gets this event
+   * too, if the control plane has failed over since.
+   */
   record Stopped(WorldId world, WorldProblems causes) implements WithCauses {
     /** Creates the event for a world without known failures. */
     public Stopped(WorldId world) {

@@ -30,6 +30,7 @@ import java.util.Optional;
  *     withRestartAll}
  * @param gracePeriod how long each rank may take to stop
  * @param files the SHA-256 digests of the files that were shipped to its procs, by name
+ * @param isStopping whether it is being stopped or evicted. It keeps its status meanwhile.
  */
 @ApiMayChange
 public record WorldSnapshot(
@@ -44,7 +45,8 @@ public record WorldSnapshot(
     WorldProblems problems,
     boolean restartsLostRanks,
     Duration gracePeriod,
-    Map<String, String> files) {
+    Map<String, String> files,
+    boolean isStopping) {
   public WorldSnapshot {
     hosts = List.copyOf(hosts);
     procs = List.copyOf(procs);
@@ -74,7 +76,8 @@ public record WorldSnapshot(
         problems,
         false,
         Duration.ZERO,
-        Map.of());
+        Map.of(),
+        false);
   }
 
   /** Creates the state of a world without failures. */
@@ -114,7 +117,8 @@ public record WorldSnapshot(
         WorldProblems.none(),
         restartsLostRanks,
         gracePeriod,
-        files);
+        files,
+        isStopping);
   }
 
   /** Returns the same world with other problems. */
@@ -136,7 +140,8 @@ public record WorldSnapshot(
         otherProblems,
         restartsLostRanks,
         gracePeriod,
-        files);
+        files,
+        isStopping);
   }
 
   /**

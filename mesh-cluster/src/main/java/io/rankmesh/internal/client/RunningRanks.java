@@ -14,7 +14,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The goal that ranks run. It has no deadline, and fails as soon as a rank can't return. */
+/**
+ * The goal that ranks run. It has no deadline, and fails as soon as a rank can't return. A world
+ * that is stopping is judged by its end, which has the cause.
+ */
 final class RunningRanks implements Goal<CachedWorld, Done> {
   private static final Logger LOG = LoggerFactory.getLogger(RunningRanks.class);
   private static final Duration REMINDER = Duration.ofSeconds(30);
@@ -33,7 +36,7 @@ final class RunningRanks implements Goal<CachedWorld, Done> {
     if (world.end().isPresent()) {
       return new Verdict.Failed<>(subject + "it " + world.end().get().how());
     }
-    if (awaited(world).findAny().isEmpty()) {
+    if (!world.summary().isStopping() && awaited(world).findAny().isEmpty()) {
       return new Verdict.Reached<>(Done.getInstance());
     }
     Optional<String> obstacle =

@@ -25,6 +25,8 @@ public record WorldLookup(ControlPlaneClient client) {
     public Verdict<Done> judge(CachedWorld world, Instant now) {
       if (world.end().isPresent()) {
         return new Verdict.Failed<>("world " + world.id() + ": it " + world.end().get().how());
+      } else if (world.summary().isStopping()) {
+        return new Verdict.Failed<>(notLive(world.summary()));
       } else if (world.notAlive().allMatch(CachedRank::isHealthy)) {
         return new Verdict.Reached<>(Done.getInstance());
       }
@@ -104,6 +106,9 @@ public record WorldLookup(ControlPlaneClient client) {
   }
 
   private static String notLive(WorldSnapshot world) {
+    if (world.isStopping()) {
+      return "world %s: it is being stopped; create it again afterwards".formatted(world.world());
+    }
     String remedy =
         world.status() instanceof WorldStatus.Updating
             ? "try again when its ranks have restarted"

@@ -10,7 +10,10 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.testing.Waiting;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
@@ -56,5 +59,31 @@ class RunningRanksTest {
         .failsWithin(Waiting.LIMIT)
         .withThrowableThat()
         .withMessageContainingAll("evicted", "no gpus");
+  }
+
+  @Test
+  @DisplayName("the ranks of a world that is being stopped do not count as running")
+  void aStoppingWorldIsJudgedByItsEnd() {
+    var stopping =
+        new WorldSnapshot(
+            RUNNING.world(),
+            RUNNING.uid(),
+            RUNNING.shape(),
+            RUNNING.status(),
+            RUNNING.labels(),
+            List.of(),
+            RUNNING.procs(),
+            List.of(),
+            RUNNING.problems(),
+            false,
+            Duration.ZERO,
+            Map.of(),
+            true);
+    WorldScript script = new WorldScript(stopping);
+    RunningRanks goal = new RunningRanks(Ranks.ALL, Instant.EPOCH);
+
+    assertThat(goal.judge(script.state(), Instant.EPOCH)).isInstanceOf(Verdict.Pending.class);
+    script.apply(Events.evicted("no gpus"));
+    assertThat(goal.judge(script.state(), Instant.EPOCH)).asString().contains("no gpus");
   }
 }

@@ -279,7 +279,8 @@ class WorldCacheTest {
             WorldProblems.none(),
             false,
             Duration.ZERO,
-            Map.of());
+            Map.of(),
+            false);
     SystemSnapshot now =
         new SystemSnapshot(
             List.of(),
@@ -345,7 +346,8 @@ class WorldCacheTest {
             WorldProblems.none(),
             false,
             Duration.ZERO,
-            Map.of());
+            Map.of(),
+            false);
     return new SystemSnapshot(List.of(train), List.of(), "run", 1);
   }
 }

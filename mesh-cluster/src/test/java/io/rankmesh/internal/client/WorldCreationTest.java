@@ -82,7 +82,8 @@ class WorldCreationTest {
             WorldProblems.none(),
             world.recovery() instanceof Recovery.Respawn,
             Duration.ZERO,
-            Map.of()));
+            Map.of(),
+            false));
   }
 
   private void accept() {

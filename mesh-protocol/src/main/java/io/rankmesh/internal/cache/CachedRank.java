@@ -79,11 +79,22 @@ public record CachedRank(
         lost < incarnation ? new ProcHealth.Restarting() : new ProcHealth.Superseded());
   }
 
-  /** Returns the rank after the control plane has listed it as joined. */
-  CachedRank with(ProcInfo now) {
+  /**
+   * Returns the rank after the control plane has listed it as joined.
+   *
+   * @param missed the failures that may explain a loss that this subscriber has missed
+   */
+  CachedRank with(ProcInfo now, WorldProblems missed) {
     long incarnation = now.incarnation().number();
     boolean isNewEnd = now.health().hasEnded() && endOf(incarnation).isEmpty();
-    Optional<End> end = isNewEnd ? Optional.of(new End(incarnation, now.health())) : lastEnd;
+    Optional<End> end =
+        isNewEnd
+            ? Optional.of(new End(incarnation, now.health()))
+            : live()
+                .map(known -> known.incarnation().number())
+                .filter(old -> old < incarnation && old <= now.lostIncarnation())
+                .map(old -> new End(old, lossIn(missed)))
+                .or(() -> lastEnd);
     boolean isSame =
         proc.filter(known -> known.incarnation().equals(now.incarnation())).isPresent();
     List<FailedActor> all = new ArrayList<>(isSame ? failures : List.of());
@@ -116,11 +127,15 @@ public record CachedRank(
   }
 
   private ProcHealth lossIn(WorldProblems problems) {
+    return endIn(problems, id.rank().value()).orElseGet(ProcHealth.Superseded::new);
+  }
+
+  /** Returns how the proc of a rank has ended, if that is among the problems. */
+  static Optional<ProcHealth> endIn(WorldProblems problems, int rank) {
     return problems.groups().stream()
-        .filter(group -> group.ranks().contains(id.rank().value()))
+        .filter(group -> group.ranks().contains(rank))
         .map(group -> group.first().health())
         .filter(ProcHealth::hasEnded)
-        .findFirst()
-        .orElseGet(ProcHealth.Superseded::new);
+        .findFirst();
   }
 }

@@ -64,7 +64,8 @@ public final class CachedWorld {
             WorldProblems.none(),
             false,
             Duration.ZERO,
-            Map.of());
+            Map.of(),
+            false);
     return new CachedWorld(summary, NO_RANKS, NO_RANKS, 0, Optional.empty());
   }
 

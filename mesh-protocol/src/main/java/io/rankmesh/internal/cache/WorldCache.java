@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -97,7 +98,8 @@ public final class WorldCache {
     List<WorldDiff> diffs = new ArrayList<>();
     Optional<Change> event = Optional.empty();
     if (delta instanceof WorldUpdate.Changed changed) {
-      diffs.add(store(diff(known(changed.world(), diffs), changed, WorldProblems.none())));
+      CachedWorld known = known(changed.world(), diffs);
+      diffs.add(store(diff(known, changed, WorldProblems.none(), rank -> true)));
     } else if (delta instanceof WorldUpdate.Removed removed) {
       remove(removed.world(), diffs);
     } else {
@@ -164,24 +166,35 @@ public final class WorldCache {
     return diff;
   }
 
+  /**
+   * Compares a copy with the whole state of its world. As in the deltas, the ends that a stop has
+   * caused are left out.
+   */
   private static WorldDiff diff(CachedWorld before, WorldSnapshot now) {
     var all = new WorldUpdate.Changed(now.ref(), now.procs(), now.pending(), Optional.of(now));
-    return diff(before, all, now.causes());
+    boolean onlyLosses = now.isStopping() && before.isCreated() && !now.status().isOver();
+    IntPredicate isNews = rank -> !onlyLosses || CachedRank.endIn(now.causes(), rank).isPresent();
+    return diff(before, all, now.problems(), isNews);
   }
 
   private static WorldDiff diff(
-      CachedWorld before, WorldUpdate.Changed change, WorldProblems missed) {
+      CachedWorld before, WorldUpdate.Changed change, WorldProblems missed, IntPredicate isNews) {
     CachedWorld world = change.status().map(before::with).orElse(before);
     IntStream.Builder ranks = IntStream.builder();
     for (ProcInfo proc : change.procs()) {
-      ranks.add(proc.proc().rank().value());
-      world = world.with(world.rank(proc.proc().rank().value()).with(proc));
+      int rank = proc.proc().rank().value();
+      if (isNews.test(rank)) {
+        ranks.add(rank);
+        world = world.with(world.rank(rank).with(proc, missed));
+      }
     }
     for (PendingRanks run : change.pending()) {
       int count = PendingRuns.areUntouched(run) ? 0 : run.count();
       for (int rank = run.first().rank().value(); count > 0; rank++, count--) {
-        ranks.add(rank);
-        world = world.with(world.rank(rank).with(run, missed));
+        if (isNews.test(rank)) {
+          ranks.add(rank);
+          world = world.with(world.rank(rank).with(run, missed));
+        }
       }
     }
     return new WorldDiff(before, world, RankSet.of(ranks.build()));

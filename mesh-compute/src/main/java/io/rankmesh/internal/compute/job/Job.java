@@ -350,6 +350,9 @@ public final class Job {
           return succeed();
         }
         case FAILED -> {
+          if (state.fault().isLoss() && ranks.isStopping()) {
+            return onCannotContinue("world " + ranks.id() + " is being stopped");
+          }
           return state.isStuck() ? onCannotContinue(STUCK) : fail(state.fault().toException());
         }
       }

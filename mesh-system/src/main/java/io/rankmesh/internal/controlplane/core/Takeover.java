@@ -137,13 +137,18 @@ final class Takeover {
    * rejoined, or the restore timeout has expired.
    */
   boolean isOver() {
-    while (!awaited.isEmpty() && awaited.peek().ranks().count(Unknown.class) == 0) {
+    while (!awaited.isEmpty() && !awaitsProcs(awaited.peek())) {
       awaited.remove();
     }
     if (!isOver && isClusterKnown && unconfirmed.isEmpty() && awaited.isEmpty()) {
       finish();
     }
     return isOver;
+  }
+
+  /** Procs that are stopping do not rejoin. */
+  private static boolean awaitsProcs(WorldState world) {
+    return !world.isStopping() && world.ranks().count(Unknown.class) > 0;
   }
 
   private void finish() {

@@ -282,6 +282,17 @@ class RestoreTest {
   }
 
   @Test
+  @DisplayName("a takeover does not wait for the procs of a world that is being stopped")
+  void stoppingProcsAreNotAwaited() {
+    scene.join(TRAIN, 4);
+    scene.stop(TRAIN);
+    scene.movesControlPlane();
+    scene.poolHosts("p", "q");
+
+    assertThat(scene.worlds.isRestored()).isTrue();
+  }
+
+  @Test
   @DisplayName("SA-19, SA-21: a late join to a world that ended before a takeover is refused")
   void aLateProcOfAnEndedWorldIsRefused() {
     long incarnation = scene.incarnationOf(FIRST);

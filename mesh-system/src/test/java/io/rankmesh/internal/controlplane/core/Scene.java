@@ -7,6 +7,7 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.ShutdownReport.ProcTermination;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
@@ -33,6 +34,7 @@ import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage.ProcSupervisionState;
 import io.rankmesh.protocol.system.SystemMessage.StopScope;
 import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
+import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
 import io.rankmesh.topology.ProcId;
@@ -87,6 +89,7 @@ final class Scene {
   private final Map<ProcId, Long> incarnations = new HashMap<>();
   private final Map<WorldId, WorldRecord> records = new TreeMap<>();
   private Epoch epoch = EPOCH;
+  private boolean isSubscribed = true;
   private int requests;
 
   // The control plane
@@ -509,6 +512,19 @@ final class Scene {
     return List.copyOf(events);
   }
 
+  /** Makes the subscriber miss all changes until {@link #resubscribes}. */
+  void losesSubscription() {
+    isSubscribed = false;
+  }
+
+  /** Sends the subscriber the whole state. */
+  void resubscribes() {
+    isSubscribed = true;
+    var state = new SystemSnapshot(snapshots(), List.of(), "run", epoch.value());
+    events.addAll(
+        subscriber.apply(new WorldUpdate.State(worlds.version(), state)).orElseThrow().changes());
+  }
+
   void forgetEffects() {
     effects.clear();
     events.clear();
@@ -557,7 +573,7 @@ final class Scene {
     effects.addAll(decided);
     worlds.takeRecords(now).forEach(record -> records.put(record.world(), record));
     for (Effect effect : decided) {
-      if (effect instanceof Effect.Publish publish) {
+      if (effect instanceof Effect.Publish publish && isSubscribed) {
         events.addAll(subscriber.apply(publish.delta()).changes());
       } else if (effect instanceof Effect.SpawnProcs spawn) {
         for (ProcIncarnation proc : spawn.procs().stream().toList()) {

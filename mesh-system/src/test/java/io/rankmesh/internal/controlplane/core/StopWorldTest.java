@@ -44,6 +44,7 @@ class StopWorldTest {
 
     assertThat(scene.stop(TRAIN)).containsExactly(TRAIN);
     assertThat(scene.effects())
+        .filteredOn(effect -> !(effect instanceof Effect.Publish))
         .containsExactlyInAnyOrder(
             stopProc(FIRST, incarnation),
             stopProc(SECOND, incarnation),

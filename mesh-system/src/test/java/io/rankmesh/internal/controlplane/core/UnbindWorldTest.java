@@ -34,6 +34,7 @@ class UnbindWorldTest {
     scene.stop(EVAL);
     scene.exits(FIRST, 0);
     assertThat(scene.notifications()).isEmpty();
+    scene.forgetEffects();
     scene.answers(
         ProcStopResult.done(SECOND, worlds.life(SECOND), List.of(), List.of(), List.of()));
     scene.hostAnswers("q", Optional.of(EVAL));

@@ -14,6 +14,8 @@ import io.rankmesh.topology.Shape;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WorldEventsTest {
   private static final ProcId FIRST = TRAIN.proc(0);
@@ -49,6 +51,49 @@ class WorldEventsTest {
             new WorldEvent.Unhealthy(TRAIN, causes),
             new WorldEvent.Stopped(TRAIN, WorldProblems.of(causes.first().orElseThrow())));
     assertThat(causes).hasToString("proc train[1] exited with code 9");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @DisplayName("SA-18: after a gap, the exits that a stop has caused are no losses")
+  void aStopCausesNoLosses(boolean failsOver) {
+    scene.poolHosts("p");
+    scene.create(TRAIN, 3, 3);
+    scene.join(TRAIN, 3);
+    scene.losesSubscription();
+    scene.exits(FIRST, 9);
+    scene.stop(TRAIN);
+    scene.exits(SECOND, 0);
+    if (failsOver) {
+      scene.movesControlPlane();
+    }
+
+    scene.resubscribes();
+
+    assertThat(scene.events())
+        .filteredOn(WorldEvent.ProcLost.class::isInstance)
+        .containsExactly(new WorldEvent.ProcLost(FIRST, new ProcHealth.Exited(exit(9))));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @DisplayName("SA-18: a missed loss has its cause, even if the world has recovered since")
+  void aMissedLossHasItsCause(boolean failsOver) {
+    scene.poolHosts("p");
+    scene.create(Given.respawning(TRAIN, 2, 2));
+    scene.join(TRAIN, 2);
+    scene.losesSubscription();
+    scene.exits(SECOND, 9);
+    scene.join(TRAIN, 2);
+    if (failsOver) {
+      scene.movesControlPlane();
+    }
+
+    scene.resubscribes();
+
+    assertThat(scene.events())
+        .filteredOn(WorldEvent.ProcLost.class::isInstance)
+        .containsExactly(new WorldEvent.ProcLost(SECOND, new ProcHealth.Exited(exit(9))));
   }
 
   @Test

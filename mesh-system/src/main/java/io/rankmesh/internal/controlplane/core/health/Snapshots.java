@@ -83,7 +83,8 @@ public record Snapshots(MeshState state) {
         state.gracePeriod(world),
         world.request().stream()
             .flatMap(request -> request.environment().files().stream())
-            .collect(Collectors.toMap(CodeJar::name, CodeJar::sha256, String::concat)));
+            .collect(Collectors.toMap(CodeJar::name, CodeJar::sha256, String::concat)),
+        world.isStopping());
   }
 
   /**

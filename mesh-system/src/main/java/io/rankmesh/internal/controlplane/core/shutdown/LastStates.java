@@ -48,7 +48,8 @@ final class LastStates {
         problems(shutdown, after),
         state.restartsLostRanks(),
         state.gracePeriod(),
-        state.files());
+        state.files(),
+        false);
   }
 
   /**

@@ -131,6 +131,7 @@ public final class Shutdowns {
   }
 
   private void stop(WorldState world, Ending ending) {
+    world.unpublished().status(); // the last update before its end says that it is stopping
     WorldShutdown shutdown = begin(world.id(), ending, false);
     shutdown.before(snapshots.apply(world));
     stopProcs(world, shutdown);
