@@ -199,6 +199,7 @@ class SystemStopTest {
     recorder.expectMessage(result);
 
     plane.stop(plane.worlds(TRAIN), false);
+    recorder.expectMessageClass(WorldUpdate.Next.class); // the world is stopping
     plane.system.tell(result);
     procResponsiveness();
     worldStopped(stopWorld());
