@@ -107,7 +107,8 @@ public record WorldLookup(ControlPlaneClient client) {
 
   private static String notLive(WorldSnapshot world) {
     if (world.isStopping()) {
-      return "world %s: it is being stopped; create it again afterwards".formatted(world.world());
+      return "world %s: it is being stopped; create it again afterwards%s"
+          .formatted(world.world(), ErrorText.indented(world.causes().lines()));
     }
     String remedy =
         world.status() instanceof WorldStatus.Updating

@@ -9,6 +9,7 @@ import io.rankmesh.topology.ProcId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What a subscriber knows of one rank. Immutable.
@@ -126,16 +127,17 @@ public record CachedRank(
     return new CachedRank(id, proc, Optional.of(now.at(id.rank().value(), 1)), end, failures);
   }
 
+  /** If the rank has failed in several ways, the problems don't say which was the latest. */
   private ProcHealth lossIn(WorldProblems problems) {
-    return endIn(problems, id.rank().value()).orElseGet(ProcHealth.Superseded::new);
+    List<ProcHealth> ends = endsIn(problems, id).toList();
+    return ends.size() == 1 ? ends.get(0) : new ProcHealth.Superseded();
   }
 
-  /** Returns how the proc of a rank has ended, if that is among the problems. */
-  static Optional<ProcHealth> endIn(WorldProblems problems, int rank) {
+  /** Returns the ends of a rank's procs that are among the problems. */
+  static Stream<ProcHealth> endsIn(WorldProblems problems, ProcId proc) {
     return problems.groups().stream()
-        .filter(group -> group.ranks().contains(rank))
+        .filter(group -> group.ranks().contains(proc.rank().value()))
         .map(group -> group.first().health())
-        .filter(ProcHealth::hasEnded)
-        .findFirst();
+        .filter(ProcHealth::hasEnded);
   }
 }

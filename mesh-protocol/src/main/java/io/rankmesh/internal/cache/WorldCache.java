@@ -2,6 +2,7 @@ package io.rankmesh.internal.cache;
 
 import static java.util.Objects.requireNonNull;
 
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.SystemSnapshot.EndedWorld;
 import io.rankmesh.admin.WorldEvent;
@@ -13,6 +14,7 @@ import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.protocol.PendingRuns;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate.Version;
+import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldRef;
@@ -25,7 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.IntPredicate;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -98,8 +100,7 @@ public final class WorldCache {
     List<WorldDiff> diffs = new ArrayList<>();
     Optional<Change> event = Optional.empty();
     if (delta instanceof WorldUpdate.Changed changed) {
-      CachedWorld known = known(changed.world(), diffs);
-      diffs.add(store(diff(known, changed, WorldProblems.none(), rank -> true)));
+      diffs.add(store(diff(known(changed.world(), diffs), changed, WorldProblems.none())));
     } else if (delta instanceof WorldUpdate.Removed removed) {
       remove(removed.world(), diffs);
     } else {
@@ -166,35 +167,52 @@ public final class WorldCache {
     return diff;
   }
 
-  /**
-   * Compares a copy with the whole state of its world. As in the deltas, the ends that a stop has
-   * caused are left out.
-   */
-  private static WorldDiff diff(CachedWorld before, WorldSnapshot now) {
-    var all = new WorldUpdate.Changed(now.ref(), now.procs(), now.pending(), Optional.of(now));
-    boolean onlyLosses = now.isStopping() && before.isCreated() && !now.status().isOver();
-    IntPredicate isNews = rank -> !onlyLosses || CachedRank.endIn(now.causes(), rank).isPresent();
-    return diff(before, all, now.problems(), isNews);
+  private static WorldDiff diff(CachedWorld before, WorldSnapshot state) {
+    WorldSnapshot now = state.isStopping() && !state.status().isOver() ? beforeStop(state) : state;
+    var all = new WorldUpdate.Changed(now.ref(), now.procs(), now.pending(), Optional.of(state));
+    return diff(before, all, state.problems());
+  }
+
+  /** Returns the ranks without the ends that the stop has caused, which the deltas omit as well. */
+  private static WorldSnapshot beforeStop(WorldSnapshot world) {
+    BiPredicate<ProcId, ProcHealth> isStopped =
+        (proc, health) ->
+            health.hasEnded()
+                && CachedRank.endsIn(world.causes(), proc).noneMatch(end -> areAlike(end, health));
+    return world.with(
+        world.hosts(),
+        world.procs().stream()
+            .map(
+                proc ->
+                    isStopped.test(proc.proc(), proc.health())
+                        ? proc.with(new ProcHealth.Alive())
+                        : proc)
+            .toList(),
+        world.pending().stream()
+            .filter(run -> run.end().filter(end -> isStopped.test(run.first(), end)).isEmpty())
+            .toList());
+  }
+
+  /** Ranks with the same failure share a cause, which has the time and output of only one. */
+  private static boolean areAlike(ProcHealth one, ProcHealth other) {
+    return one instanceof ProcHealth.Exited first && other instanceof ProcHealth.Exited second
+        ? first.exit().code() == second.exit().code()
+        : one.getClass() == other.getClass();
   }
 
   private static WorldDiff diff(
-      CachedWorld before, WorldUpdate.Changed change, WorldProblems missed, IntPredicate isNews) {
+      CachedWorld before, WorldUpdate.Changed change, WorldProblems missed) {
     CachedWorld world = change.status().map(before::with).orElse(before);
     IntStream.Builder ranks = IntStream.builder();
     for (ProcInfo proc : change.procs()) {
-      int rank = proc.proc().rank().value();
-      if (isNews.test(rank)) {
-        ranks.add(rank);
-        world = world.with(world.rank(rank).with(proc, missed));
-      }
+      ranks.add(proc.proc().rank().value());
+      world = world.with(world.rank(proc.proc().rank().value()).with(proc, missed));
     }
     for (PendingRanks run : change.pending()) {
       int count = PendingRuns.areUntouched(run) ? 0 : run.count();
       for (int rank = run.first().rank().value(); count > 0; rank++, count--) {
-        if (isNews.test(rank)) {
-          ranks.add(rank);
-          world = world.with(world.rank(rank).with(run, missed));
-        }
+        ranks.add(rank);
+        world = world.with(world.rank(rank).with(run, missed));
       }
     }
     return new WorldDiff(before, world, RankSet.of(ranks.build()));

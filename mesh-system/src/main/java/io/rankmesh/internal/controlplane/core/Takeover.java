@@ -146,9 +146,10 @@ final class Takeover {
     return isOver;
   }
 
-  /** Procs that are stopping do not rejoin. */
+  /** Procs that are stopping may not rejoin, but their hosts report them. */
   private static boolean awaitsProcs(WorldState world) {
-    return !world.isStopping() && world.ranks().count(Unknown.class) > 0;
+    boolean hostsReport = world.isStopping() && !world.hosts().byRank().isEmpty();
+    return !hostsReport && world.ranks().count(Unknown.class) > 0;
   }
 
   private void finish() {

@@ -293,6 +293,18 @@ class RestoreTest {
   }
 
   @Test
+  @DisplayName("SA-19: a takeover waits for the procs of a stopping world that has no hosts")
+  void procsWithoutHostsAreAwaited() {
+    Scene hostless = new Scene();
+    hostless.create(TRAIN, 1, 1);
+    hostless.join(FIRST, 1);
+    hostless.stop(TRAIN);
+    hostless.movesControlPlane();
+
+    assertThat(hostless.worlds.isRestored()).isFalse();
+  }
+
+  @Test
   @DisplayName("SA-19, SA-21: a late join to a world that ended before a takeover is refused")
   void aLateProcOfAnEndedWorldIsRefused() {
     long incarnation = scene.incarnationOf(FIRST);

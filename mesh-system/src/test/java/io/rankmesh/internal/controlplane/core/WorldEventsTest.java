@@ -97,6 +97,52 @@ class WorldEventsTest {
   }
 
   @Test
+  @DisplayName("SA-18: a recovery before a stop is reported after a gap, but the stop is no loss")
+  void aMissedRecoveryBeforeAStop() {
+    scene.poolHosts("p");
+    scene.create(Given.respawning(TRAIN, 2, 2));
+    scene.join(TRAIN, 2);
+    scene.losesSubscription();
+    scene.forgetEffects();
+    scene.exits(FIRST, 5);
+    scene.exits(SECOND, 9);
+    long successor = scene.incarnationOf(SECOND);
+    scene.join(SECOND, successor);
+    scene.stop(TRAIN);
+    scene.exits(SECOND, 0);
+
+    scene.resubscribes();
+
+    assertThat(scene.events())
+        .filteredOn(event -> !(event instanceof WorldEvent.Unhealthy))
+        .containsExactly(
+            new WorldEvent.ProcLost(FIRST, new ProcHealth.Exited(exit(5))),
+            new WorldEvent.ProcLost(SECOND, new ProcHealth.Exited(exit(9))),
+            joined(SECOND, successor, Optional.of("p")));
+  }
+
+  @Test
+  @DisplayName("SA-18: a missed loss does not get the cause of an earlier loss of its rank")
+  void aMissedLossHasNoOlderCause() {
+    scene.poolHosts("p");
+    scene.create(Given.respawning(TRAIN, 2, 2));
+    scene.join(TRAIN, 2);
+    scene.exits(FIRST, 5);
+    scene.exits(SECOND, 9);
+    scene.join(SECOND, scene.incarnationOf(SECOND));
+    scene.losesSubscription();
+    scene.forgetEffects();
+    scene.exits(SECOND, 7);
+    scene.join(SECOND, scene.incarnationOf(SECOND));
+
+    scene.resubscribes();
+
+    assertThat(scene.events())
+        .filteredOn(WorldEvent.ProcLost.class::isInstance)
+        .containsExactly(new WorldEvent.ProcLost(SECOND, new ProcHealth.Superseded()));
+  }
+
+  @Test
   @DisplayName("SA-18: joins before the creation are published before it")
   void earlyJoinsArePublishedFirst() {
     scene.join(FIRST, 5);
