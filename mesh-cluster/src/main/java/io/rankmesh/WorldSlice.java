@@ -6,6 +6,8 @@ import akka.annotation.InternalApi;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.cache.CachedWorld;
+import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.internal.client.Rollouts;
 import io.rankmesh.internal.client.WorldClient;
@@ -71,10 +73,12 @@ public sealed class WorldSlice permits World {
     return client.watch().state().summary().restartsLostRanks();
   }
 
-  /** Returns whether the world is being stopped or evicted, as far as this node knows. */
+  /** Returns whether this node knows that the world is stopping or was stopped on request. */
   @InternalApi
   public boolean isStopping() {
-    return client.watch().state().summary().isStopping();
+    CachedWorld world = client.watch().state();
+    return world.summary().isStopping()
+        || world.end().filter(TerminationCause.Stopped.class::isInstance).isPresent();
   }
 
   /** Returns the {@linkplain Ownership#lease lease} that actors get here, unless they set one. */

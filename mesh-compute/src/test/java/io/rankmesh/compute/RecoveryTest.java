@@ -12,6 +12,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.MeshException;
 import io.rankmesh.Ownership;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
@@ -485,7 +486,9 @@ class RecoveryTest {
     try {
       world.stop();
 
-      assertThatThrownBy(() -> get(job)).hasMessageContaining("world w is being stopped");
+      assertThatThrownBy(() -> get(job))
+          .isInstanceOf(MeshException.class)
+          .hasMessageContaining("world w is being stopped");
       assertThatThrownBy(() -> get(mesh.mesh().world(world.id())))
           .hasMessageStartingWith("world w: it is being stopped");
     } finally {

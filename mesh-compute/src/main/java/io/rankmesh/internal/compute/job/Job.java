@@ -350,7 +350,7 @@ public final class Job {
           return succeed();
         }
         case FAILED -> {
-          if (state.fault().isLoss() && ranks.isStopping()) {
+          if (state.isLossUnconfirmed() && ranks.isStopping()) {
             return onCannotContinue("world " + ranks.id() + " is being stopped");
           }
           return state.isStuck() ? onCannotContinue(STUCK) : fail(state.fault().toException());
@@ -397,8 +397,9 @@ public final class Job {
   }
 
   private Behavior<Command> onCannotContinue(String why) {
+    boolean isCausedByStop = state.isLossUnconfirmed() && ranks.isStopping();
     return fail(
-        state.hasFault()
+        state.hasFault() && !isCausedByStop
             ? state.fault().toException(state.fault().text() + "\nThe job can't continue: " + why)
             : new MeshException(members + ": the job can't continue: " + why));
   }

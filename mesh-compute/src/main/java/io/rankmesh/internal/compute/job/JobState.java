@@ -104,6 +104,11 @@ public final class JobState {
     return phase == Phase.RECOVERING && (hasLostMember || hasStoppedMember || canResume);
   }
 
+  /** Returns whether ranks have seen a loss that the supervisor has not reported. */
+  boolean isLossUnconfirmed() {
+    return fault.filter(Fault::isLoss).isPresent() && !hasLostMember && !hasStoppedMember;
+  }
+
   private boolean isRecoverable() {
     return recovers && fault().isLoss();
   }
