@@ -141,7 +141,9 @@ public sealed interface ProcHealth {
     }
   }
 
-  /** The proc ran until its world was stopped, which is not a failure. Only in finished worlds. */
+  /**
+   * The proc ran until its world was stopped, which is not a failure. Only in terminated worlds.
+   */
   record Stopped() implements ProcHealth {
     @Override
     public String toString() {

@@ -4,6 +4,7 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.cache.CachedRank;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.link.NodeLost;
@@ -27,9 +28,14 @@ public record RankLocations(CachedWorld world) {
   public List<ProcInfo> procs() {
     return world
         .ranks()
-        .flatMap(
-            rank -> rank.proc().map(proc -> proc.with(rank.loss().orElse(proc.health()))).stream())
+        .flatMap(rank -> rank.proc().map(proc -> proc.with(health(rank, proc))).stream())
         .toList();
+  }
+
+  private ProcHealth health(CachedRank rank, ProcInfo proc) {
+    return rank.loss()
+        .orElseGet(
+            () -> lossWithWorld(proc).isPresent() ? new ProcHealth.Stopped() : proc.health());
   }
 
   /** Returns the newest proc of the rank, if it has had one. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.rankmesh.actor.FailureCause;
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
@@ -89,6 +90,18 @@ class RankLocationsTest {
     assertThat(lost.procs().get(0).health()).isEqualTo(Events.KILLED);
     assertThat(replaced.group("a", IntStream.of(0)).byRoute())
         .containsOnlyKeys(new Route.ToNode("akka://new"));
+  }
+
+  @Test
+  @DisplayName("SA-16: the procs of a stopped world are not listed as alive")
+  void aStoppedWorldHasNoLiveProcs() {
+    WorldScript world = world();
+
+    world.apply(Events.stopped());
+
+    assertThat(new RankLocations(world.state()).procs())
+        .extracting(ProcInfo::health)
+        .containsOnly(new ProcHealth.Stopped());
   }
 
   @Test
