@@ -134,8 +134,10 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
   }
 
   /**
-   * An actor has reported a checkpoint with {@link io.rankmesh.actor.ActorRuntime}. Snapshots do
-   * not contain checkpoints, so only current subscribers see them.
+   * A job has committed a checkpoint, or an actor has reported one with {@link
+   * io.rankmesh.actor.ActorRuntime#reportCheckpoint}. Each of them causes at most one event per
+   * second, for its latest checkpoint. Snapshots do not contain checkpoints, so only current
+   * subscribers see them.
    *
    * @param checkpoint names the checkpoint, for example by its path
    */

@@ -63,7 +63,7 @@ public record WorldCreator(ControlPlaneClient client) {
       WorldSpec spec, long sinceNanos, Optional<NameTaken> before, NameTaken now) {
     if (before.isEmpty()) {
       CodeUpload.PROGRESS.info(
-          "world {} belongs to another run; waiting in case that has died", spec.id());
+          "world {} exists already; waiting in case its creator has died", spec.id());
     }
     Optional<Duration> earlier = before.flatMap(NameTaken::silence);
     boolean hasRenewed =
