@@ -135,7 +135,7 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
 
   /**
    * A job has committed a checkpoint, or an actor has reported one with {@link
-   * io.rankmesh.actor.ActorRuntime#reportCheckpoint}. Each of them causes at most one event per
+   * io.rankmesh.actor.ActorRuntime#reportCheckpoint}. A job or actor causes at most one event per
    * second, for its latest checkpoint. Snapshots do not contain checkpoints, so only current
    * subscribers see them.
    *

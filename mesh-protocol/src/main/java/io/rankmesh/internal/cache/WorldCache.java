@@ -173,7 +173,7 @@ public final class WorldCache {
     return diff(before, all, state.problems());
   }
 
-  /** Returns the ranks without the ends that the stop has caused, which the deltas omit as well. */
+  /** Returns the world without the exits that its stop has caused, which deltas omit too. */
   private static WorldSnapshot beforeStop(WorldSnapshot world) {
     BiPredicate<ProcId, ProcHealth> isStopped =
         (proc, health) ->

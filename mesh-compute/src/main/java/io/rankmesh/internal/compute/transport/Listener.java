@@ -144,8 +144,8 @@ final class Listener {
   }
 
   /**
-   * Serves one accepted connection. If it fails, the sender reports that, because only the sender
-   * knows what was lost.
+   * Serves one accepted connection. The sender reports a failure, because only it knows which data
+   * was lost.
    */
   private void serve(Wire wire) {
     try {

@@ -146,7 +146,7 @@ final class Takeover {
     return isOver;
   }
 
-  /** Procs that are stopping may not rejoin, but their hosts report them. */
+  /** Procs that are stopping might not rejoin, but their hosts report them. */
   private static boolean awaitsProcs(WorldState world) {
     boolean hostsReport = world.isStopping() && !world.hosts().byRank().isEmpty();
     return !hostsReport && world.ranks().count(Unknown.class) > 0;

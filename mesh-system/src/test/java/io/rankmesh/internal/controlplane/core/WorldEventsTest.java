@@ -97,7 +97,7 @@ class WorldEventsTest {
   }
 
   @Test
-  @DisplayName("SA-18: a recovery before a stop is reported after a gap, but the stop is no loss")
+  @DisplayName("SA-18: a subscriber learns of a missed recovery even while the world stops")
   void aMissedRecoveryBeforeAStop() {
     scene.poolHosts("p");
     scene.create(Given.respawning(TRAIN, 2, 2));
