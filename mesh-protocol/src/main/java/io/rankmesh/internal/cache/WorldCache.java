@@ -195,9 +195,10 @@ public final class WorldCache {
 
   /** Ranks with the same failure share a cause, which has the time and output of only one. */
   private static boolean areAlike(ProcHealth one, ProcHealth other) {
-    return one instanceof ProcHealth.Exited first && other instanceof ProcHealth.Exited second
-        ? first.exit().code() == second.exit().code()
-        : one.getClass() == other.getClass();
+    if (one instanceof ProcHealth.Exited first && other instanceof ProcHealth.Exited second) {
+      return first.exit().code() == second.exit().code();
+    }
+    return one.getClass() == other.getClass();
   }
 
   private static WorldDiff diff(
