@@ -147,9 +147,11 @@ final class Takeover {
   }
 
   /** Procs that are stopping might not rejoin, but their hosts report them. */
-  private static boolean awaitsProcs(WorldState world) {
+  private boolean awaitsProcs(WorldState world) {
     boolean hostsReport = world.isStopping() && !world.hosts().byRank().isEmpty();
-    return !hostsReport && world.ranks().count(Unknown.class) > 0;
+    return !hostsReport
+        && state.world(world.id()).isPresent()
+        && world.ranks().count(Unknown.class) > 0;
   }
 
   private void finish() {

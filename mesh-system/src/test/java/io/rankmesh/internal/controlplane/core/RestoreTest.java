@@ -293,7 +293,7 @@ class RestoreTest {
   }
 
   @Test
-  @DisplayName("SA-19: a takeover waits for the procs of a stopping world that has no hosts")
+  @DisplayName("SA-19: a takeover waits until a stopping world without hosts has terminated")
   void procsWithoutHostsAreAwaited() {
     Scene hostless = new Scene();
     hostless.create(TRAIN, 1, 1);
@@ -302,6 +302,9 @@ class RestoreTest {
     hostless.movesControlPlane();
 
     assertThat(hostless.worlds.isRestored()).isFalse();
+    hostless.join(FIRST, 1);
+    hostless.answers(FIRST);
+    assertThat(hostless.worlds.isRestored()).isTrue();
   }
 
   @Test
