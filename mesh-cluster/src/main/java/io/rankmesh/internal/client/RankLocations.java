@@ -4,6 +4,7 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.cache.CachedRank;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.TerminationCause;
@@ -33,9 +34,13 @@ public record RankLocations(CachedWorld world) {
   }
 
   private ProcHealth health(CachedRank rank, ProcInfo proc) {
-    return rank.loss()
-        .orElseGet(
-            () -> lossWithWorld(proc).isPresent() ? new ProcHealth.Stopped() : proc.health());
+    ProcHealth last = rank.loss().orElse(proc.health());
+    if (!(last instanceof ProcHealth.Alive) || lossWithWorld(proc).isEmpty()) {
+      return last;
+    }
+    return world.summary().status() instanceof WorldStatus.Completed
+        ? new ProcHealth.Completed()
+        : new ProcHealth.Stopped();
   }
 
   /** Returns the newest proc of the rank, if it has had one. */

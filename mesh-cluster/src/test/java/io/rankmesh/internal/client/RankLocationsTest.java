@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
@@ -102,6 +103,32 @@ class RankLocationsTest {
     assertThat(new RankLocations(world.state()).procs())
         .extracting(ProcInfo::health)
         .containsOnly(new ProcHealth.Stopped());
+  }
+
+  @Test
+  @DisplayName("SA-16: a proc that has caused an eviction is not listed as stopped")
+  void anEvictedWorldKeepsItsUnreachableProc() {
+    WorldScript world = new WorldScript(Events.world(Events.ALIVE, Events.UNREACHABLE));
+
+    world.apply(Events.evicted("train[1] is unreachable"));
+
+    assertThat(new RankLocations(world.state()).procs())
+        .extracting(ProcInfo::health)
+        .containsExactly(new ProcHealth.Stopped(), Events.UNREACHABLE);
+  }
+
+  @Test
+  @DisplayName("SA-16: the procs of a completed world have completed, even if that was missed")
+  void aCompletedWorldHasCompletedProcs() {
+    WorldScript world =
+        new WorldScript(
+            Events.world(Events.ALIVE).with(new WorldStatus.Completed(), WorldProblems.none()));
+
+    world.apply(Events.stopped());
+
+    assertThat(new RankLocations(world.state()).procs())
+        .extracting(ProcInfo::health)
+        .containsExactly(new ProcHealth.Completed());
   }
 
   @Test
