@@ -73,12 +73,17 @@ public sealed class WorldSlice permits World {
     return client.watch().state().summary().restartsLostRanks();
   }
 
-  /** Returns whether this node knows that the world is stopping or was stopped on request. */
+  /**
+   * Returns the failures that preceded the stop of the world, which may be none. Empty unless this
+   * node knows that the world is stopping or was stopped on request.
+   */
   @InternalApi
-  public boolean isStopping() {
+  public Optional<WorldProblems> problemsAtStop() {
     CachedWorld world = client.watch().state();
-    return world.summary().isStopping()
-        || world.end().filter(TerminationCause.Stopped.class::isInstance).isPresent();
+    boolean isStopped = world.end().filter(TerminationCause.Stopped.class::isInstance).isPresent();
+    return isStopped || world.summary().isStopping()
+        ? Optional.of(world.summary().causes())
+        : Optional.empty();
   }
 
   /** Returns the {@linkplain Ownership#lease lease} that actors get here, unless they set one. */

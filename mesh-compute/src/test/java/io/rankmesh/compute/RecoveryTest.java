@@ -469,7 +469,7 @@ class RecoveryTest {
 
   @Test
   @Tag("slow")
-  @DisplayName("a job whose world is slow to stop names the stop as its cause")
+  @DisplayName("a job whose world is slow to stop names the stop and the failures before it")
   void aSlowStopIsTheCause() {
     world = mesh.world(WORLD.withGracePeriod(HOUR));
     get(world.at(0).spawn("slow", SLOW_TO_STOP, "stop"));
@@ -482,13 +482,15 @@ class RecoveryTest {
                   return 0;
                 });
     Waiting.until("the job", () -> !BLOCKED.isEmpty());
+    mesh.kill(world, 1);
+    Waiting.until("the loss", () -> world.procs().get(1).health().hasEnded());
 
     try {
       world.stop();
 
       assertThatThrownBy(() -> get(job))
           .isInstanceOf(MeshException.class)
-          .hasMessageContaining("world w is being stopped");
+          .hasMessageContainingAll("world w is being stopped", "proc w[1]");
       assertThatThrownBy(() -> get(mesh.mesh().world(world.id())))
           .hasMessageStartingWith("world w: it is being stopped");
     } finally {

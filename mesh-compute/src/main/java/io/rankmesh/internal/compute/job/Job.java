@@ -28,6 +28,7 @@ import io.rankmesh.internal.compute.code.SessionLeases;
 import io.rankmesh.internal.compute.collective.Fault;
 import io.rankmesh.internal.compute.job.JobMember.Outcome;
 import io.rankmesh.internal.compute.job.JobMember.Report;
+import io.rankmesh.internal.error.ErrorText;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.topology.ActorId;
@@ -350,8 +351,10 @@ public final class Job {
           return succeed();
         }
         case FAILED -> {
-          if (state.isLossUnconfirmed() && ranks.isStopping()) {
-            return onCannotContinue("world " + ranks.id() + " is being stopped");
+          Optional<WorldProblems> stop = stopBehindFault();
+          if (stop.isPresent()) {
+            String problems = ErrorText.indented(stop.get().lines());
+            return onCannotContinue("world " + ranks.id() + " is being stopped" + problems);
           }
           return state.isStuck() ? onCannotContinue(STUCK) : fail(state.fault().toException());
         }
@@ -396,10 +399,14 @@ public final class Job {
         : fail(state.fault().toException());
   }
 
+  /** Returns the problems of the world if its stop explains the fault. */
+  private Optional<WorldProblems> stopBehindFault() {
+    return state.isLossUnconfirmed() ? ranks.problemsAtStop() : Optional.empty();
+  }
+
   private Behavior<Command> onCannotContinue(String why) {
-    boolean isCausedByStop = state.isLossUnconfirmed() && ranks.isStopping();
     return fail(
-        state.hasFault() && !isCausedByStop
+        state.hasFault() && stopBehindFault().isEmpty()
             ? state.fault().toException(state.fault().text() + "\nThe job can't continue: " + why)
             : new MeshException(members + ": the job can't continue: " + why));
   }

@@ -104,9 +104,9 @@ public final class JobState {
     return phase == Phase.RECOVERING && (hasLostMember || hasStoppedMember || canResume);
   }
 
-  /** Returns whether ranks have seen a loss that the supervisor has not reported. */
+  /** Returns whether the fault is a missing rank that the supervisor has not reported as lost. */
   boolean isLossUnconfirmed() {
-    return fault.filter(Fault::isLoss).isPresent() && !hasLostMember && !hasStoppedMember;
+    return fault.filter(Fault::isLoss).isPresent() && !hasLostMember;
   }
 
   private boolean isRecoverable() {

@@ -172,6 +172,16 @@ class JobStateTest {
   }
 
   @Test
+  @DisplayName("a stop of the world explains a planned change, but not a reported loss")
+  void aStopExplainsNoReportedLoss() {
+    job.onStoppedOnRequest(1, Fault.stoppedOnRequest(SECOND));
+    assertThat(job.isLossUnconfirmed()).isTrue();
+
+    job.onMemberLost(0, KILLED);
+    assertThat(job.isLossUnconfirmed()).isFalse();
+  }
+
+  @Test
   @DisplayName("a planned change that is reported late is not taken for a loss")
   void waitsForTheCauseOfARecovery() {
     failByALink();
