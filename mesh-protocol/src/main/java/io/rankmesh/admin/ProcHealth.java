@@ -142,7 +142,8 @@ public sealed interface ProcHealth {
   }
 
   /**
-   * The proc ran until its world was stopped, which is not a failure. Only in terminated worlds.
+   * The proc ran until its world was stopped, which is not a failure. Only in worlds that are
+   * stopping or have terminated.
    */
   record Stopped() implements ProcHealth {
     @Override

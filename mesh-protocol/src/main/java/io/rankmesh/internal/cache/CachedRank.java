@@ -9,10 +9,12 @@ import io.rankmesh.topology.ProcId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * What a subscriber knows of one rank. Immutable.
+ *
+ * <p>A proc that a stop has ended counts as running until its world has terminated, because only
+ * whole states report such ends.
  *
  * @param proc the newest incarnation that has joined. It stays while the rank is pending, because a
  *     control plane that has just taken over does not know it.
@@ -86,6 +88,9 @@ public record CachedRank(
    * @param missed the failures that may explain a loss that this subscriber has missed
    */
   CachedRank with(ProcInfo now, WorldProblems missed) {
+    if (now.health() instanceof ProcHealth.Stopped) {
+      return with(now.with(new ProcHealth.Alive()), missed);
+    }
     long incarnation = now.incarnation().number();
     boolean isNewEnd = now.health().hasEnded() && endOf(incarnation).isEmpty();
     Optional<End> end =
@@ -117,6 +122,10 @@ public record CachedRank(
    * @param missed the failures that may explain a loss that this subscriber has missed
    */
   CachedRank with(PendingRanks now, WorldProblems missed) {
+    if (now.end().filter(ProcHealth.Stopped.class::isInstance).isPresent()) {
+      long lost = now.lostIncarnation();
+      return with(new PendingRanks(id, 1, now.activity(), Optional.empty(), lost, 0), missed);
+    }
     long incarnation = Math.max(now.endedIncarnation(), now.lostIncarnation());
     long since = live().map(known -> known.incarnation().number()).orElse(incarnation);
     Optional<End> end = lastEnd;
@@ -129,15 +138,12 @@ public record CachedRank(
 
   /** If the rank has failed in several ways, the problems don't say which was the latest. */
   private ProcHealth lossIn(WorldProblems problems) {
-    List<ProcHealth> ends = endsIn(problems, id).toList();
+    List<ProcHealth> ends =
+        problems.groups().stream()
+            .filter(group -> group.ranks().contains(id.rank().value()))
+            .map(group -> group.first().health())
+            .filter(ProcHealth::hasEnded)
+            .toList();
     return ends.size() == 1 ? ends.get(0) : new ProcHealth.Superseded();
-  }
-
-  /** Returns the ends of a rank's procs that are among the problems. */
-  static Stream<ProcHealth> endsIn(WorldProblems problems, ProcId proc) {
-    return problems.groups().stream()
-        .filter(group -> group.ranks().contains(proc.rank().value()))
-        .map(group -> group.first().health())
-        .filter(ProcHealth::hasEnded);
   }
 }

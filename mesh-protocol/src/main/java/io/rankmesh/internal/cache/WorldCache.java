@@ -2,7 +2,6 @@ package io.rankmesh.internal.cache;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.SystemSnapshot.EndedWorld;
 import io.rankmesh.admin.WorldEvent;
@@ -14,7 +13,6 @@ import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.protocol.PendingRuns;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate.Version;
-import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldRef;
@@ -27,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -167,38 +164,9 @@ public final class WorldCache {
     return diff;
   }
 
-  private static WorldDiff diff(CachedWorld before, WorldSnapshot state) {
-    WorldSnapshot now = state.isStopping() && !state.status().isOver() ? beforeStop(state) : state;
-    var all = new WorldUpdate.Changed(now.ref(), now.procs(), now.pending(), Optional.of(state));
-    return diff(before, all, state.problems());
-  }
-
-  /** Returns the world without the exits that its stop has caused, which deltas omit too. */
-  private static WorldSnapshot beforeStop(WorldSnapshot world) {
-    BiPredicate<ProcId, ProcHealth> isStopped =
-        (proc, health) ->
-            health.hasEnded()
-                && CachedRank.endsIn(world.causes(), proc).noneMatch(end -> areAlike(end, health));
-    return world.with(
-        world.hosts(),
-        world.procs().stream()
-            .map(
-                proc ->
-                    isStopped.test(proc.proc(), proc.health())
-                        ? proc.with(new ProcHealth.Alive())
-                        : proc)
-            .toList(),
-        world.pending().stream()
-            .filter(run -> run.end().filter(end -> isStopped.test(run.first(), end)).isEmpty())
-            .toList());
-  }
-
-  /** Ranks with the same failure share a cause, which has the time and output of only one. */
-  private static boolean areAlike(ProcHealth one, ProcHealth other) {
-    if (one instanceof ProcHealth.Exited first && other instanceof ProcHealth.Exited second) {
-      return first.exit().code() == second.exit().code();
-    }
-    return one.getClass() == other.getClass();
+  private static WorldDiff diff(CachedWorld before, WorldSnapshot now) {
+    var all = new WorldUpdate.Changed(now.ref(), now.procs(), now.pending(), Optional.of(now));
+    return diff(before, all, now.problems());
   }
 
   private static WorldDiff diff(

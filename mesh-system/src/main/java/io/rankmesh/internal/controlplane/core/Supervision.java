@@ -261,20 +261,23 @@ public record Supervision(
   }
 
   /**
-   * Handles an incarnation that has ended unasked. A removed node has failed when it became silent.
+   * Handles an incarnation that has ended unasked, or with its world. A removed node has failed
+   * when it became silent.
    */
   private void lost(WorldState world, ProcSlot slot, ProcHealth health, Instant now) {
-    boolean isCompleted = health instanceof ProcHealth.Completed;
+    boolean isCausedByStop = !isFailure(world, slot, health);
+    boolean isCompleted = health instanceof ProcHealth.Completed && !isCausedByStop;
     boolean hadJoined =
         slot.joined().isPresent()
             || slot.state() instanceof Unknown
             || (world.runsPrograms() && health.hasExited()); // a program joins by running
+    ProcHealth end = isCausedByStop ? new ProcHealth.Stopped() : health;
     RankState next =
-        isCompleted ? new Completed(slot.joined()) : new Lost(health, slot.joined(), hadJoined);
+        isCompleted ? new Completed(slot.joined()) : new Lost(end, slot.joined(), hadJoined);
     world.ranks().transition(slot, next);
     Optional<Instant> silentSince = world.failures().unreachableSince(slot.rank());
     world.failures().reachable(slot.rank());
-    if (isCompleted || !isFailure(world, slot, health)) {
+    if (isCompleted || isCausedByStop) {
       return;
     }
     Instant at = health instanceof ProcHealth.Expired ? silentSince.orElse(now) : now;

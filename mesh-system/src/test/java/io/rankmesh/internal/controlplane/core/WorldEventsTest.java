@@ -5,16 +5,20 @@ import static io.rankmesh.internal.controlplane.core.Given.ownNode;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.Shape;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class WorldEventsTest {
@@ -22,6 +26,20 @@ class WorldEventsTest {
   private static final ProcId SECOND = TRAIN.proc(1);
 
   private final Scene scene = new Scene();
+
+  private List<WorldEvent> eventsAfterTheGap(boolean failsOver) {
+    if (failsOver) {
+      scene.movesControlPlane();
+    }
+    scene.resubscribes();
+    return List.copyOf(scene.events());
+  }
+
+  private List<WorldEvent> lossesAfterTheGap(boolean failsOver) {
+    return eventsAfterTheGap(failsOver).stream()
+        .filter(WorldEvent.ProcLost.class::isInstance)
+        .toList();
+  }
 
   @Test
   @DisplayName("SA-18: the events of a world are published in order, and none after its end")
@@ -64,14 +82,8 @@ class WorldEventsTest {
     scene.exits(FIRST, 9);
     scene.stop(TRAIN);
     scene.exits(SECOND, 0);
-    if (failsOver) {
-      scene.movesControlPlane();
-    }
 
-    scene.resubscribes();
-
-    assertThat(scene.events())
-        .filteredOn(WorldEvent.ProcLost.class::isInstance)
+    assertThat(lossesAfterTheGap(failsOver))
         .containsExactly(new WorldEvent.ProcLost(FIRST, new ProcHealth.Exited(exit(9))));
   }
 
@@ -85,14 +97,8 @@ class WorldEventsTest {
     scene.losesSubscription();
     scene.exits(SECOND, 9);
     scene.join(TRAIN, 2);
-    if (failsOver) {
-      scene.movesControlPlane();
-    }
 
-    scene.resubscribes();
-
-    assertThat(scene.events())
-        .filteredOn(WorldEvent.ProcLost.class::isInstance)
+    assertThat(lossesAfterTheGap(failsOver))
         .containsExactly(new WorldEvent.ProcLost(SECOND, new ProcHealth.Exited(exit(9))));
   }
 
@@ -121,6 +127,78 @@ class WorldEventsTest {
             joined(SECOND, successor, Optional.of("p")));
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, false", "2, false", "0, true", "2, true"})
+  @DisplayName("SA-18: after a gap, a loss differs from a stop's kill with the same exit code")
+  void aLossAmongKills(int lost, boolean failsOver) {
+    scene.poolHosts("p");
+    scene.create(TRAIN, 3, 3);
+    scene.join(TRAIN, 3);
+    scene.losesSubscription();
+    scene.exits(TRAIN.proc(lost), 137);
+    scene.stop(TRAIN);
+    scene.exits(SECOND, 137);
+    scene.exits(TRAIN.proc(2 - lost), 137);
+
+    assertThat(lossesAfterTheGap(failsOver))
+        .containsExactly(
+            new WorldEvent.ProcLost(TRAIN.proc(lost), new ProcHealth.Exited(exit(137))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+  @DisplayName("SA-18: a missed loss is reported even if a stop has ended the rank's next proc")
+  void aMissedLossOfAStoppedRank(boolean hasRejoined, boolean failsOver) {
+    scene.poolHosts("p");
+    scene.create(Given.respawning(TRAIN, 2, 2));
+    scene.join(TRAIN, 2);
+    scene.losesSubscription();
+    scene.exits(SECOND, 9);
+    if (hasRejoined) {
+      scene.join(SECOND, scene.incarnationOf(SECOND));
+    }
+    scene.stop(TRAIN);
+    scene.exits(SECOND, 143);
+
+    assertThat(lossesAfterTheGap(failsOver))
+        .containsExactly(new WorldEvent.ProcLost(SECOND, new ProcHealth.Exited(exit(9))));
+  }
+
+  @Test
+  @DisplayName("SA-18: a stop does not turn a missed restart into a failure")
+  void aMissedRestartBeforeAStop() {
+    scene.poolHosts("p");
+    scene.create(Given.respawning(TRAIN, 2, 2));
+    scene.join(TRAIN, 2);
+    scene.losesSubscription();
+    scene.restart(TRAIN, 1);
+    scene.endAndJoin(TRAIN, 1);
+    scene.stop(TRAIN);
+    scene.exits(SECOND, 0);
+
+    assertThat(lossesAfterTheGap(false))
+        .containsExactly(new WorldEvent.ProcLost(SECOND, new ProcHealth.Restarting()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @DisplayName("SA-18: after a gap, only the programs that exited before a stop have completed")
+  void aMissedCompletionBeforeAStop(boolean failsOver) {
+    scene.poolHosts("p:1");
+    Environment program = new Environment.Exec("train.py", List.of());
+    scene.create(Given.worldSpec(TRAIN, Shape.of(2), 2, program, Labels.none()));
+    scene.portIsFound(29500);
+    scene.join(TRAIN, 2);
+    scene.losesSubscription();
+    scene.exits(FIRST, 0);
+    scene.stop(TRAIN);
+    scene.exits(SECOND, 0);
+
+    assertThat(eventsAfterTheGap(failsOver))
+        .filteredOn(WorldEvent.ProcCompleted.class::isInstance)
+        .containsExactly(new WorldEvent.ProcCompleted(FIRST));
+  }
+
   @Test
   @DisplayName("SA-18: a missed loss does not get the cause of an earlier loss of its rank")
   void aMissedLossHasNoOlderCause() {
@@ -135,10 +213,7 @@ class WorldEventsTest {
     scene.exits(SECOND, 7);
     scene.join(SECOND, scene.incarnationOf(SECOND));
 
-    scene.resubscribes();
-
-    assertThat(scene.events())
-        .filteredOn(WorldEvent.ProcLost.class::isInstance)
+    assertThat(lossesAfterTheGap(false))
         .containsExactly(new WorldEvent.ProcLost(SECOND, new ProcHealth.Superseded()));
   }
 

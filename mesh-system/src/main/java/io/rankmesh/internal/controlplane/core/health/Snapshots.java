@@ -111,7 +111,7 @@ public record Snapshots(MeshState state) {
         proc.pid(),
         proc.address(),
         world.request().map(WorldRequest::procLabels).orElse(Labels.none()).and(proc.labels()),
-        health,
+        slot.state().isStoppedWithWorld() ? new ProcHealth.Stopped() : health,
         known.flatMap(Causes::failure),
         failed,
         slot.lostIncarnation(),

@@ -61,6 +61,11 @@ public sealed interface RankState {
     return this instanceof Starting || this instanceof Running || this instanceof Unknown;
   }
 
+  /** Returns whether the stop of its world has ended the newest incarnation. */
+  default boolean isStoppedWithWorld() {
+    return this instanceof Ended ended && ended.health() instanceof ProcHealth.Stopped;
+  }
+
   /** No process exists: the rank is new, or its previous incarnation has stopped. */
   record Pending() implements RankState {
     @Override
@@ -124,11 +129,14 @@ public sealed interface RankState {
 
     @Override
     default String doing() {
+      if (this instanceof Completed || isStoppedWithWorld()) {
+        return health().toString();
+      }
       return (hadJoined() ? "lost: it " : "lost before it joined: it ") + health();
     }
   }
 
-  /** The proc is lost, and the recovery policy applies. */
+  /** The proc is lost, and the recovery policy applies unless its world is stopping. */
   record Lost(ProcHealth health, Optional<JoinRequest> joined, boolean hadJoined)
       implements Ended {}
 
@@ -146,11 +154,6 @@ public sealed interface RankState {
     @Override
     public boolean hadJoined() {
       return true;
-    }
-
-    @Override
-    public String doing() {
-      return health().toString();
     }
   }
 }

@@ -160,7 +160,8 @@ public final class RankTable {
       mesh.onTransition().accept(transition);
     }
     boolean isLoss =
-        next instanceof Lost || (next instanceof Pending && world.goal().isRecovering(slot.rank()));
+        (next instanceof Lost && !next.isStoppedWithWorld())
+            || (next instanceof Pending && world.goal().isRecovering(slot.rank()));
     put(
         new ProcSlot(
             slot.proc(),
