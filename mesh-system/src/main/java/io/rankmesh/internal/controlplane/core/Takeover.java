@@ -149,9 +149,11 @@ final class Takeover {
   /** Procs that are stopping might not rejoin, but their hosts report them. */
   private boolean awaitsProcs(WorldState world) {
     boolean hostsReport = world.isStopping() && !world.hosts().byRank().isEmpty();
-    return !hostsReport
-        && state.world(world.id()).isPresent()
-        && world.ranks().count(Unknown.class) > 0;
+    return !hostsReport && !hasTerminated(world) && world.ranks().count(Unknown.class) > 0;
+  }
+
+  private boolean hasTerminated(WorldState world) {
+    return state.world(world.id()).filter(world::equals).isEmpty();
   }
 
   private void finish() {
@@ -184,6 +186,7 @@ final class Takeover {
    */
   void timedOut() {
     finish();
+    awaited.removeIf(this::hasTerminated);
     for (WorldState world : awaited) {
       for (ProcSlot slot : world.ranks().in(Unknown.class)) {
         boolean isCutOff =

@@ -20,6 +20,7 @@ import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -27,6 +28,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A control plane that restores the records of its predecessor (SA-19). */
 class RestoreTest {
@@ -305,6 +308,35 @@ class RestoreTest {
     hostless.join(FIRST, 1);
     hostless.answers(FIRST);
     assertThat(hostless.worlds.isRestored()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @DisplayName("SA-19: a world that terminates during a takeover does not affect its successor")
+  void aNameIsReusedDuringATakeover(boolean timesOut) {
+    Scene reused = new Scene();
+    reused.poolHosts("p", "q");
+    for (WorldId world : List.of(Scene.EVAL, TRAIN)) {
+      reused.create(world, 1, 1);
+      reused.join(world, 1);
+    }
+    reused.stop(TRAIN);
+    reused.movesControlPlane();
+    reused.lists("p");
+    reused.lists("q");
+    reused.all(Effect.StopWorldOnHost.class).forEach(reused::hostAnswers);
+    reused.create(TRAIN, 1, 1);
+    reused.join(TRAIN, 1);
+    reused.forgetEffects();
+
+    if (timesOut) {
+      reused.restoreTimeIsOver();
+    } else {
+      reused.join(Scene.EVAL, 1);
+    }
+
+    assertThat(reused.worlds.isRestored()).isTrue();
+    assertThat(reused.events()).noneMatch(WorldEvent.Stopped.class::isInstance);
   }
 
   @Test
