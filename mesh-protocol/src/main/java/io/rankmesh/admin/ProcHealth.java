@@ -142,8 +142,8 @@ public sealed interface ProcHealth {
   }
 
   /**
-   * The proc ran until its world was stopped, which is not a failure. Only in worlds that are
-   * stopping or have terminated.
+   * The proc ran until the stop of its world began. Its end does not count as a failure, even if it
+   * has crashed or lost its host since. Only in worlds that are stopping or have terminated.
    */
   record Stopped() implements ProcHealth {
     @Override

@@ -15,6 +15,7 @@ import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.Shape;
 import java.util.List;
 import java.util.Optional;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -162,6 +163,40 @@ class WorldEventsTest {
 
     assertThat(lossesAfterTheGap(failsOver))
         .containsExactly(new WorldEvent.ProcLost(SECOND, new ProcHealth.Exited(exit(9))));
+  }
+
+  @Test
+  @DisplayName("SA-18: after a gap, an unreachable proc that a stop has ended is not reachable")
+  void anUnreachableProcIsStopped() {
+    scene.poolHosts("p");
+    scene.create(TRAIN, 2, 2);
+    scene.join(TRAIN, 2);
+    scene.unreachable(ownNode(SECOND));
+    scene.losesSubscription();
+    scene.evictionIsDue(TRAIN);
+    scene.exits(SECOND, 137);
+
+    assertThat(eventsAfterTheGap(false)).noneMatch(WorldEvent.ProcReachable.class::isInstance);
+  }
+
+  @Test
+  @DisplayName("SA-18: an unreachable host that is removed during a stop is a cause of the end")
+  void aHostIsLostDuringAStop() {
+    scene.poolHosts("p", "q");
+    scene.create(TRAIN, 2, 1);
+    scene.join(TRAIN, 2);
+    scene.unreachable("q");
+    scene.unreachable(ownNode(SECOND));
+    scene.stop(TRAIN);
+    scene.removed("q");
+    scene.forgetEffects();
+
+    scene.graceIsOver(TRAIN);
+
+    assertThat(scene.events())
+        .singleElement(InstanceOfAssertFactories.type(WorldEvent.Stopped.class))
+        .extracting(stopped -> stopped.causes().first().orElseThrow().health())
+        .isEqualTo(new ProcHealth.Expired(Optional.of("q")));
   }
 
   @Test
