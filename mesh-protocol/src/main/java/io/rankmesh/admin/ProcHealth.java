@@ -143,7 +143,9 @@ public sealed interface ProcHealth {
 
   /**
    * The proc ran until the stop of its world began. Its end does not count as a failure, even if it
-   * has crashed or lost its host since. Only in worlds that are stopping or have terminated.
+   * has crashed or lost its host since. The exception is a world that was already down after a
+   * failure: there such a loss may be the root cause, so the proc has the health of that loss. Only
+   * in worlds that are stopping or have terminated.
    */
   record Stopped() implements ProcHealth {
     @Override

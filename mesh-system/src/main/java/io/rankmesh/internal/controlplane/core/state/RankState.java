@@ -136,7 +136,10 @@ public sealed interface RankState {
     }
   }
 
-  /** The proc is lost, and the recovery policy applies unless its world is stopping. */
+  /**
+   * The proc is lost, or the stop of its world has ended it. The recovery policy applies unless the
+   * world is stopping.
+   */
   record Lost(ProcHealth health, Optional<JoinRequest> joined, boolean hadJoined)
       implements Ended {}
 
