@@ -74,6 +74,7 @@ final class Takeover {
         records.stream()
             .filter(WorldRecord.Created.class::isInstance)
             .map(WorldRecord.Created.class::cast)
+            .filter(record -> state.world(record.world()).isPresent()) // a lost host may end it
             .toList();
     worlds.forEach(record -> resumeEviction(record, now));
     if (areConsistent) {

@@ -340,6 +340,26 @@ class RestoreTest {
   }
 
   @Test
+  @DisplayName("SA-19: a takeover skips a world that terminates while the records are loaded")
+  void aWorldTerminatesWhileRecordsAreLoaded() {
+    Scene stale = new Scene();
+    stale.poolHosts("p");
+    stale.create(Given.with(Given.spec(TRAIN, 1, 1), WorldRequest.ProcLifecycle.MANAGING_SYSTEM));
+    stale.join(TRAIN, 1);
+    stale.unreachable("p");
+    stale.unreachable(Given.ownNode(TRAIN.proc(0)));
+    Scene newer = new Scene();
+    newer.movesControlPlane();
+    newer.arrives(Given.anotherLife(Given.poolHost("p")));
+    newer.create(Scene.EVAL, 1, 1);
+    stale.losesWritesAfter(newer.recordOf(Scene.EVAL));
+
+    stale.movesControlPlane();
+
+    assertThat(stale.snapshots()).noneMatch(world -> world.world().equals(TRAIN));
+  }
+
+  @Test
   @DisplayName("SA-19, SA-21: a late join to a world that ended before a takeover is refused")
   void aLateProcOfAnEndedWorldIsRefused() {
     long incarnation = scene.incarnationOf(FIRST);
