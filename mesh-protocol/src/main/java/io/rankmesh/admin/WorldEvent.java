@@ -62,7 +62,8 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
 
   /**
    * A rank does not respond. This is not a loss: it may still be running, and {@link
-   * ProcReachable}, {@link ProcLost} or {@link ProcCompleted} follows.
+   * ProcReachable}, {@link ProcLost} or {@link ProcCompleted} follows, unless its world is stopped
+   * or evicted first.
    */
   record ProcUnreachable(ProcId proc, ProcHealth health) implements Change {
     @Override

@@ -13,8 +13,8 @@ import java.util.Optional;
 /**
  * What a subscriber knows of one rank. Immutable.
  *
- * <p>A proc that a stop has ended keeps its last known health until its world has terminated,
- * because only whole states report such ends.
+ * <p>A proc that a stop has ended counts as running until its world has terminated, because only
+ * whole states report such ends.
  *
  * @param proc the newest incarnation that has joined. It stays while the rank is pending, because a
  *     control plane that has just taken over does not know it.
@@ -89,8 +89,7 @@ public record CachedRank(
    */
   CachedRank with(ProcInfo now, WorldProblems missed) {
     if (now.health() instanceof ProcHealth.Stopped) {
-      Optional<ProcInfo> known = live().filter(it -> it.incarnation().equals(now.incarnation()));
-      return with(now.with(known.map(ProcInfo::health).orElseGet(ProcHealth.Alive::new)), missed);
+      return with(now.with(new ProcHealth.Alive()), missed);
     }
     long incarnation = now.incarnation().number();
     boolean isNewEnd = now.health().hasEnded() && endOf(incarnation).isEmpty();

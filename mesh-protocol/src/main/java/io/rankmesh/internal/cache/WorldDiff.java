@@ -64,7 +64,7 @@ public record WorldDiff(CachedWorld before, CachedWorld after, RankSet ranks) {
     return after.loss().filter(any -> !after.lastEnd().equals(before.lastEnd()));
   }
 
-  private static void addEvents(CachedRank before, CachedRank after, List<Change> events) {
+  private void addEvents(CachedRank before, CachedRank after, List<Change> events) {
     ProcId id = after.id();
     boolean hasJoined =
         !after.proc().map(ProcInfo::incarnation).equals(before.proc().map(ProcInfo::incarnation));
@@ -82,12 +82,17 @@ public record WorldDiff(CachedWorld before, CachedWorld after, RankSet ranks) {
     }
     ProcHealth was = hasJoined ? new ProcHealth.Alive() : health(before);
     newEnd(before, after).ifPresent(end -> events.add(endEvent(id, end)));
-    if (after.live().isPresent() && !health(after).equals(was)) {
+    if (!isStopping() && after.live().isPresent() && !health(after).equals(was)) {
       events.add(
           health(after) instanceof ProcHealth.Alive
               ? new WorldEvent.ProcReachable(id)
               : new WorldEvent.ProcUnreachable(id, health(after)));
     }
+  }
+
+  /** Reachability is not reported during a stop, because a stopped proc counts as running. */
+  private boolean isStopping() {
+    return before.summary().isStopping() || after.summary().isStopping();
   }
 
   private static ProcHealth health(CachedRank rank) {

@@ -11,6 +11,7 @@ import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
@@ -510,6 +511,11 @@ final class Scene {
 
   List<WorldEvent.Change> events() {
     return List.copyOf(events);
+  }
+
+  /** Returns the subscriber's copy of the only world. */
+  CachedWorld cachedWorld() {
+    return subscriber.worlds().get(0);
   }
 
   /** Makes the subscriber miss all changes until {@link #resubscribes}. */

@@ -180,6 +180,40 @@ class WorldEventsTest {
   }
 
   @Test
+  @DisplayName("SA-18: a proc that recovers and is stopped during a gap does not stay unreachable")
+  void aRecoveredProcIsStopped() {
+    scene.poolHosts("p");
+    scene.create(TRAIN, 2, 2);
+    scene.join(TRAIN, 2);
+    scene.unreachable(ownNode(SECOND));
+    scene.losesSubscription();
+    scene.reachable(ownNode(SECOND));
+    scene.stop(TRAIN);
+    scene.exits(SECOND, 0);
+
+    scene.resubscribes();
+
+    assertThat(scene.cachedWorld().rank(1).isHealthy()).isTrue();
+  }
+
+  @Test
+  @DisplayName("SA-18: the last state of a world does not report an unreachable proc again")
+  void aProcRecoversDuringAStop() {
+    scene.poolHosts("p");
+    scene.create(TRAIN, 2, 2);
+    scene.join(TRAIN, 2);
+    scene.unreachable(ownNode(SECOND));
+    scene.stop(TRAIN);
+    scene.reachable(ownNode(SECOND));
+    scene.resubscribes();
+    scene.forgetEffects();
+
+    scene.hostsConfirmStop(TRAIN);
+
+    assertThat(scene.events()).singleElement().isInstanceOf(WorldEvent.Stopped.class);
+  }
+
+  @Test
   @DisplayName("SA-18: an unreachable host that is removed during a stop is a cause of the end")
   void aHostIsLostDuringAStop() {
     scene.poolHosts("p", "q");
