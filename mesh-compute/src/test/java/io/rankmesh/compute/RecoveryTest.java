@@ -437,8 +437,10 @@ class RecoveryTest {
     // The first job has committed the checkpoint, and the second one has only restored it.
     for (int run = 0; run < 2; run++) {
       BLOCKED.clear();
+      STARTS.clear();
       CompletableFuture<?> job = start(SMALL, 0, 4);
       Waiting.until("attempt 1", () -> BLOCKED.contains(1));
+      Waiting.until("all ranks have restored their state", () -> STARTS.size() == 3);
       Files.move(checkpoints, elsewhere);
       mesh.kill(world, 0);
 
