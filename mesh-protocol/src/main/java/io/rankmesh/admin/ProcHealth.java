@@ -142,10 +142,12 @@ public sealed interface ProcHealth {
   }
 
   /**
-   * The proc ran until the stop of its world began. Its end does not count as a failure, even if it
-   * has crashed or lost its host since. The exception is a world that was already down after a
-   * failure: there such a loss may be the root cause, so the proc has the health of that loss. Only
-   * in worlds that are stopping or have terminated.
+   * The proc ran until the stop of its world began. This health occurs only in worlds that are
+   * stopping or have terminated, and is not a failure.
+   *
+   * <p>A proc that crashes or loses its host during the stop also has this health, unless its world
+   * was already unhealthy after a failure. Then the loss is reported, because it may be the root
+   * cause.
    */
   record Stopped() implements ProcHealth {
     @Override

@@ -70,11 +70,12 @@ final class Takeover {
     }
     state.hosts().all().forEach(host -> unconfirmed.add(host.clusterNode()));
     awaited.addAll(state.worlds());
+    // The removal of a replaced host may have terminated a world.
     List<WorldRecord.Created> worlds =
         records.stream()
             .filter(WorldRecord.Created.class::isInstance)
             .map(WorldRecord.Created.class::cast)
-            .filter(record -> state.world(record.world()).isPresent()) // a lost host may end it
+            .filter(record -> state.world(record.world()).isPresent())
             .toList();
     worlds.forEach(record -> resumeEviction(record, now));
     if (areConsistent) {
