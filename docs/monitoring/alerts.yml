@@ -10,9 +10,8 @@ groups:
         annotations:
           summary: The control plane of the mesh is not responding.
           description: >-
-            With a sole control plane node, hosts and ranks keep running for 10 minutes (mesh.host.control-plane-grace). Restart
-            `mesh system` within that time to keep them. Several nodes need a majority, or restartable ranks are killed. Check
-            the network between them, and their logs.
+            Hosts and ranks keep running for 10 minutes (mesh.host.control-plane-grace). Restart a majority of the control plane
+            nodes with their stores within that time. If they are running, check the network between them, and their logs.
 
       - alert: MeshWorldUnhealthy
         expr: max by (world) (mesh_world_unhealthy_seconds) > 60

@@ -10,7 +10,11 @@ import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.launch.NodePort;
 import io.rankmesh.internal.os.PortRange;
+import io.rankmesh.internal.settings.Settings;
+import io.rankmesh.internal.settings.ToleratedSilence;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,10 +24,11 @@ import java.util.stream.Stream;
  * Configuration of a program whose only purpose is to be a node of a mesh: the mesh's own programs,
  * and procs with their own JVM. Immutable: each {@code with} method returns a copy.
  *
- * <p>System properties and the application's own configuration take precedence, followed by {@code
- * mesh-fast.conf}, if selected, {@code mesh-program.conf} and the libraries' defaults. An
- * application that embeds a mesh keeps its own configuration and does not need this class. With
- * {@code mesh.debug.enabled}, the timeouts of {@code mesh-debug.conf} override all of these.
+ * <p>System properties and the application's own configuration take precedence, followed by the
+ * timeouts that derive from {@code mesh.tolerated-silence}, {@code mesh-program.conf} and the
+ * libraries' defaults. An application that embeds a mesh keeps its own configuration and does not
+ * need this class. With {@code mesh.debug.enabled}, the timeouts of {@code mesh-debug.conf}
+ * override all of these.
  *
  * <p>By default, the node uses mutual TLS with {@linkplain TlsKeys#ofUser the user's keys}.
  */
@@ -36,8 +41,8 @@ public final class NodeConfig {
 
   private static final int DISCOVERED_NODES = 3;
 
-  private static final String DETECTION = "mesh.detection";
-  private static final List<String> DETECTIONS = List.of("normal", "fast", "patient");
+  private static final Duration LONGEST_HEARTBEAT_PAUSE = Duration.ofSeconds(3);
+  private static final Duration SHORTEST_HANDSHAKE_TIMEOUT = Duration.ofSeconds(150);
 
   /**
    * Settings for the first seed node. That node forms a new cluster if no other seed node replies
@@ -56,10 +61,10 @@ public final class NodeConfig {
       ConfigFactory.parseString("akka.cluster.gossip-interval = 1s");
 
   /**
-   * Longer quarantine timeouts for nodes without roles, and for {@code mesh.detection = patient}.
-   * Akka counts pauses towards these timeouts, so the default of six hours would end a job that is
-   * suspended overnight. Other nodes keep the default, because the timeouts also free the memory
-   * that a node holds for each client that has ever contacted it.
+   * Longer quarantine timeouts for nodes without roles. Akka counts pauses towards these timeouts,
+   * so the default of six hours would end a job that is suspended overnight. Other nodes keep the
+   * default, because the timeouts also free the memory that a node holds for each client that has
+   * ever contacted it.
    */
   private static final Config LONG_PAUSES =
       ConfigFactory.parseString(
@@ -166,15 +171,6 @@ public final class NodeConfig {
     return withSeeds(List.of()).with(DISCOVERY, source);
   }
 
-  /**
-   * Selects {@code mesh-fast.conf}: lost nodes are detected and removed within seconds. Suitable
-   * for a few nodes on a good network. Use the same setting on all nodes of a cluster; procs use
-   * that of their host.
-   */
-  public NodeConfig withFastFailureDetection() {
-    return with(DETECTION, "fast");
-  }
-
   /** Selects the keys for mutual TLS. No setting overrides them. */
   public NodeConfig withTls(TlsKeys keys) {
     return with(TLS, keys.directory().toString());
@@ -207,9 +203,7 @@ public final class NodeConfig {
     if (known.hasPath(TRANSPORT) && known.getString(TRANSPORT).equals("aeron-udp")) {
       chosen = chosen.withFallback(WITHOUT_PORTS);
     }
-    chosen = chosen.withFallback(detection(known));
-    if (roles.isEmpty()
-        || (known.hasPath(DETECTION) && known.getString(DETECTION).equals("patient"))) {
+    if (roles.isEmpty()) {
       chosen = chosen.withFallback(LONG_PAUSES);
     }
     chosen =
@@ -220,11 +214,8 @@ public final class NodeConfig {
               .withFallback(DISCOVERED)
               .withFallback(ConfigFactory.parseResources("mesh-bootstrap.conf"));
     }
-    Config all =
-        chosen
-            .withFallback(program(known))
-            .withFallback(ConfigFactory.defaultReference())
-            .resolve();
+    Config defaults = program(known).withFallback(ConfigFactory.defaultReference());
+    Config all = chosen.withFallback(timeouts(known, defaults)).withFallback(defaults).resolve();
     return transport(all)
         .withFallback(debugging(all))
         .withFallback(all)
@@ -288,15 +279,36 @@ public final class NodeConfig {
             .withFallback(program.withoutPath("akka.cluster"));
   }
 
-  private static Config detection(Config known) {
-    String detection = known.hasPath(DETECTION) ? known.getString(DETECTION) : "normal";
-    if (!DETECTIONS.contains(detection)) {
-      throw new IllegalArgumentException(
-          DETECTION + " must be normal, fast or patient, was " + detection);
-    }
-    return detection.equals("normal")
-        ? ConfigFactory.empty()
-        : ConfigFactory.parseResources("mesh-" + detection + ".conf");
+  /** Returns the timeouts of Akka that derive from {@code mesh.tolerated-silence}. */
+  private static Config timeouts(Config known, Config defaults) {
+    Config cluster =
+        DiscoverySettings.isStandalone(known)
+            ? downing(
+                Settings.at(known.withFallback(defaults), "mesh")
+                    .positiveDuration("tolerated-silence"))
+            : ConfigFactory.empty();
+    Duration silence = ToleratedSilence.from(known.withFallback(cluster).withFallback(defaults));
+    return cluster.withFallback(
+        ConfigFactory.parseMap(
+            Map.of(
+                // The actors of a silent proc count as terminated only after its host has killed
+                // it.
+                "akka.remote.watch-failure-detector.acceptable-heartbeat-pause",
+                silence.multipliedBy(2),
+                // Akka quarantines a busy node whose reply comes as this timeout expires.
+                "akka.remote.artery.advanced.handshake-timeout",
+                Collections.max(List.of(silence.multipliedBy(3), SHORTEST_HANDSHAKE_TIMEOUT)))));
+  }
+
+  /** A silent node is unreachable within seconds, and is removed at the end of the silence. */
+  private static Config downing(Duration silence) {
+    Duration pause = Collections.min(List.of(silence.dividedBy(3), LONGEST_HEARTBEAT_PAUSE));
+    return ConfigFactory.parseMap(
+            Map.of(
+                "failure-detector.heartbeat-interval", pause.dividedBy(3),
+                "failure-detector.acceptable-heartbeat-pause", pause,
+                "split-brain-resolver.stable-after", silence.minus(pause)))
+        .atPath("akka.cluster");
   }
 
   /** Returns the default number of control plane nodes. */

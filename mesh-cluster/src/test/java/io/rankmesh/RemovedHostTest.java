@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import scala.Option;
 
 /**
- * A host that was cut off while a sole control plane node removed it. It has a veto in its own view
- * of the cluster, so it would wait for the whole grace period unless it is told.
+ * A host that was cut off while a sole control plane node removed it. It would wait for the whole
+ * grace period unless it is told.
  */
 class RemovedHostTest {
   private static final String SETTINGS =
@@ -43,7 +43,6 @@ class RemovedHostTest {
       mesh.host.control-plane-grace = 1h
       akka.cluster {
         failure-detector.acceptable-heartbeat-pause = 1s
-        failure-detector.acceptable-pause-on-same-machine = 0s
         split-brain-resolver.stable-after = 2s
       }
       akka.remote.artery.advanced {

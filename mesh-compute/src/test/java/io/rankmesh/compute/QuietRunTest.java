@@ -33,7 +33,7 @@ class QuietRunTest {
       ConfigFactory.parseString(
           """
           include required(classpath("long-timeouts.conf"))
-          mesh.detection = patient
+          akka.cluster.failure-detector.acceptable-heartbeat-pause = 60s
           akka.log-dead-letters = on
           """);
   private static final CountDownLatch GATE = new CountDownLatch(1);

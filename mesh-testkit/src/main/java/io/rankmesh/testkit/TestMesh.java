@@ -164,8 +164,9 @@ public final class TestMesh implements AutoCloseable {
    *
    * <p>In this JVM, the actors of the rank finish their current message, and then handle no more.
    * The mesh considers the rank alive, however long it is paused. A process is suspended (SIGSTOP),
-   * with its connections open. The mesh loses the rank when the pause exceeds its failure detection
-   * timeout, a minute by default; {@code mesh.detection = fast} shortens this to 2 s.
+   * with its connections open. The rank becomes unreachable after {@code
+   * akka.cluster.failure-detector.acceptable-heartbeat-pause}, a minute in a test mesh, and is lost
+   * after another {@code mesh.tolerated-silence}.
    *
    * @throws IllegalArgumentException if the rank does not exist
    * @throws IllegalStateException if the rank has exited

@@ -33,7 +33,7 @@ class PausesIT {
               LEASE,
               RENEWAL,
               "akka.cluster.failure-detector.acceptable-heartbeat-pause=5s",
-              "akka.cluster.failure-detector.acceptable-pause-on-same-machine=0s",
+              "mesh.tolerated-silence=3s",
               "akka.cluster.split-brain-resolver.stable-after=1s");
 
   @Test

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
@@ -27,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 class PartitionsIT {
   /** Outlasts a stall of the machine. The lease of a host is then 18 s. */
   private static final Installation MESH =
-      Installation.current().with("akka.cluster.failure-detector.acceptable-heartbeat-pause=11s");
+      Installation.current()
+          .with(
+              "akka.cluster.failure-detector.acceptable-heartbeat-pause=11s",
+              "mesh.tolerated-silence=10s");
 
   /** Appends its fencing token to a file until it is killed. */
   private static final String WRITER =
@@ -60,20 +64,23 @@ class PartitionsIT {
   }
 
   @Test
-  @DisplayName("SY-3: a minority behind a rejecting firewall exits, and creates no second cluster")
+  @DisplayName(
+      "SY-3: a minority behind a rejecting firewall waits, exits when it learns of its removal, and creates no second cluster")
   void onlyTheMajorityContinues() {
     lab.up(List.of("s1", "s2", "s3", "h1", "h2"));
     String[] seeds = {"s1", "s2", "s3"};
     Program s1 = system("s1", seeds);
-    awaitUp(s1, system("s2", seeds), system("s3", seeds));
+    Program s2 = system("s2", seeds);
+    awaitUp(s1, s2, system("s3", seeds));
     Program h1 = host("h1", seeds);
     awaitUp(h1, host("h2", seeds));
     run("s2", "world", "create", "before", "--shape=host=2", "--procs-per-host=1", "--procs=local");
 
     lab.run("reject", "s1,h1|s2,s3,h2");
 
-    assertThat(s1.awaitExit()).isOne();
-    assertThat(h1.awaitExit()).isOne();
+    List.of(s1, h1).forEach(node -> node.stderr().awaitLine(" is waiting for the control plane"));
+    s2.stderr().awaitLine("for the lease of the host");
+    s1.close();
     Program restarted = system("s1", seeds);
     restarted.stderr().awaitLine("system: waiting for");
     run("s2", "world", "create", "ledger", "--shape=slot=1", "--procs=local");
@@ -81,6 +88,7 @@ class PartitionsIT {
 
     lab.run("heal");
 
+    assertThat(h1.awaitExit()).isOne();
     awaitUp(restarted);
     assertThat(run("s1", "world", "show", "ledger")).contains("world ledger is LIVE");
   }
@@ -131,14 +139,64 @@ class PartitionsIT {
     lab.run("heal");
 
     run("s1", "world", "create", "after", "--shape=host=3", "--procs-per-host=1", "--procs=local");
-    Waiting.untilAsserted(
-        () -> assertThat(run("s1", "world", "show", "leased")).contains("world leased is LIVE"));
+    awaitLive("s1", "leased");
     awaitWrites(writes, SOME_WRITES);
     assertThat(writers(writes)).hasSize(1);
   }
 
+  @Test
+  @DisplayName(
+      "SY-8: a rank outlives the loss of most and of all control plane nodes, which return at new addresses")
+  void aRankOutlivesItsControlPlane() throws IOException {
+    lab.up(List.of("s1", "s2", "s3", "t1", "t2", "t3", "h1"));
+    String[] seeds = {"s1", "s2", "s3"};
+    List<Program> first = Stream.of(seeds).map(machine -> system(machine, seeds)).toList();
+    first.forEach(PartitionsIT::awaitUp);
+    Program host = host("h1", seeds);
+    awaitUp(host);
+    Path writes = startWriter("leased", "respawn");
+    for (String store : seeds) {
+      Waiting.untilAsserted(
+          () ->
+              assertThat(directory.resolve(store).resolve("members"))
+                  .content()
+                  .contains(lab.addressOf("h1")));
+    }
+
+    crash(first.get(1), first.get(2));
+    awaitWrites(writes, WRITES_BEYOND_THE_LEASE);
+    Program t2 = successor("s2", "t2", "s1", "t2", "t3");
+    Program t3 = successor("s3", "t3", "s1", "t2", "t3");
+    awaitUp(t2, t3);
+    awaitLive("t2", "leased");
+
+    crash(first.get(0), t2, t3);
+    awaitUp(successor("s1", "t1", "t1", "s2", "s3"), successor("s2", "s3", "t1", "s2", "s3"));
+    awaitLive("t1", "leased");
+
+    awaitWrites(writes, SOME_WRITES);
+    assertThat(writers(writes)).hasSize(1);
+  }
+
+  private static void crash(Program... nodes) {
+    Stream.of(nodes).forEach(node -> node.send(Signal.KILL));
+    Stream.of(nodes).forEach(Program::awaitExit);
+  }
+
+  private void awaitLive(String machine, String world) {
+    Waiting.untilAsserted(
+        () ->
+            assertThat(run(machine, "world", "show", world))
+                .contains("world " + world + " is LIVE"));
+  }
+
+  /** Starts a control plane node with the store of another machine. */
+  private Program successor(String store, String machine, String... seeds) {
+    return start(machine, List.of("system", "--store=" + directory.resolve(store)), seeds);
+  }
+
   private Program system(String machine, String... seeds) {
-    return start(machine, List.of("system", "--store=" + directory.resolve(machine)), seeds);
+    return successor(machine, machine, seeds);
   }
 
   private Program host(String machine, String... seeds) {

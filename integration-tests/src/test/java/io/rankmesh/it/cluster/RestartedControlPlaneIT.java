@@ -117,7 +117,7 @@ class RestartedControlPlaneIT {
   }
 
   @Test
-  @DisplayName("SY-8: a node waits for a host with a lease until its exit is certain")
+  @DisplayName("SY-8: a new cluster waits for a host with a lease until its exit is certain")
   void waitsForLeases() throws IOException {
     Program system = startSystem("store");
     Program host = startHost();
@@ -132,11 +132,12 @@ class RestartedControlPlaneIT {
           .bind(new InetSocketAddress("127.0.0.1", hostPort))
           .setOption(StandardSocketOptions.SO_REUSEADDR, false);
       system = startSystem("store");
-      assertThat(system.stderr().awaitLine("whose ranks may still be running"))
-          .contains("127.0.0.1:" + hostPort, "--force-new-cluster");
+      assertThat(system.stderr().awaitLine("may still be running its ranks"))
+          .contains("127.0.0.1:" + hostPort, "mesh down");
     }
-    RunningMesh.addressOf("system", system);
-    assertThat(run("world", "list").succeeds().stdout()).anyMatch(line -> line.startsWith("w "));
+    RunningMesh.addressOf("host", start("host", "--seed", seed));
+    Waiting.untilAsserted(
+        () -> assertThat(run("world", "show", "w").stdout()).contains("world w is LIVE"));
   }
 
   @Test

@@ -31,13 +31,6 @@ abstract class NodeCommand implements Callable<Integer> {
   private Optional<Integer> port = Optional.empty();
 
   @Option(
-      names = "--fast",
-      description =
-          "Detect failures faster, at the price of removing any node that pauses for 3 s. For"
-              + " up to 20 nodes with a good network and spare CPUs. Set it on all nodes.")
-  private boolean fast;
-
-  @Option(
       names = "--log-format",
       paramLabel = "FORMAT",
       description =
@@ -50,7 +43,7 @@ abstract class NodeCommand implements Callable<Integer> {
    * @param settings settings from the options of the command
    */
   final int run(String name, NodeConfig node, Config settings, Map<String, Object> defaults) {
-    NodeConfig chosen = fast ? node.withFastFailureDetection() : node;
+
     if (logFormat == LogSettings.Format.json) {
       System.setProperty(LogSettings.FORMAT, logFormat.name()); // before the first log event
       JsonLines.install();
@@ -60,7 +53,7 @@ abstract class NodeCommand implements Callable<Integer> {
             .map(value -> settings.withValue(NodeOptions.PORT, value))
             .orElse(settings);
     try {
-      Config config = withLogFormat(complete(options.load(chosen, all, defaults)));
+      Config config = withLogFormat(complete(options.load(node, all, defaults)));
       return MeshProgram.run(name, config, this::onStarted);
     } catch (IllegalStateException e) {
       throw new IllegalStateException(e.getMessage() + "; see --bind and --port", e);

@@ -114,7 +114,8 @@ final class ApplicationJob implements Workload {
     for (int i = 0; i < seeds.size(); i++) {
       properties.put(NodeOptions.SEEDS + "." + i, seeds.get(i));
     }
-    for (String setting : List.of(NodeOptions.HOSTNAME, TlsOptions.SETTING, "mesh.detection")) {
+    for (String setting :
+        List.of(NodeOptions.HOSTNAME, TlsOptions.SETTING, "mesh.tolerated-silence")) {
       if (client.hasPath(setting)) {
         properties.put(setting, client.getString(setting));
       }

@@ -17,11 +17,16 @@ import java.util.function.Consumer;
 
 /** A control plane and hosts in this JVM, which exist for one run. */
 final class OwnMesh implements RunMesh {
-  /** The nodes compete with the job for CPUs, and the job decides when they stop. */
+  /**
+   * The nodes compete with the job for CPUs, and the job decides when they stop. It may be
+   * suspended overnight, which Akka counts toward its quarantine timeouts.
+   */
   private static final Config DEFAULTS =
       ConfigFactory.parseString(
           """
-          mesh.detection = patient
+          akka.cluster.failure-detector.acceptable-heartbeat-pause = 15s
+          akka.remote.artery.advanced.quarantine-idle-outbound-after = 365d
+          akka.remote.artery.advanced.give-up-system-message-after = 365d
           akka.loglevel = WARNING
           akka.jvm-shutdown-hooks = off
           """);

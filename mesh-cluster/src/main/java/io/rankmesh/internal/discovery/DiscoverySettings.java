@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.downing.MeshDowning;
 import io.rankmesh.internal.settings.Settings;
+import io.rankmesh.internal.settings.ToleratedSilence;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,15 +17,13 @@ import java.util.Optional;
  * @param managementPortOffset distance from the Artery port of a node to its management port
  * @param silence how long to wait for a former member that is unreachable, and for a majority to
  *     join a new cluster
- * @param grace how long hosts keep their leases without a control plane
  */
 public record DiscoverySettings(
     Optional<AddressSource> source,
     List<String> seeds,
     int nodes,
     int managementPortOffset,
-    Duration silence,
-    Duration grace) {
+    Duration silence) {
   public static final String SEEDS = "akka.cluster.seed-nodes";
   public static final String NODES = "mesh.control-plane-nodes";
 
@@ -48,8 +47,7 @@ public record DiscoverySettings(
         config.getStringList(SEEDS),
         nodes(config),
         settings.integer("management-port-offset", -LAST_PORT, LAST_PORT),
-        silence(config),
-        config.getDuration("mesh.host.control-plane-grace"));
+        ToleratedSilence.from(config));
   }
 
   /** Returns the number of control plane nodes of the complete mesh. */
@@ -96,12 +94,5 @@ public record DiscoverySettings(
     return !config.hasPath(SEEDS)
         || config.getStringList(SEEDS).stream()
             .allMatch(seed -> seed.startsWith("akka://" + NodeConfig.SYSTEM_NAME + "@"));
-  }
-
-  private static Duration silence(Config config) {
-    Config cluster = config.getConfig("akka.cluster");
-    return cluster
-        .getDuration("failure-detector.acceptable-heartbeat-pause")
-        .plus(cluster.getDuration("split-brain-resolver.stable-after").multipliedBy(2));
   }
 }

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.discovery;
 
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
@@ -9,10 +10,12 @@ import java.util.stream.Stream;
  *
  * @param controlPlane addresses of the other control plane nodes
  * @param others addresses of the remaining members
+ * @param predecessors the earlier processes that ran with this store, which may still be members
  */
-public record FormerCluster(List<String> controlPlane, List<String> others) {
-  /** That of a node that was in no cluster, or alone. */
-  public static final FormerCluster NONE = new FormerCluster(List.of(), List.of());
+public record FormerCluster(
+    List<String> controlPlane, List<String> others, List<ClusterNode> predecessors) {
+  /** That of a node that was in no cluster. */
+  public static final FormerCluster NONE = new FormerCluster(List.of(), List.of(), List.of());
 
   public List<String> members() {
     return Stream.concat(controlPlane.stream(), others.stream()).toList();
@@ -21,7 +24,17 @@ public record FormerCluster(List<String> controlPlane, List<String> others) {
   /** Returns this cluster with additional members that are not control plane nodes. */
   public FormerCluster with(List<String> more) {
     return new FormerCluster(
-        controlPlane, Stream.concat(others.stream(), more.stream()).distinct().toList());
+        controlPlane,
+        Stream.concat(others.stream(), more.stream()).distinct().toList(),
+        predecessors);
+  }
+
+  /** Returns this cluster as the successor of a node must find it. */
+  public FormerCluster after(ClusterNode node) {
+    return new FormerCluster(
+        controlPlane,
+        others,
+        Stream.concat(predecessors.stream(), Stream.of(node)).distinct().toList());
   }
 
   /**

@@ -15,10 +15,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs why a node is not up yet, whenever the reason changes. */
+/** Logs why a node is not up yet, whenever the reason changes. Only a long wait is a warning. */
 public final class JoinReporter {
   private static final Logger LOG = LoggerFactory.getLogger(JoinReporter.class);
 
@@ -36,6 +37,7 @@ public final class JoinReporter {
   private final WaitingReason reason;
   private Duration interval = FIRST_DIAGNOSIS;
   private Optional<String> reported = Optional.empty();
+  private boolean hasWarned;
 
   private sealed interface Command {}
 
@@ -120,9 +122,12 @@ public final class JoinReporter {
     if (current.isEmpty() && interval.equals(LONGEST_INTERVAL)) {
       current = Optional.of(isMember() ? reason.notAdmitted() : reason.noCluster());
     }
-    if (current.isPresent() && !current.equals(reported)) {
+    boolean isLong = interval.equals(LONGEST_INTERVAL);
+    if (current.isPresent() && (!current.equals(reported) || (isLong && !hasWarned))) {
       reported = current;
-      LOG.warn("{}: {}", name, current.get());
+      hasWarned = isLong;
+      Consumer<String> log = isLong ? LOG::warn : LOG::info;
+      log.accept(name + ": " + current.get());
     }
     interval = Collections.min(List.of(interval.multipliedBy(BACKOFF), LONGEST_INTERVAL));
     timers.startSingleTimer(Tick.DIAGNOSE, interval);

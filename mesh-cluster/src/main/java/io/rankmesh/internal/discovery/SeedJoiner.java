@@ -1,7 +1,5 @@
 package io.rankmesh.internal.discovery;
 
-import static java.util.Objects.requireNonNull;
-
 import akka.actor.Address;
 import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorSystem;
@@ -88,17 +86,10 @@ public final class SeedJoiner {
    * Starts the actor, which stops when the node is a member.
    *
    * @param name name of the node in its log, such as {@code system}
-   * @param leaseHolders hosts whose ranks a new cluster would start a second time
    */
-  public static void start(
-      ActorSystem<?> system,
-      String name,
-      Seeds seeds,
-      FormerCluster former,
-      List<String> leaseHolders) {
+  public static void start(ActorSystem<?> system, String name, Seeds seeds, FormerCluster former) {
     DiscoverySettings settings = DiscoverySettings.from(system.settings().config());
-    SeedJoiner joiner =
-        new SeedJoiner(system, name, seeds, new ClusterReturn(former, leaseHolders, settings));
+    SeedJoiner joiner = new SeedJoiner(system, name, seeds, new ClusterReturn(former, settings));
     Behavior<Command> behavior =
         Behaviors.setup(context -> Behaviors.withTimers(timers -> joiner.running(context, timers)));
     system.systemActorOf(behavior, "mesh-seed-joiner", Props.empty());
@@ -142,7 +133,7 @@ public final class SeedJoiner {
     join(seedNodes(survivors));
     if (!survivors.waitingReason().equals(reported)) {
       reported = survivors.waitingReason();
-      reported.ifPresent(reason -> LOG.warn("{}: {}", name, reason));
+      reported.ifPresent(reason -> LOG.info("{}: {}", name, reason));
     }
     return Behaviors.same();
   }
@@ -150,8 +141,7 @@ public final class SeedJoiner {
   private ClusterReturn.Survivors survivors() {
     Map<String, Result> ports = new HashMap<>();
     probes.forEach((node, probe) -> ports.put(node, hasTcpPorts ? probe.ask() : Result.OPEN));
-    return clusterReturn.survivors(
-        ports, node -> requireNonNull(probes.get(node)).hasExited(), AwakeClock.nanos());
+    return clusterReturn.survivors(ports, AwakeClock.nanos());
   }
 
   private List<Address> seedNodes(ClusterReturn.Survivors survivors) {

@@ -1,12 +1,14 @@
 package io.rankmesh.internal.downing;
 
 import akka.cluster.Cluster;
+import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.Reachability;
 import akka.cluster.UniqueAddress;
 import akka.remote.RemoteActorRefProvider;
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
 import java.util.List;
+import java.util.stream.Stream;
 import scala.Option;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -32,10 +34,13 @@ final class ClusterInternals {
         .toList();
   }
 
-  /** Returns whether a member with this address was removed. Akka remembers that for a day. */
   static boolean hasRemoved(Cluster cluster, String address) {
-    return CollectionConverters.asJava(cluster.state().memberTombstones()).stream()
-        .anyMatch(node -> node.address().toString().equals(address));
+    return removed(cluster.state()).anyMatch(node -> node.address().toString().equals(address));
+  }
+
+  /** Returns the members that were removed. Akka remembers them for a day. */
+  static Stream<UniqueAddress> removed(CurrentClusterState state) {
+    return CollectionConverters.asJava(state.memberTombstones()).stream();
   }
 
   /**

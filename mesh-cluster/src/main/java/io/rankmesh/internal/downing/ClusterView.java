@@ -7,6 +7,7 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
 import io.rankmesh.MeshRoles;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,12 +27,11 @@ record ClusterView(Roster roster, Map<String, Member> members, Set<String> unrea
   static ClusterView of(CurrentClusterState state) {
     List<Member> all = StreamSupport.stream(state.getMembers().spliterator(), false).toList();
     List<Member> admitted = all.stream().filter(ClusterInternals::hasBeenUp).toList();
-    long voters = admitted.stream().filter(ClusterView::isVoter).count();
     List<Roster.Node> nodes = new ArrayList<>();
     Map<String, Member> members = new HashMap<>();
     for (Member member : all) {
       // The founders of a cluster decide as if they were up.
-      Roster.Status status = admitted.isEmpty() ? Roster.Status.UP : status(member, voters);
+      Roster.Status status = admitted.isEmpty() ? Roster.Status.UP : status(member);
       nodes.add(
           new Roster.Node(name(member), isVoter(member), member.hasRole(MeshRoles.HOST), status));
       if (!member.status().equals(MemberStatus.down())) {
@@ -50,20 +50,15 @@ record ClusterView(Roster roster, Map<String, Member> members, Set<String> unrea
     return requireNonNull(members.get(node));
   }
 
-  /** No quorum can down a sole voter. If it is down, it has exited. */
-  private static Roster.Status status(Member member, long voters) {
+  private static Roster.Status status(Member member) {
+    MemberStatus status = member.status();
     if (!ClusterInternals.hasBeenUp(member)) {
       return Roster.Status.JOINING;
     }
-    if (member.status().equals(MemberStatus.down())) {
-      return isVoter(member) && voters == 1 ? Roster.Status.GONE : Roster.Status.LEAVING;
-    }
-    if (member.status().equals(MemberStatus.exiting())) {
+    if (status.equals(MemberStatus.exiting())) {
       return Roster.Status.GONE;
     }
-    return member.status().equals(MemberStatus.leaving())
-        ? Roster.Status.LEAVING
-        : Roster.Status.UP;
+    return status.equals(MemberStatus.up()) ? Roster.Status.UP : Roster.Status.LEAVING;
   }
 
   static boolean isVoter(Member member) {
@@ -76,6 +71,10 @@ record ClusterView(Roster roster, Map<String, Member> members, Set<String> unrea
 
   static String name(UniqueAddress node) {
     return node.address() + "#" + node.longUid();
+  }
+
+  static String name(ClusterNode node) {
+    return node.address() + "#" + node.uid();
   }
 
   /** Returns the address in the name of a node, which need not be a member any more. */

@@ -3,7 +3,7 @@ package io.rankmesh.internal.downing;
 import static java.util.Objects.requireNonNull;
 
 import akka.actor.AbstractActorWithTimers;
-import akka.actor.Address;
+import akka.actor.ActorRef;
 import akka.actor.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Receive;
@@ -16,7 +16,6 @@ import akka.event.Logging;
 import akka.event.LoggingAdapter;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import com.typesafe.config.Config;
-import io.rankmesh.MeshRoles;
 import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.internal.downing.DowningStrategy.Wait;
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
@@ -30,6 +29,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +41,8 @@ final class DowningActor extends AbstractActorWithTimers {
   private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
   private static final Duration IDLE = Duration.ofMillis(500);
   private static final Duration BUSY = Duration.ofMillis(50);
+
+  /** Interval of the calls of a waiting node. A shorter wait is not logged. */
   private static final Duration CALLS = Duration.ofSeconds(5);
 
   private final LoggingAdapter log = Logging.getLogger(getContext().getSystem(), this);
@@ -49,8 +53,10 @@ final class DowningActor extends AbstractActorWithTimers {
   private final Set<String> downed = new HashSet<>();
   private final DowningStrategy strategy;
   private final Duration grace;
-  private List<Address> lastVoters = List.of();
+  private final Supplier<CompletableFuture<List<String>>> discovery;
+  private Set<String> missingVoters = Set.of();
   private Wait waitsFor = Wait.NOTHING;
+  private Wait logged = Wait.NOTHING;
   private boolean isExiting;
   private boolean hasMeshStopped;
 
@@ -62,7 +68,11 @@ final class DowningActor extends AbstractActorWithTimers {
   /** Reply to {@link WaitingNode}: this control plane node has removed it, or has other hosts. */
   record OtherMesh(String address) implements ProtocolMessage {}
 
-  private DowningActor(Duration stableAfter, LeaseSettings settings) {
+  private DowningActor(
+      Duration stableAfter,
+      LeaseSettings settings,
+      Supplier<CompletableFuture<List<String>>> discovery) {
+    this.discovery = discovery;
     this.strategy = new DowningStrategy(self, stableAfter, settings);
     this.grace = settings.grace();
   }
@@ -71,9 +81,14 @@ final class DowningActor extends AbstractActorWithTimers {
    * Returns the props of the actor.
    *
    * @param stableAfter how long a node must be unreachable before it is removed
+   * @param discovery looks up the addresses of the control plane nodes
    */
-  static Props props(Duration stableAfter, LeaseSettings settings) {
-    return Props.create(DowningActor.class, () -> new DowningActor(stableAfter, settings));
+  static Props props(
+      Duration stableAfter,
+      LeaseSettings settings,
+      Supplier<CompletableFuture<List<String>>> discovery) {
+    return Props.create(
+        DowningActor.class, () -> new DowningActor(stableAfter, settings, discovery));
   }
 
   @Override
@@ -96,7 +111,7 @@ final class DowningActor extends AbstractActorWithTimers {
   public Receive createReceive() {
     return receiveBuilder()
         .matchEquals(Tick.CHECK, tick -> check())
-        .matchEquals(Tick.CALL, tick -> callControlPlane())
+        .matchEquals(Tick.CALL, tick -> onWaiting())
         .match(ClusterEvent.MemberRemoved.class, this::onMemberRemoved)
         .match(
             ClusterEvent.ClusterDomainEvent.class,
@@ -116,25 +131,35 @@ final class DowningActor extends AbstractActorWithTimers {
         || cluster.selfMember().status().equals(MemberStatus.exiting())) {
       return;
     }
-    List<Loss> losses = new ArrayList<>(ClusterInternals.losses(cluster));
-    losses.addAll(leases.losses());
-    Set<String> exited = exited(view);
-    DowningStrategy.Verdict verdict =
-        strategy.at(
-            new DowningStrategy.Observation(view.roster(), view.members().keySet(), losses, exited),
-            AwakeClock.nanos());
-    verdict.exit().ifPresent(this::exit);
+    DowningStrategy.Observation seen = observe(view);
+    DowningStrategy.Verdict verdict = strategy.at(seen, AwakeClock.nanos());
+    if (verdict.mustExit()) {
+      exit("it has been without a control plane for " + grace.toSeconds() + " s");
+    }
     downed.retainAll(view.members().keySet());
     verdict.down().stream()
         .filter(downed::add)
-        .forEach(node -> down(view.member(node), exited.contains(node)));
-    List<Address> voters =
-        view.members().values().stream().filter(ClusterView::isVoter).map(Member::address).toList();
-    lastVoters = voters.isEmpty() ? lastVoters : voters;
+        .forEach(node -> down(view.member(node), seen.exited().contains(node)));
+    missingVoters = verdict.missingVoters();
     if (verdict.waitsFor() != waitsFor) {
       waitsFor = verdict.waitsFor();
-      onWait(view, verdict.missingVoters());
+      getTimers().startTimerWithFixedDelay(Tick.CALL, Tick.CALL, CALLS);
     }
+  }
+
+  private DowningStrategy.Observation observe(ClusterView view) {
+    Leases.State known = leases.state();
+    List<Loss> losses = new ArrayList<>(ClusterInternals.losses(cluster));
+    losses.addAll(known.losses());
+    Set<String> silent =
+        known.losses().stream()
+            .filter(loss -> loss.observer().equals(self))
+            .map(Loss::subject)
+            .collect(Collectors.toSet());
+    Set<String> exited = new HashSet<>(exited(view));
+    exited.addAll(known.exitedVoters());
+    return new DowningStrategy.Observation(
+        view.roster(), view.members().keySet(), losses, silent, exited, known.leastMajority());
   }
 
   /** Returns the unreachable members on this machine whose process has exited. */
@@ -154,8 +179,8 @@ final class DowningActor extends AbstractActorWithTimers {
         "removing node {} from the cluster: {}",
         member.address(),
         hasExited ? "its process has exited" : "it is unreachable, or can't reach other nodes");
-    if (hasExited && member.hasRole(MeshRoles.HOST)) {
-      leases.release(member.uniqueAddress());
+    if (hasExited) {
+      Leases.reportExit(Adapter.toTyped(getContext().getSystem()), member);
     }
     cluster.down(member.address());
   }
@@ -179,15 +204,23 @@ final class DowningActor extends AbstractActorWithTimers {
     return MeshCommands.of(config, cluster.selfAddress().toString()).line("down", "NODE");
   }
 
-  private void onWait(ClusterView view, Set<String> missingVoters) {
-    getTimers().cancel(Tick.CALL);
+  private void onWaiting() {
+    if (waitsFor != logged && ClusterInternals.hasBeenUp(cluster.selfMember())) {
+      logged = waitsFor;
+      logWait(ClusterView.of(cluster.state()));
+    }
+    if (waitsFor == Wait.CONTROL_PLANE && !hasMeshStopped) {
+      callControlPlane();
+    }
+  }
+
+  private void logWait(ClusterView view) {
     if (waitsFor == Wait.CONTROL_PLANE && hasMeshStopped) {
       PROGRESS.info("the mesh has stopped, and its control plane nodes are leaving");
     } else if (waitsFor == Wait.CONTROL_PLANE) {
-      getTimers().startTimerWithFixedDelay(Tick.CALL, Tick.CALL, CALLS);
       log.warning(
-          "this node is waiting for the control plane {} for up to {} s. Restart"
-              + " `mesh system` at the same address, or declare lost nodes stopped with `{}`",
+          "this node is waiting for the control plane {} for up to {} s, and then exits. Restart"
+              + " lost nodes with their stores, or declare them stopped with `{}`",
           missingVoters.stream().map(ClusterView::address).toList(),
           grace.toSeconds(),
           downCommand());
@@ -210,26 +243,32 @@ final class DowningActor extends AbstractActorWithTimers {
 
   /** The control plane may have removed this node, or been restarted with an empty store. */
   private void callControlPlane() {
-    if (!ClusterView.isVoter(cluster.selfMember())) {
-      for (Address node : lastVoters) {
-        getContext()
-            .actorSelection(node + getSelf().path().toStringWithoutAddress())
-            .tell(new WaitingNode(cluster.selfAddress().toString()), getSelf());
-      }
-    }
+    var system = getContext().getSystem();
+    ActorRef caller = getSelf();
+    var call =
+        new WaitingNode(
+            cluster.selfAddress().toString(), ClusterView.isVoter(cluster.selfMember()));
+    Consumer<String> send =
+        node ->
+            system.actorSelection(node + caller.path().toStringWithoutAddress()).tell(call, caller);
+    missingVoters.stream().map(ClusterView::address).forEach(send);
+    var unused = discovery.get().thenAccept(nodes -> nodes.forEach(send)); // the next call retries
   }
 
   /**
-   * The node can join the cluster of the sender as long as it has no hosts, and has not removed the
-   * sender. Otherwise two meshes would use the same address, and the sender exits.
+   * This node can join the cluster of a waiting host as long as it has no hosts, and has not
+   * removed the sender. Otherwise there would be two meshes, and the sender exits.
    */
   private void onWaitingNode(WaitingNode node) {
     Collection<Member> members = ClusterView.of(cluster.state()).members().values();
-    if (members.stream().allMatch(ClusterView::isVoter)
-        && !ClusterInternals.hasRemoved(cluster, node.address())) {
-      getContext().getSystem().eventStream().publish(node);
-    } else if (members.stream().noneMatch(m -> m.address().toString().equals(node.address()))) {
+    if (members.stream().anyMatch(member -> member.address().toString().equals(node.address()))) {
+      return;
+    }
+    if (!members.stream().allMatch(ClusterView::isVoter)
+        || ClusterInternals.hasRemoved(cluster, node.address())) {
       getSender().tell(new OtherMesh(cluster.selfAddress().toString()), getSelf());
+    } else if (!node.isControlPlane()) {
+      getContext().getSystem().eventStream().publish(node);
     }
   }
 

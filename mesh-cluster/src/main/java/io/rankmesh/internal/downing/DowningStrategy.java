@@ -1,7 +1,5 @@
 package io.rankmesh.internal.downing;
 
-import static java.util.Objects.requireNonNull;
-
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
 import java.time.Duration;
 import java.util.HashMap;
@@ -13,16 +11,15 @@ import java.util.TreeSet;
 
 /**
  * Decides what one node does about lost nodes (docs/adr/0008). A side with a quorum removes the
- * others. A side that the others could remove exits. Any other side waits, at most for the grace
- * period.
+ * others. Any other side waits, at most for the grace period.
  */
 final class DowningStrategy {
   private final String self;
   private final long stableAfterNs;
   private final LeaseSettings leases;
   private final Map<String, Long> lostSince = new HashMap<>();
+  private final Map<String, Long> silentSince = new HashMap<>();
   private Optional<Long> quorumSince = Optional.empty();
-  private Optional<Long> outvotedSince = Optional.empty();
   private Optional<Long> waitingSince = Optional.empty();
   private Set<String> lastControlPlane = Set.of();
 
@@ -30,16 +27,25 @@ final class DowningStrategy {
    * What this node knows.
    *
    * @param members the nodes of the roster that are not down
-   * @param exited members whose process is known to have exited
+   * @param losses the reports of all nodes about the nodes that they can't reach
+   * @param silent the members with which this node exchanges no confirmations of leases
+   * @param exited the nodes of the roster whose process is known to have exited
+   * @param majority how many voters must grant a lease, as far as this node knows
    */
-  record Observation(Roster roster, Set<String> members, List<Loss> losses, Set<String> exited) {}
+  record Observation(
+      Roster roster,
+      Set<String> members,
+      List<Loss> losses,
+      Set<String> silent,
+      Set<String> exited,
+      int majority) {}
 
   /** What a node waits for. */
   enum Wait {
     NOTHING,
-    /** Most voters are lost, but nobody can remove this node. */
+    /** This node reaches too few voters. */
     CONTROL_PLANE,
-    /** This node is the sole voter, and has lost most hosts. */
+    /** This node is a voter, and has lost too many hosts to remove them. */
     HOSTS
   }
 
@@ -48,10 +54,9 @@ final class DowningStrategy {
    *
    * @param down nodes to remove
    * @param missingVoters the voters that are lost, or have left since there were enough of them
-   * @param exit why this node must exit, if it must
+   * @param mustExit whether this node has waited for the whole grace period
    */
-  record Verdict(
-      Set<String> down, Wait waitsFor, Set<String> missingVoters, Optional<String> exit) {}
+  record Verdict(Set<String> down, Wait waitsFor, Set<String> missingVoters, boolean mustExit) {}
 
   /**
    * Creates a strategy without lost nodes.
@@ -67,86 +72,82 @@ final class DowningStrategy {
 
   Verdict at(Observation seen, long nowNs) {
     Roster roster = seen.roster();
-    if (roster.voters().size() >= leases.majority()) {
+    if (roster.voters().size() >= seen.majority()) {
       lastControlPlane = roster.voters();
     }
     Set<String> running = new TreeSet<>(seen.members());
     running.removeAll(seen.exited());
     Set<String> reached = new TreeSet<>(running);
-    seen.losses().stream()
-        .filter(loss -> loss.observer().equals(self))
-        .forEach(loss -> reached.remove(loss.subject()));
+    reached.removeAll(seen.silent());
+    // Voters that are too few to grant a lease take no precedence over the hosts.
+    Set<String> voters = roster.voters();
+    voters.retainAll(running);
+    Set<String> preferred = voters.size() < seen.majority() ? Set.of() : voters;
     Set<String> side =
-        PartitionDecision.of(running, roster.voters(), leases.majority(), seen.losses()).together();
-    lostSince.keySet().removeIf(node -> side.contains(node) || !seen.members().contains(node));
-    seen.members().stream()
-        .filter(node -> !side.contains(node))
-        .forEach(node -> lostSince.putIfAbsent(node, nowNs));
+        PartitionDecision.of(running, preferred, seen.majority(), seen.losses()).together();
+    track(lostSince, seen.members(), side, nowNs);
+    track(silentSince, seen.members(), reached, nowNs);
+    // When a partition heals, nodes become reachable one by one. Give the last ones time, too.
+    quorumSince = since(quorumSince, mayRemoveOthers(seen, side), nowNs);
 
-    Set<String> down = down(seen, side, nowNs);
-    boolean isOutvoted = !roster.hasVeto(reached);
-    boolean lacksControlPlane = !lastControlPlane.isEmpty() && !hasControlPlane(roster, reached);
-    outvotedSince = since(outvotedSince, isOutvoted, nowNs);
-    waitingSince = since(waitingSince, lacksControlPlane, nowNs);
+    boolean lacksControlPlane = !lastControlPlane.isEmpty() && !hasControlPlane(seen, reached);
     boolean lacksHosts =
-        roster.voters().equals(Set.of(self)) && !down.containsAll(lostFor(stableAfterNs, nowNs));
-    Wait wait =
-        lacksControlPlane && !isOutvoted
-            ? Wait.CONTROL_PLANE
-            : lacksHosts ? Wait.HOSTS : Wait.NOTHING;
+        roster.voters().contains(self)
+            && quorumSince.isEmpty()
+            && !olderThan(stableAfterNs, lostSince, nowNs).isEmpty();
+    waitingSince = since(waitingSince, lacksControlPlane || !side.contains(self), nowNs);
     Set<String> missing = new TreeSet<>(lastControlPlane);
     roster.voters().stream().filter(reached::contains).forEach(missing::remove);
-    return new Verdict(down, wait, missing, exit(roster, nowNs));
+    return new Verdict(
+        down(seen, side, nowNs),
+        lacksControlPlane ? Wait.CONTROL_PLANE : lacksHosts ? Wait.HOSTS : Wait.NOTHING,
+        missing,
+        waitingSince.filter(since -> nowNs - since >= leases.grace().toNanos()).isPresent());
   }
 
-  private boolean hasControlPlane(Roster roster, Set<String> reached) {
-    long voters = roster.voters().stream().filter(reached::contains).count();
-    return 2 * voters > roster.voters().size() && voters >= leases.majority();
+  private static boolean hasControlPlane(Observation seen, Set<String> reached) {
+    Set<String> all = seen.roster().voters();
+    long voters = all.stream().filter(reached::contains).count();
+    return 2 * voters > all.size() && voters >= seen.majority();
+  }
+
+  /** Nodes that have never been up have no ranks, so a veto suffices to remove them. */
+  private static boolean mayRemoveOthers(Observation seen, Set<String> side) {
+    Roster roster = seen.roster();
+    boolean lostOnlyNewcomers =
+        side.containsAll(roster.names(node -> node.status() != Roster.Status.JOINING));
+    return roster.hasQuorum(side, seen.exited(), seen.majority())
+        || (lostOnlyNewcomers && roster.hasVeto(side, seen.majority()));
   }
 
   private Set<String> down(Observation seen, Set<String> side, long nowNs) {
-    Roster roster = seen.roster();
-    Set<String> voters = roster.voters();
-    // Even a confirmed exit removes a voter only if a majority of the voters agrees.
     Set<String> down = new TreeSet<>(seen.exited());
-    down.removeIf(node -> voters.size() > 1 && voters.contains(node) && !roster.hasQuorum(side));
-    boolean mayRemove =
-        roster.hasQuorum(side) || (roster.hasVeto(side) && lostOnlyNewcomers(roster, side));
-    // When a partition heals, nodes become reachable one by one. Give the last ones time, too.
-    quorumSince = since(quorumSince, mayRemove, nowNs);
-    if (side.contains(self) && (voters.contains(self) || voters.isEmpty())) {
+    down.retainAll(seen.members());
+    if (seen.roster().decider(side).equals(Optional.of(self))) {
       if (quorumSince.filter(since -> nowNs - since >= stableAfterNs).isPresent()) {
-        down.addAll(lostFor(stableAfterNs, nowNs));
-      } else if (roster.hasMajorityOfVoters(side)) {
-        down.addAll(lostFor(leases.grace().plus(leases.expiry()).toNanos(), nowNs));
+        down.addAll(olderThan(stableAfterNs, lostSince, nowNs));
+      } else if (seen.roster().hasMostVoters(side)) {
+        // Hosts extend a lease only for the grace period after every voter has confirmed it.
+        down.addAll(olderThan(leases.grace().plus(leases.expiry()).toNanos(), silentSince, nowNs));
       }
     }
     return down;
   }
 
-  /** Nodes that have never been up have no ranks. */
-  private static boolean lostOnlyNewcomers(Roster roster, Set<String> side) {
-    return side.containsAll(roster.names(node -> node.status() != Roster.Status.JOINING));
+  /** Records since when each member has been absent from a set of nodes, without interruption. */
+  private static void track(
+      Map<String, Long> since, Set<String> members, Set<String> present, long nowNs) {
+    since.keySet().removeIf(node -> present.contains(node) || !members.contains(node));
+    members.stream()
+        .filter(node -> !present.contains(node))
+        .forEach(node -> since.putIfAbsent(node, nowNs));
   }
 
-  private List<String> lostFor(long durationNs, long nowNs) {
-    return lostSince.keySet().stream()
-        .filter(node -> nowNs - requireNonNull(lostSince.get(node)) >= durationNs)
+  private static List<String> olderThan(long ageNs, Map<String, Long> since, long nowNs) {
+    return since.entrySet().stream()
+        .filter(entry -> nowNs - entry.getValue() >= ageNs)
+        .map(Map.Entry::getKey)
         .toList();
-  }
-
-  private Optional<String> exit(Roster roster, long nowNs) {
-    if (outvotedSince.filter(since -> nowNs - since >= stableAfterNs).isPresent()) {
-      return Optional.of(
-          roster.voters().size() > 1
-              ? "it can't reach a majority of the control plane nodes"
-              : "it can reach neither the control plane nor a majority of the hosts");
-    }
-    return waitingSince
-        .filter(since -> nowNs - since >= leases.grace().toNanos())
-        .map(
-            since ->
-                "the control plane has not returned within " + leases.grace().toSeconds() + " s");
   }
 
   private static Optional<Long> since(Optional<Long> before, boolean holds, long nowNs) {

@@ -2,6 +2,7 @@ package io.rankmesh.internal.downing;
 
 import akka.Done;
 import akka.actor.ActorRef;
+import akka.actor.Address;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -19,6 +20,7 @@ import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,9 +38,6 @@ final class LeaseAgent {
   /** Number of missed replies after which a node is lost, if any failure detector agrees. */
   private static final int MISSED = 3;
 
-  /** Number of lease durations after which a silent voter is lost, even if none agrees. */
-  private static final int SILENT_LEASES = 7;
-
   private final ActorSystem<?> system;
   private final Cluster cluster;
   private final LeaseSettings settings;
@@ -51,8 +50,10 @@ final class LeaseAgent {
   /** Counts rounds instead of time, so that a node that was paused does not blame the others. */
   private final Map<String, Integer> missed = new HashMap<>();
 
+  private final Map<String, Integer> majorities = new HashMap<>();
   private final Map<String, List<String>> lostByVoters = new HashMap<>();
   private final Map<ClusterNode, Long> releasedNs = new HashMap<>();
+  private final Set<String> exitedVoters = new HashSet<>();
   private ClusterView view;
   private int majority;
   private boolean isExiting;
@@ -75,6 +76,12 @@ final class LeaseAgent {
    * expire.
    */
   record Released(ClusterNode host) implements Command, ProtocolMessage {}
+
+  /**
+   * The process of a voter has exited. Sent by its successor until that is up, and once by a node
+   * that has seen the exit or by {@code mesh down}. Ignored while the voter is reachable.
+   */
+  record VoterExited(String voter) implements Command, ProtocolMessage {}
 
   private record NextRound() implements Command {}
 
@@ -116,10 +123,10 @@ final class LeaseAgent {
                 timers -> new LeaseAgent(context, settings, publish).running(timers)));
   }
 
-  static void send(ActorSystem<?> system, Member to, Command message) {
+  static void send(ActorSystem<?> system, Address to, Command message) {
     system
         .classicSystem()
-        .actorSelection(to.address() + "/system/" + NAME)
+        .actorSelection(to + "/system/" + NAME)
         .tell(message, ActorRef.noSender());
   }
 
@@ -132,6 +139,7 @@ final class LeaseAgent {
         .onMessage(Confirm.class, this::onConfirm)
         .onMessage(Confirmed.class, this::onConfirmed)
         .onMessage(Released.class, this::onReleased)
+        .onMessage(VoterExited.class, this::onVoterExited)
         .build();
   }
 
@@ -149,6 +157,9 @@ final class LeaseAgent {
     missed.keySet().retainAll(asked);
     lostByVoters.keySet().retainAll(asked);
     asked.forEach(node -> missed.merge(node, 1, Integer::sum));
+    Set<String> voters = view.roster().names(Roster.Node::isVoter);
+    exitedVoters.retainAll(voters);
+    majorities.keySet().retainAll(voters);
     releasedNs.values().removeIf(at -> System.nanoTime() - at > settings.grace().toNanos());
     return publish();
   }
@@ -190,7 +201,7 @@ final class LeaseAgent {
       asked.addAll(view.unreachable());
     }
     asked.removeIf(node -> node.equals(self) || !view.members().containsKey(node));
-    asked.forEach(node -> send(system, view.member(node), new Confirm(self, nowNs)));
+    asked.forEach(node -> send(system, view.member(node).address(), new Confirm(self, nowNs)));
     return asked;
   }
 
@@ -199,7 +210,7 @@ final class LeaseAgent {
       List<String> lostVoters = view.roster().voters().stream().filter(this::isLost).toList();
       send(
           system,
-          view.members().get(request.node),
+          view.member(request.node).address(),
           new Confirmed(request, self, terms(), lostVoters));
     }
     return Behaviors.same();
@@ -211,6 +222,7 @@ final class LeaseAgent {
       missed.put(reply.sender, 0);
       if (ClusterView.isVoter(sender)) {
         lostByVoters.put(reply.sender, reply.lostVoters);
+        majorities.put(reply.sender, reply.settings.majority());
       }
       lease.confirmed(
           reply.sender, reply.request.askedNs, reply.settings, view.roster(), System.nanoTime());
@@ -223,21 +235,27 @@ final class LeaseAgent {
     return publish();
   }
 
+  private Behavior<Command> onVoterExited(VoterExited exited) {
+    if (view.unreachable().contains(exited.voter) || !view.members().containsKey(exited.voter)) {
+      exitedVoters.add(exited.voter);
+    }
+    return publish();
+  }
+
   private LeaseSettings terms() {
-    return settings
-        .requiring(majority)
-        .requiring(isStandalone && view.roster().voters().size() > 1 ? 2 : 1);
+    return settings.requiring(majority);
   }
 
   private boolean isMember() {
     return view.members().containsKey(self) && !cluster.isTerminated();
   }
 
+  /** If no failure detector reports a silent node, it is lost after the duration of a lease. */
   private boolean isLost(String node) {
     long tolerated =
         view.unreachable().contains(node)
             ? MISSED
-            : SILENT_LEASES * settings.duration().dividedBy(settings.interval());
+            : settings.duration().dividedBy(settings.interval());
     return missed.getOrDefault(node, 0) > tolerated;
   }
 
@@ -256,8 +274,13 @@ final class LeaseAgent {
             Set.copyOf(view.members().keySet()),
             lease.expiryNs(),
             majority,
+            view.roster().voters().stream()
+                .mapToInt(voter -> majorities.getOrDefault(voter, settings.majority()))
+                .min()
+                .orElse(settings.majority()),
             losses,
-            Set.copyOf(releasedNs.keySet())));
+            Set.copyOf(releasedNs.keySet()),
+            Set.copyOf(exitedVoters)));
     return Behaviors.same();
   }
 }

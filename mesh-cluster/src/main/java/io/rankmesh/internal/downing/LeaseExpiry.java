@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -13,15 +12,15 @@ import java.util.Set;
  * confirm that they have not seen the host downed. A renewal counts from the time when the host
  * sent its request, so delays only shorten it.
  *
- * <p>A lease is granted by a majority of the voters. If the control plane is a single node, any
- * nodes with a {@linkplain Roster#hasVeto veto} extend one that has not expired, until the grace
- * period after the last grant has expired. Not thread-safe.
+ * <p>A majority of the voters grants a lease. More than half of the hosts extend one that has not
+ * expired, but only for the grace period after all voters have confirmed it. So each voter knows by
+ * itself when a silent host can no longer extend its lease. Not thread-safe.
  */
 final class LeaseExpiry {
   private final Map<String, Confirmation> confirmations = new HashMap<>();
   private final LeaseSettings own;
   private LeaseSettings granted;
-  private long grantedNs;
+  private long graceEndNs;
   private long expiryNs;
 
   private record Confirmation(long askedNs, LeaseSettings settings) {}
@@ -30,7 +29,7 @@ final class LeaseExpiry {
   LeaseExpiry(LeaseSettings settings, long nowNs) {
     this.own = settings;
     this.granted = settings;
-    this.grantedNs = nowNs;
+    this.graceEndNs = nowNs;
     this.expiryNs = nowNs;
   }
 
@@ -45,24 +44,21 @@ final class LeaseExpiry {
     confirmations.values().removeIf(old -> nowNs - old.askedNs > own.duration().toNanos());
     Set<String> side = new HashSet<>(confirmations.keySet());
     side.removeIf(node -> requireNonNull(confirmations.get(node)).askedNs - askedNs < 0);
-    List<String> voters = roster.voters().stream().filter(side::contains).toList();
+    Set<String> voters = roster.names(node -> node.isVoter() && node.status() == Roster.Status.UP);
+    voters.retainAll(side);
     LeaseSettings terms =
         voters.stream()
             .map(voter -> requireNonNull(confirmations.get(voter)).settings)
             .reduce(own, LeaseSettings::atMost);
-    if (roster.hasMajorityOfVoters(side) && voters.size() >= terms.majority()) {
-      grantedNs = askedNs;
+    if (roster.hasMostVoters(side) && voters.size() >= terms.majority()) {
       granted = terms;
       extend(askedNs);
-    } else if (isExtensible(nowNs)
-        && roster.hasVeto(side)
-        && askedNs - grantedNs < granted.grace().toNanos()) {
+      if (roster.hasAllVoters(side)) {
+        graceEndNs = askedNs + terms.grace().toNanos();
+      }
+    } else if (isHeld(nowNs) && roster.hasMostHosts(side) && askedNs - graceEndNs < 0) {
       extend(askedNs);
     }
-  }
-
-  private boolean isExtensible(long nowNs) {
-    return isHeld(nowNs) && granted.majority() == 1;
   }
 
   private void extend(long askedNs) {
@@ -77,8 +73,9 @@ final class LeaseExpiry {
     return expiryNs - nowNs > 0;
   }
 
-  /** Returns whether the voters have missed renewals, so that the other hosts must be asked. */
+  /** Returns whether two renewals have been missed, so that the other hosts must be asked. */
   boolean needsHosts(long nowNs) {
-    return isExtensible(nowNs) && nowNs - grantedNs > 2 * own.interval().toNanos();
+    return isHeld(nowNs)
+        && expiryNs - nowNs < granted.duration().minus(own.interval().multipliedBy(2)).toNanos();
   }
 }

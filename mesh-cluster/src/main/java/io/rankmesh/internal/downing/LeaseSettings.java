@@ -2,14 +2,13 @@ package io.rankmesh.internal.downing;
 
 import com.typesafe.config.Config;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.internal.host.FailureDetection;
 import io.rankmesh.internal.settings.Settings;
 import java.time.Duration;
 
 /**
  * The terms of host leases, derived from the cluster settings.
  *
- * @param duration how long a renewal lasts
+ * @param duration how long a renewal lasts: as long as the cluster tolerates a silent node
  * @param grace how long hosts may renew each other's leases without the control plane
  * @param majority how many control plane nodes must grant a lease, regardless of how many are
  *     members; those that have left may create another cluster
@@ -26,7 +25,9 @@ public record LeaseSettings(Duration duration, Duration grace, int majority) {
   public static LeaseSettings from(Config config) {
     boolean isVoter = config.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM);
     return new LeaseSettings(
-        FailureDetection.from(config).removedAfter(),
+        config
+            .getDuration("akka.cluster.failure-detector.acceptable-heartbeat-pause")
+            .plus(config.getDuration("akka.cluster.split-brain-resolver.stable-after")),
         Settings.at(config, "mesh.host").positiveDuration("control-plane-grace"),
         isVoter ? config.getInt("mesh.control-plane-nodes") / 2 + 1 : 1);
   }

@@ -1,10 +1,13 @@
 package io.rankmesh.internal.downing;
 
+import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.cluster.Cluster;
-import akka.cluster.UniqueAddress;
+import akka.cluster.ClusterEvent.CurrentClusterState;
+import akka.cluster.Member;
+import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
 import io.rankmesh.internal.host.HostLease;
 import io.rankmesh.internal.proc.ProcSettings;
@@ -12,6 +15,7 @@ import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The part of a node that holds its own host lease and confirms those of others (docs/adr/0008).
@@ -25,7 +29,9 @@ public final class Leases implements Extension, HostLease {
   private final LeaseSettings settings;
   private final String self;
   private volatile State state =
-      new State(false, Set.of(), System.nanoTime(), 1, List.of(), Set.of());
+      new State(false, Set.of(), System.nanoTime(), 1, 1, List.of(), Set.of(), Set.of());
+
+  private volatile Set<ClusterNode> awaited = Set.of();
 
   /** The node that decides whether the lease is unlimited: this one, or another in this JVM. */
   private volatile Leases grantor = this;
@@ -35,17 +41,21 @@ public final class Leases implements Extension, HostLease {
    *
    * @param isUnlimited whether no other node can remove this one
    * @param members the members that are not down
+   * @param leastMajority the lowest majority that any voter requires for a lease
    * @param losses the members that do not reply to this node, and the voters that do not reply to
    *     other voters
    * @param released hosts whose ranks have stopped
+   * @param exitedVoters voters whose process is known to have exited
    */
   record State(
       boolean isUnlimited,
       Set<String> members,
       long expiryNs,
       int majority,
+      int leastMajority,
       List<Loss> losses,
-      Set<ClusterNode> released) {}
+      Set<ClusterNode> released,
+      Set<String> exitedVoters) {}
 
   private Leases(ActorSystem<?> system) {
     this.system = system;
@@ -92,15 +102,62 @@ public final class Leases implements Extension, HostLease {
 
   @Override
   public void release() {
-    release(cluster.selfUniqueAddress());
+    release(system, node(cluster.selfMember()));
   }
 
   /** Notifies the voters that they need not wait for the lease of a host to expire. */
-  void release(UniqueAddress host) {
-    ClusterNode node = new ClusterNode(host.address().toString(), host.longUid());
-    ClusterView.of(cluster.state()).members().values().stream()
+  public static void release(ActorSystem<?> system, ClusterNode host) {
+    members(system)
         .filter(ClusterView::isVoter)
-        .forEach(voter -> LeaseAgent.send(system, voter, new LeaseAgent.Released(node)));
+        .forEach(voter -> LeaseAgent.send(system, voter.address(), new LeaseAgent.Released(host)));
+  }
+
+  /** Notifies the cluster that the process of a member has exited, with all its ranks. */
+  public static void reportExit(ActorSystem<?> system, Member member) {
+    if (member.hasRole(MeshRoles.HOST)) {
+      release(system, node(member));
+    }
+    if (ClusterView.isVoter(member)) {
+      reportVoterExit(system, node(member), List.of());
+    }
+  }
+
+  /**
+   * Notifies the cluster that the process of a control plane node has exited.
+   *
+   * @param others addresses of further nodes to notify, whose cluster this node has not joined yet
+   */
+  public static void reportVoterExit(
+      ActorSystem<?> system, ClusterNode voter, List<String> others) {
+    var exited = new LeaseAgent.VoterExited(ClusterView.name(voter));
+    Stream.concat(
+            members(system).map(Member::address), others.stream().map(AddressFromURIString::parse))
+        .distinct()
+        .forEach(node -> LeaseAgent.send(system, node, exited));
+  }
+
+  private static Stream<Member> members(ActorSystem<?> system) {
+    return ClusterView.of(Cluster.get(system).state()).members().values().stream();
+  }
+
+  private static ClusterNode node(Member member) {
+    return new ClusterNode(member.address().toString(), member.uniqueAddress().longUid());
+  }
+
+  /** Returns whether a cluster has removed a node. Akka remembers that for a day. */
+  public static boolean isRemoved(ClusterNode node, CurrentClusterState state) {
+    return ClusterInternals.removed(state)
+        .anyMatch(removed -> ClusterView.name(removed).equals(ClusterView.name(node)));
+  }
+
+  /** Sets the lost hosts whose leases the control plane on this node is waiting for. */
+  public void await(Set<ClusterNode> hosts) {
+    awaited = Set.copyOf(hosts);
+  }
+
+  /** Returns the hosts that were last passed to {@link #await}. */
+  public Set<ClusterNode> awaited() {
+    return awaited;
   }
 
   /**
@@ -116,8 +173,8 @@ public final class Leases implements Extension, HostLease {
     return state.majority;
   }
 
-  List<Loss> losses() {
-    return state.losses;
+  State state() {
+    return state;
   }
 
   private static final class Id extends ExtensionId<Leases> {

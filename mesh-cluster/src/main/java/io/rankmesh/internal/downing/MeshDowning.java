@@ -6,17 +6,20 @@ import akka.cluster.DowningProvider;
 import com.typesafe.config.Config;
 import io.rankmesh.internal.settings.Settings;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import scala.Option;
 import scala.Some;
 import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.DurationConverters;
 
 /**
- * The downing provider of a standalone mesh. The side with the majority of the control plane nodes
- * continues, with all nodes that it can reach (docs/adr/0008).
+ * The downing provider of a standalone mesh. The side with a quorum continues, and any other side
+ * waits (docs/adr/0008).
  *
- * <p>Unlike Akka's provider, only nodes that count toward the majority remove others, and the
- * cluster survives when two nodes die one after the other. The settings are Akka's: {@code
+ * <p>Unlike with Akka's provider, no node exits because it is in a minority, and the cluster
+ * survives when two nodes die one after the other. The settings are Akka's: {@code
  * akka.cluster.split-brain-resolver.stable-after} and {@code akka.cluster.down-removal-margin}.
  */
 public final class MeshDowning extends DowningProvider {
@@ -25,6 +28,8 @@ public final class MeshDowning extends DowningProvider {
   private final Duration stableAfter;
   private final Duration margin;
   private final LeaseSettings leases;
+  private volatile Supplier<CompletableFuture<List<String>>> discovery =
+      () -> CompletableFuture.completedFuture(List.of());
 
   /**
    * Called by Akka.
@@ -41,6 +46,11 @@ public final class MeshDowning extends DowningProvider {
     this.margin = isOff ? Duration.ZERO : cluster.getDuration(MARGIN);
   }
 
+  /** Sets how a waiting node looks up the current addresses of the control plane nodes. */
+  public void discoverWith(Supplier<CompletableFuture<List<String>>> lookup) {
+    discovery = lookup;
+  }
+
   /** Returns how long a new control plane waits after the node of the old one was removed. */
   @Override
   public FiniteDuration downRemovalMargin() {
@@ -49,6 +59,6 @@ public final class MeshDowning extends DowningProvider {
 
   @Override
   public Option<Props> downingActorProps() {
-    return Some.apply(DowningActor.props(stableAfter, leases));
+    return Some.apply(DowningActor.props(stableAfter, leases, () -> discovery.get()));
   }
 }

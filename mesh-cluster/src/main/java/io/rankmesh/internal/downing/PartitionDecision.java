@@ -15,10 +15,10 @@ import java.util.TreeSet;
  * on reports of which node can't reach which.
  *
  * <p>The first step selects the largest set of voters that can all reach each other; ties go to the
- * set with the lowest names. Reports from other nodes never exclude a voter, but a spare voter is
- * left out if it alone has lost most other nodes. The second step adds the other nodes, starting
- * with those that have the fewest broken links. A node is left out if it can't reach a selected
- * node or a selected node can't reach it.
+ * voters with the fewest broken links to other nodes, and then to the lowest names. Reports from
+ * other nodes never exclude a voter, but a spare voter is left out if it alone has lost most other
+ * nodes. The second step adds the other nodes, starting with those that have the fewest broken
+ * links. A node is left out if it can't reach a selected node or a selected node can't reach it.
  *
  * <p>As a result, earlier reports from a node that has died have no effect, and of two nodes that
  * can reach everyone but each other, one stays. All nodes with the same reports reach the same
@@ -42,10 +42,13 @@ record PartitionDecision(Set<String> together, Set<String> lost) {
   static PartitionDecision of(
       Set<String> nodes, Set<String> voters, int majority, Collection<Loss> losses) {
     Conflicts conflicts = new Conflicts(nodes, losses);
-    Set<String> together =
-        conflicts.largestSet(voters.stream().filter(nodes::contains).sorted().toList());
     Set<String> others = new TreeSet<>(nodes);
     others.removeAll(voters);
+    Comparator<String> preference =
+        Comparator.comparingLong((String voter) -> conflicts.count(voter, others))
+            .thenComparing(Comparator.naturalOrder());
+    Set<String> together =
+        conflicts.largestSet(voters.stream().filter(nodes::contains).sorted(preference).toList());
     if (together.size() > Math.max(majority, voters.size() / 2 + 1)) {
       together.removeIf(
           voter -> conflicts.lostOnlyBy(voter, others) > Math.max(1, others.size() / 2));
@@ -109,10 +112,7 @@ record PartitionDecision(Set<String> together, Set<String> lost) {
       return largestSet(sorted, 0, new ArrayList<>(), new ArrayList<>());
     }
 
-    /**
-     * Tries each node first with and then without it, so that the first result has the lowest
-     * names.
-     */
+    /** Tries each node first with and then without it, so that earlier nodes win a tie. */
     private Set<String> largestSet(
         List<String> all, int next, List<String> chosen, List<String> best) {
       if (next == all.size()) {

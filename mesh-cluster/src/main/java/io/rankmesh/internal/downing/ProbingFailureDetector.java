@@ -19,17 +19,12 @@ import scala.jdk.javaapi.DurationConverters;
  * acceptable-heartbeat-pause}. Set as {@code implementation-class} of Akka's failure detectors:
  * {@code akka.cluster.failure-detector} for the members of the cluster, and {@code
  * akka.remote.watch-failure-detector} for {@code context.watch} of actors on other nodes, such as
- * JVM procs. A node on the same machine may be silent for longer. Not for the transport {@code
- * aeron-udp}, whose ports refuse all connections.
+ * JVM procs. Not for the transport {@code aeron-udp}, whose ports refuse all connections.
  */
 public final class ProbingFailureDetector extends PhiAccrualFailureDetector {
-  private static final String LOCAL_PAUSE = "acceptable-pause-on-same-machine";
-
-  private final long localPauseNs;
-  private long lastHeartbeatNs = AwakeClock.nanos();
   private @Nullable ProcessProbe probe;
 
-  /** Called by Akka. */
+  /** Called by Akka. Without the event stream, it logs no warning for each late heartbeat. */
   public ProbingFailureDetector(Config config, EventStream events) {
     super(
         config.getDouble("threshold"),
@@ -37,9 +32,8 @@ public final class ProbingFailureDetector extends PhiAccrualFailureDetector {
         duration(config, "min-std-deviation"),
         duration(config, "acceptable-heartbeat-pause"),
         duration(config, "heartbeat-interval"),
-        Option.apply(events),
+        Option.empty(),
         new AwakeMillis());
-    this.localPauseNs = config.hasPath(LOCAL_PAUSE) ? config.getDuration(LOCAL_PAUSE).toNanos() : 0;
   }
 
   private static FiniteDuration duration(Config config, String path) {
@@ -62,12 +56,7 @@ public final class ProbingFailureDetector extends PhiAccrualFailureDetector {
     if (probe == null) {
       probe = ProcessProbe.of(monitoredNode());
     }
-    boolean isRefused = probe.ask() == ProcessProbe.Result.REFUSED;
-    boolean hasHeartbeat = super.isAvailable();
-    if (hasHeartbeat) {
-      lastHeartbeatNs = AwakeClock.nanos();
-    }
-    return !isRefused && (hasHeartbeat || canBePaused(probe));
+    return probe.ask() != ProcessProbe.Result.REFUSED && super.isAvailable();
   }
 
   /** Reads a private field, because only some versions of Akka have an accessor for it. */
@@ -82,10 +71,5 @@ public final class ProbingFailureDetector extends PhiAccrualFailureDetector {
               + PhiAccrualFailureDetector.class.getName(),
           e);
     }
-  }
-
-  /** No network separates nodes on one machine, so a silent one is paused or starved of CPU. */
-  private boolean canBePaused(ProcessProbe probe) {
-    return probe.isOnThisMachine() && AwakeClock.nanos() - lastHeartbeatNs < localPauseNs;
   }
 }

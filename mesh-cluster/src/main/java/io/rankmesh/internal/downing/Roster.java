@@ -1,6 +1,8 @@
 package io.rankmesh.internal.downing;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -10,8 +12,8 @@ import java.util.stream.Collectors;
  * The members of the cluster as one node sees them, and the quorum rules of docs/adr/0008.
  *
  * <p>Nodes may disagree about a member that is joining, leaving or down. Such a member counts
- * against a side, but never for it. So a side with a {@linkplain #hasQuorum quorum} and a side with
- * a {@linkplain #hasVeto veto} always share a node, even if their rosters differ.
+ * against a side, but never for it. So if one side has a {@linkplain #hasQuorum quorum}, the others
+ * have neither a quorum nor {@linkplain #hasMostHosts most hosts}, even if their rosters differ.
  */
 record Roster(List<Node> nodes) {
   /**
@@ -33,26 +35,58 @@ record Roster(List<Node> nodes) {
   }
 
   private record Votes(int voters, int hosts) {
-    /** A single voter needs half of the hosts. Without voters, the hosts decide. */
-    boolean outvote(Votes others) {
-      return (voters > others.voters && (voters > 1 || hosts >= others.hosts))
-          || (others.voters == 0 && hosts > others.hosts);
+    boolean outvote(Votes others, int theirRunningVoters, int majority) {
+      return (voters > others.voters && hosts >= others.hosts)
+          || (hosts > others.hosts && theirRunningVoters < majority);
     }
   }
 
-  /** Returns whether these nodes are allowed to remove all others. */
-  boolean hasQuorum(Set<String> side) {
-    return inside(side).outvote(outside(side));
+  /**
+   * Returns whether these nodes are allowed to remove all others. They need most voters and half of
+   * the hosts. Most hosts suffice if too few voters are left outside to grant a lease.
+   *
+   * @param exited nodes whose process is known to have exited
+   * @param majority how many voters must grant a lease
+   */
+  boolean hasQuorum(Set<String> side, Set<String> exited, int majority) {
+    Set<String> running = names(node -> node.isVoter && node.status != Status.GONE);
+    running.removeAll(side);
+    running.removeAll(exited);
+    return inside(side).outvote(outside(side), running.size(), majority);
   }
 
   /** Returns whether the other nodes can't have a quorum without one of these. */
-  boolean hasVeto(Set<String> side) {
-    return !outside(side).outvote(inside(side));
+  boolean hasVeto(Set<String> side, int majority) {
+    return !outside(side).outvote(inside(side), inside(side).voters, majority);
   }
 
-  /** Returns whether these nodes include a majority of the voters. */
-  boolean hasMajorityOfVoters(Set<String> side) {
+  /** Returns whether these nodes include more than half of the hosts. */
+  boolean hasMostHosts(Set<String> side) {
+    return inside(side).hosts > outside(side).hosts;
+  }
+
+  /** Returns whether these nodes include all voters, even those that are joining or leaving. */
+  boolean hasAllVoters(Set<String> side) {
+    return outside(side).voters == 0;
+  }
+
+  /** Returns whether these nodes include more than half of the voters. */
+  boolean hasMostVoters(Set<String> side) {
     return inside(side).voters > outside(side).voters;
+  }
+
+  /**
+   * Returns the one node of a side that removes others: a voter if there is one. Two nodes with
+   * different views could each remove a minority of the hosts, and together a majority.
+   */
+  Optional<String> decider(Set<String> side) {
+    return nodes.stream()
+        .filter(node -> side.contains(node.name) && node.status != Status.GONE)
+        .min(
+            Comparator.comparing((Node node) -> node.status == Status.JOINING)
+                .thenComparing(node -> !node.isVoter)
+                .thenComparing(Node::name))
+        .map(Node::name);
   }
 
   /** Returns the voters that have been up and are not gone. */

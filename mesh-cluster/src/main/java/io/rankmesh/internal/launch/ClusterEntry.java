@@ -13,6 +13,7 @@ import io.rankmesh.internal.discovery.FormerCluster;
 import io.rankmesh.internal.discovery.JoinReporter;
 import io.rankmesh.internal.discovery.NewClusterWatch;
 import io.rankmesh.internal.discovery.SeedJoiner;
+import io.rankmesh.internal.downing.MeshDowning;
 import io.rankmesh.internal.store.DiskStore;
 import io.rankmesh.internal.store.StoreDirectory;
 import io.rankmesh.internal.store.StoreSettings;
@@ -145,6 +146,9 @@ public final class ClusterEntry {
    */
   public void start(ActorSystem<?> system, String name) {
     file.ifPresent(members -> MemberRecorder.start(system, members, former, restart));
+    if (akka.cluster.Cluster.get(system).downingProvider() instanceof MeshDowning downing) {
+      settings.source().ifPresent(source -> downing.discoverWith(() -> source.addresses(system)));
+    }
     JoinReporter.start(system, name, settings, !former.members().isEmpty());
     boolean mayBeAbandoned =
         isControlPlane
@@ -162,9 +166,9 @@ public final class ClusterEntry {
           settings.nodes());
     }
     if (usesSeedJoiner()) {
-      soleNode(system).ifPresent(ControlPlaneNode::awaitUnconfirmedHosts);
+
       SeedJoiner.Seeds seeds = new SeedJoiner.Seeds(settings.seeds(), !discovers() && isCreator());
-      SeedJoiner.start(system, name, seeds, former, leaseHolders(system));
+      SeedJoiner.start(system, name, seeds, former);
     } else if (isForced || (!discovers() && seeds().isEmpty())) {
       Cluster cluster = Cluster.get(system);
       cluster.manager().tell(Join.create(cluster.selfMember().address()));
@@ -183,22 +187,5 @@ public final class ClusterEntry {
     List<String> seeds = settings.seeds();
     return seeds.isEmpty()
         || DiscoverySettings.seedIndex(config) == seeds.indexOf(Collections.min(seeds));
-  }
-
-  private Optional<ControlPlaneNode> soleNode(ActorSystem<?> system) {
-    boolean isSole = settings.nodes() == 1 && former.controlPlane().isEmpty();
-    return MeshNode.get(system).controlPlaneNode().filter(node -> isSole);
-  }
-
-  /**
-   * Hosts keep their leases while they wait for a sole control plane. They are read from the
-   * worlds, which are stored before a rank starts, unlike the members.
-   */
-  private List<String> leaseHolders(ActorSystem<?> system) {
-    return soleNode(system).stream()
-        .flatMap(node -> node.leaseHolders().stream())
-        .filter(host -> !host.equals(MeshNode.get(system).address()))
-        .distinct()
-        .toList();
   }
 }

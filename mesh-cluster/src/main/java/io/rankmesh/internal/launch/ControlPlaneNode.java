@@ -21,26 +21,19 @@ import io.rankmesh.internal.membership.ClusterMembership;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.protocol.StoredData.Bucket;
-import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.store.DistributedWorldStore;
 import io.rankmesh.internal.store.StoreSettings;
 import io.rankmesh.internal.store.WorldCode;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.WallClock;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.WorldRequest.Recovery;
 import io.rankmesh.system.SystemActor;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +49,7 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
   private final WorldCode code;
   private final DistributedWorldStore store;
   private final ControlPlaneMembers members;
-  private volatile Set<ClusterNode> unconfirmedHosts = Set.of();
+
   private final AtomicBoolean isTerminatingLast = new AtomicBoolean();
   private final CompletableFuture<Done> terminated = new CompletableFuture<>();
 
@@ -70,31 +63,6 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
 
   ControlPlaneMembers members() {
     return members;
-  }
-
-  /** Returns the addresses of the hosts of respawning worlds, according to this node's disk. */
-  List<String> leaseHolders() {
-    return recordsAtStart(WorldRecord.Created.class)
-        .filter(world -> world.request().recovery() instanceof Recovery.Respawn)
-        .flatMap(world -> world.hosts().stream())
-        .map(host -> host.host().node())
-        .toList();
-  }
-
-  /**
-   * Makes the control plane wait out the grace period of the hosts that had not confirmed the stop
-   * of a world when this node ended. They extend their own leases while they wait for a sole node.
-   */
-  void awaitUnconfirmedHosts() {
-    unconfirmedHosts =
-        recordsAtStart(WorldRecord.Ended.class)
-            .flatMap(world -> world.unconfirmedStop().stream())
-            .flatMap(stop -> stop.hosts().stream())
-            .collect(Collectors.toSet());
-  }
-
-  private <T> Stream<T> recordsAtStart(Class<T> type) {
-    return store.recordsAtStart().stream().filter(type::isInstance).map(type::cast);
   }
 
   /**
@@ -130,7 +98,7 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
                     new ControlPlaneSetup(
                         store,
                         WallClock::now,
-                        new ClusterMembership(system, Cluster.get(system), unconfirmedHosts),
+                        new ClusterMembership(system, Cluster.get(system)),
                         LinkTransport.get(system),
                         settings,
                         this::terminateEverywhere,

@@ -18,6 +18,7 @@ import akka.cluster.typed.Subscribe;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.discovery.FormerCluster;
+import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.downing.WaitingNode;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
 import io.rankmesh.internal.store.StoreDirectory;
@@ -38,6 +39,9 @@ import org.slf4j.LoggerFactory;
  * Keeps the {@link LastMembers} of a control plane node up to date. After a restart, the former
  * members remain valid until a majority of their control plane nodes is back. Until then, this node
  * does not take over, because its own state may be out of date.
+ *
+ * <p>A store is used by one process at a time. So this node reports the exit of its predecessors,
+ * which would otherwise keep it from being admitted at another address.
  */
 final class MemberRecorder {
   /** Akka updates its view of the cluster some time after an event, and a disk may recover. */
@@ -47,6 +51,7 @@ final class MemberRecorder {
       Set.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up());
   private static final Logger LOG = LoggerFactory.getLogger(MemberRecorder.class);
 
+  private final ActorSystem<?> system;
   private final Cluster cluster;
   private final LastMembers file;
   private final ControlPlaneMembers members;
@@ -65,6 +70,7 @@ final class MemberRecorder {
       LastMembers file,
       FormerCluster former,
       CompletableFuture<Done> restart) {
+    this.system = system;
     this.cluster = Cluster.get(system);
     this.file = file;
     this.members = MeshNode.get(system).controlPlaneNode().orElseThrow().members();
@@ -112,6 +118,10 @@ final class MemberRecorder {
   }
 
   private Behavior<Object> onCheck() {
+    if (!former.predecessors().isEmpty()) {
+      write(former);
+      former.predecessors().forEach(node -> Leases.reportVoterExit(system, node, former.members()));
+    }
     List<String> missing = missing();
     members.await(missing);
     Map<Boolean, List<String>> byRole =
@@ -124,7 +134,9 @@ final class MemberRecorder {
         requireNonNull(byRole.get(true)).size() + 1 >= DiscoverySettings.majority(nodes);
     if (missing.isEmpty() && isPresent() && hasMajority && members.isCaughtUp()) {
       former = FormerCluster.NONE;
-      write(new FormerCluster(requireNonNull(byRole.get(true)), requireNonNull(byRole.get(false))));
+      write(
+          new FormerCluster(
+              requireNonNull(byRole.get(true)), requireNonNull(byRole.get(false)), List.of()));
     }
     return Behaviors.same();
   }
@@ -141,7 +153,8 @@ final class MemberRecorder {
         : former.missing(up.stream().map(MemberRecorder::address).toList(), nodes);
   }
 
-  private boolean write(FormerCluster current) {
+  private boolean write(FormerCluster others) {
+    FormerCluster current = others.after(members.self());
     try {
       if (!written.equals(Optional.of(current))) {
         file.write(current);

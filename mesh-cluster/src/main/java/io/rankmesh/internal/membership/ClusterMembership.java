@@ -20,19 +20,14 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.StreamSupport;
 
-/**
- * The control plane's view of Akka Cluster.
- *
- * @param waitingHosts hosts of a former cluster that may still be extending their own leases
- */
-public record ClusterMembership(
-    ActorSystem<?> system, Cluster cluster, Set<ClusterNode> waitingHosts) implements Membership {
+/** The control plane's view of Akka Cluster. */
+public record ClusterMembership(ActorSystem<?> system, Cluster cluster) implements Membership {
 
   @Override
   public void subscribe(ActorRef<MembershipEvent> subscriber, Set<ClusterNode> storedHosts) {
     ActorRef<Object> feed =
         system.systemActorOf(
-            MembershipFeed.create(subscriber, storedHosts, waitingHosts),
+            MembershipFeed.create(subscriber, storedHosts),
             "mesh-membership-" + UUID.randomUUID(),
             Props.empty());
     cluster.subscribe(

@@ -8,7 +8,6 @@ import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.downing.Leases;
-import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.time.Duration;
 import java.util.List;
@@ -20,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The nodes of the control plane, as this node sees them. Periodically logs the unreachable ones
- * while there is no majority.
+ * The nodes of the control plane, as this node sees them. Logs when a wait for their majority
+ * begins, changes and ends.
  */
 public final class ControlPlaneMembers {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneMembers.class);
@@ -35,7 +34,7 @@ public final class ControlPlaneMembers {
   private final int nodes;
   private volatile List<String> awaited = List.of();
   private volatile boolean isCaughtUp;
-  private volatile long nextWarningNanos = AwakeClock.nanos();
+  private volatile String logged = "";
 
   public ControlPlaneMembers(ActorSystem<?> system, Duration interval) {
     this.system = system;
@@ -117,26 +116,39 @@ public final class ControlPlaneMembers {
    * @param obstacle why a majority of replies does not suffice
    */
   public void missed(Duration waited, Optional<String> obstacle) {
-    if (waited.compareTo(interval) >= 0 && AwakeClock.nanos() - nextWarningNanos >= 0) {
-      nextWarningNanos = AwakeClock.nanos() + interval.toNanos();
-      if (obstacle.isPresent()) {
-        LOG.warn("system: {}", obstacle.get());
-        return;
-      }
-      Set<Member> unreachable = cluster.state().getUnreachable();
-      List<Member> all = controlPlane();
-      boolean isNormal =
-          unreachable.isEmpty() && waited.compareTo(interval.multipliedBy(PATIENCE)) < 0;
+    if (waited.compareTo(interval) < 0) {
+      return;
+    }
+    Set<Member> unreachable = cluster.state().getUnreachable();
+    List<Member> all = controlPlane();
+    String wait =
+        obstacle.orElseGet(
+            () ->
+                "waiting until a majority of the control plane nodes is up and can write to disk; needed: %s; members: %s; unreachable: %s"
+                    .formatted(
+                        awaited.isEmpty() ? majority(admitted()) : "more of " + awaited,
+                        all.stream().map(ControlPlaneMembers::text).toList(),
+                        all.stream()
+                            .filter(unreachable::contains)
+                            .map(ControlPlaneMembers::text)
+                            .toList()));
+    boolean isNormal =
+        obstacle.isEmpty()
+            && unreachable.isEmpty()
+            && waited.compareTo(interval.multipliedBy(PATIENCE)) < 0;
+    String entry = isNormal + wait;
+    if (!entry.equals(logged)) {
+      logged = entry;
       Consumer<String> log = isNormal ? LOG::info : LOG::warn;
-      log.accept(
-          "system: waiting until a majority of the control plane nodes is up and can write to disk; needed: %s; members: %s; unreachable: %s"
-              .formatted(
-                  awaited.isEmpty() ? majority(admitted()) : "more of " + awaited,
-                  all.stream().map(ControlPlaneMembers::text).toList(),
-                  all.stream()
-                      .filter(unreachable::contains)
-                      .map(ControlPlaneMembers::text)
-                      .toList()));
+      log.accept("system: " + wait);
+    }
+  }
+
+  /** Records that no write is waiting for a majority. */
+  public void reached() {
+    if (!logged.isEmpty()) {
+      logged = "";
+      LOG.info("system: no longer waiting for a majority of the control plane nodes");
     }
   }
 

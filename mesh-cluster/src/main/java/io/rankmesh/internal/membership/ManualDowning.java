@@ -13,19 +13,23 @@ import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import io.rankmesh.MeshException;
+import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.SeedDiagnosis;
+import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.protocol.ProtocolMessage;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Downs unreachable members that the operator declares stopped. Runs on every node, because the
- * control plane may be among them.
+ * Downs unreachable members that the operator declares stopped, and releases their leases. Runs on
+ * every node, because the control plane may be among them.
  */
 public final class ManualDowning {
   private static final String NAME = "mesh-manual-downing";
@@ -55,36 +59,69 @@ public final class ManualDowning {
     Behavior<Down> behavior =
         Behaviors.receive(
             (context, down) -> {
-              down.replyTo().tell(down(context, down.nodes()));
+              onDown(context, down);
               return Behaviors.same();
             });
     system.systemActorOf(behavior, NAME, ProcSettings.AGENT_DISPATCHER);
   }
 
-  private static Reply down(ActorContext<?> context, List<String> nodes) {
+  /** Only the node of the control plane knows the removed hosts whose leases it is waiting for. */
+  private static void onDown(ActorContext<?> context, Down down) {
     Cluster cluster = Cluster.get(context.getSystem());
     CurrentClusterState state = cluster.state();
+    Optional<Member> controlPlane =
+        members(state)
+            .filter(member -> member.hasRole(MeshRoles.SYSTEM))
+            .min((a, b) -> a.isOlderThan(b) ? -1 : 1)
+            .filter(member -> !state.getUnreachable().contains(member))
+            .filter(member -> !member.address().equals(cluster.selfAddress()));
+    if (controlPlane.isPresent()
+        && down.nodes().stream().anyMatch(node -> member(state, node).isEmpty())) {
+      context
+          .getSystem()
+          .classicSystem()
+          .actorSelection(controlPlane.get().address() + "/system/" + NAME)
+          .tell(down, akka.actor.ActorRef.noSender());
+    } else {
+      down.replyTo().tell(down(context, down.nodes()));
+    }
+  }
+
+  private static Reply down(ActorContext<?> context, List<String> nodes) {
+    ActorSystem<?> system = context.getSystem();
+    Cluster cluster = Cluster.get(system);
+    CurrentClusterState state = cluster.state();
     List<Member> stopped = new ArrayList<>();
+    List<ClusterNode> removed = new ArrayList<>();
     for (String node : nodes) {
-      Optional<Member> member =
-          StreamSupport.stream(state.getMembers().spliterator(), false)
-              .filter(it -> hasAddress(it, node))
-              .findFirst();
-      if (member.filter(state.getUnreachable()::contains).isEmpty()) {
+      Optional<Member> member = member(state, node);
+      List<ClusterNode> awaited =
+          Leases.get(system).awaited().stream().filter(host -> isAt(host.address(), node)).toList();
+      if (member.filter(state.getUnreachable()::contains).isEmpty() && awaited.isEmpty()) {
         String cause = member.isPresent() ? "is reachable from" : "is not in the cluster of";
         String refusal = "node %s %s %s".formatted(node, cause, cluster.selfAddress());
         return new Reply(Optional.of(refusal), unreachable(state, List.of()));
       }
-      stopped.add(member.get());
+      member.filter(state.getUnreachable()::contains).ifPresent(stopped::add);
+      removed.addAll(awaited);
     }
     context.setLoggerName(ManualDowning.class);
     context.getLog().warn("downing {} at the operator's request", String.join(", ", nodes));
+    removed.forEach(host -> Leases.release(system, host));
+    stopped.forEach(member -> Leases.reportExit(system, member));
     stopped.forEach(member -> cluster.down(member.address()));
     return new Reply(Optional.empty(), unreachable(state, stopped));
   }
 
-  private static boolean hasAddress(Member member, String node) {
-    String address = member.address().toString();
+  private static Stream<Member> members(CurrentClusterState state) {
+    return StreamSupport.stream(state.getMembers().spliterator(), false);
+  }
+
+  private static Optional<Member> member(CurrentClusterState state, String node) {
+    return members(state).filter(member -> isAt(member.address().toString(), node)).findFirst();
+  }
+
+  private static boolean isAt(String address, String node) {
     return address.equals(node) || address.endsWith("@" + node);
   }
 

@@ -14,6 +14,7 @@ import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import io.rankmesh.MeshRoles;
+import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.internal.controlplane.MembershipEvent.NodeRemoved;
 import io.rankmesh.internal.controlplane.MembershipEvent.NodeUnreachable;
@@ -73,22 +74,19 @@ final class MembershipFeed {
   /**
    * Creates the behaviour, which expects the state of the cluster and then its events.
    *
-   * @param stored the hosts of the stored worlds, which may just have been removed
-   * @param waiting hosts whose lease may last for the grace period, unless they are members
+   * @param stored the hosts of the stored worlds, which may no longer be members
    */
-  static Behavior<Object> create(
-      ActorRef<MembershipEvent> subscriber, Set<ClusterNode> stored, Set<ClusterNode> waiting) {
+  static Behavior<Object> create(ActorRef<MembershipEvent> subscriber, Set<ClusterNode> stored) {
     return Behaviors.setup(
         context ->
             Timers.withTimers(
-                timers ->
-                    new MembershipFeed(context, timers, subscriber).running(stored, waiting)));
+                timers -> new MembershipFeed(context, timers, subscriber).running(stored)));
   }
 
-  private Behavior<Object> running(Set<ClusterNode> stored, Set<ClusterNode> waiting) {
+  private Behavior<Object> running(Set<ClusterNode> stored) {
     context.watch(subscriber);
     return Behaviors.receive(Object.class)
-        .onMessage(CurrentClusterState.class, state -> onState(state, stored, waiting))
+        .onMessage(CurrentClusterState.class, state -> onState(state, stored))
         .onMessage(ClusterEvent.MemberEvent.class, event -> onMember(event.member()))
         .onMessage(
             ClusterEvent.UnreachableMember.class,
@@ -100,15 +98,20 @@ final class MembershipFeed {
         .build();
   }
 
-  /** Reports lost nodes first, so that nothing starts on them. */
-  private Behavior<Object> onState(
-      CurrentClusterState state, Set<ClusterNode> stored, Set<ClusterNode> waiting) {
+  /**
+   * Reports lost nodes first, so that nothing starts on them. A stored host that this cluster has
+   * never removed belongs to a former cluster, where the hosts may be extending their leases.
+   */
+  private Behavior<Object> onState(CurrentClusterState state, Set<ClusterNode> stored) {
     Set<ClusterNode> nodes = new HashSet<>();
     state.getMembers().forEach(member -> nodes.add(node(member)));
     stored.stream()
         .filter(nodes::add)
         .forEach(
-            host -> lose(host, Optional.of(waiting.contains(host) ? expiry.plus(grace) : expiry)));
+            host ->
+                lose(
+                    host,
+                    Optional.of(Leases.isRemoved(host, state) ? expiry : expiry.plus(grace))));
     state.getUnreachable().forEach(member -> report(new NodeUnreachable(node(member))));
     state.getMembers().forEach(this::onMember);
     return report(new MembershipEvent.Members(nodes));
@@ -152,13 +155,24 @@ final class MembershipFeed {
     leaseLeft.ifPresent(left -> timers.startSingleTimer(new Expired(host), left));
     onCheck();
     if (lost.containsKey(host)) {
-      String limit = leaseLeft.map(left -> " for up to " + left.toSeconds() + " s").orElse("");
-      context
-          .getLog()
-          .info("system: waiting{} for the lease of the host on {} to expire", limit, host);
+      leases.await(lost.keySet());
+      leaseLeft.ifPresent(left -> logWait(host, left));
       report(new NodeUnreachable(host));
     }
     return Behaviors.same();
+  }
+
+  private void logWait(ClusterNode host, Duration left) {
+    String self = Cluster.get(context.getSystem()).selfAddress().toString();
+    context
+        .getLog()
+        .warn(
+            "system: waiting for up to {} s for the lease of the host {}, which may still be running"
+                + " its ranks. If it has stopped, run `{}`",
+            left.toSeconds(),
+            host.address(),
+            MeshCommands.of(context.getSystem().settings().config(), self)
+                .line("down", host.address()));
   }
 
   private Behavior<Object> onCheck() {
@@ -172,6 +186,7 @@ final class MembershipFeed {
   private Behavior<Object> stopped(Predicate<ClusterNode> hasStopped) {
     for (ClusterNode host : lost.keySet().stream().filter(hasStopped).toList()) {
       lost.remove(host);
+      leases.await(lost.keySet());
       timers.cancel(new Expired(host));
       report(new NodeRemoved(host));
     }

@@ -31,7 +31,7 @@ public final class DistributedWorldStore implements WorldStore {
   private final ActorSystem<?> system;
   private final StoreSettings settings;
   private final ControlPlaneMembers members;
-  private final List<WorldRecord> recordsAtStart;
+
   private final ActorRef<Object> replica;
   private final ActorRef<RecordCopier.Command> copier;
 
@@ -63,10 +63,10 @@ public final class DistributedWorldStore implements WorldStore {
         settings.directory().map(path -> DiskStore.open(system, path));
     List<StoredData> stored =
         directory.map(knownDirectory -> DiskStore.load(system, knownDirectory)).orElse(List.of());
-    List<Bucket> buckets =
-        stored.stream().filter(Bucket.class::isInstance).map(Bucket.class::cast).toList();
-    buckets.forEach(listener::onBucket);
-    this.recordsAtStart = buckets.stream().flatMap(bucket -> bucket.worlds().stream()).toList();
+    stored.stream()
+        .filter(Bucket.class::isInstance)
+        .map(Bucket.class::cast)
+        .forEach(listener::onBucket);
     this.replica =
         system.systemActorOf(
             ReplicaActor.create(settings, members, listener, directory, stored),
@@ -75,11 +75,6 @@ public final class DistributedWorldStore implements WorldStore {
     this.copier =
         system.systemActorOf(
             RecordCopier.create(settings), "mesh-record-copier", ProcSettings.AGENT_DISPATCHER);
-  }
-
-  /** Returns the records that this node had on its disk when it was started. */
-  public List<WorldRecord> recordsAtStart() {
-    return recordsAtStart;
   }
 
   @Override

@@ -161,6 +161,8 @@ final class ReplicaActor implements Replica.Context {
     replica.onTick();
     if (!lastReply.isDone()) {
       members.missed(AwakeClock.since(waitingSinceNanos), leader.flatMap(Leader::obstacle));
+    } else {
+      members.reached();
     }
   }
 

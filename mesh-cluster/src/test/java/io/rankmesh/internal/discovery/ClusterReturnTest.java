@@ -9,8 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 class ClusterReturnTest {
   private ClusterReturn decision = decision(FormerCluster.NONE, 1);
@@ -18,28 +16,15 @@ class ClusterReturnTest {
   private static ClusterReturn decision(FormerCluster former, int nodes) {
     return new ClusterReturn(
         former,
-        List.of("holder"),
-        new DiscoverySettings(
-            Optional.empty(), List.of(), nodes, 1000, Duration.ofNanos(10), Duration.ofNanos(600)));
+        new DiscoverySettings(Optional.empty(), List.of(), nodes, 1000, Duration.ofNanos(10)));
   }
 
   private List<String> survivors(Map<String, Result> ports, long nowNs) {
-    return decision.survivors(ports, node -> false, nowNs).nodes();
+    return decision.survivors(ports, nowNs).nodes();
   }
 
   private Optional<String> reason(Map<String, Result> ports) {
-    return decision.survivors(ports, node -> false, 0).waitingReason();
-  }
-
-  @ParameterizedTest
-  @DisplayName("SY-8: it gives up a host that may hold a lease only after the grace period")
-  @EnumSource
-  void waitsForLeases(Result answer) {
-    Map<String, Result> host = Map.of("holder", answer);
-
-    assertThat(survivors(host, 0)).containsExactly("holder");
-    assertThat(survivors(host, 599)).containsExactly("holder");
-    assertThat(survivors(host, 600)).isEmpty();
+    return decision.survivors(ports, 0).waitingReason();
   }
 
   @Test
@@ -53,14 +38,14 @@ class ClusterReturnTest {
   @Test
   @DisplayName("SY-8: it waits for nobody if all known members have exited")
   void waitsForNobodyWhenAllHaveExited() {
-    Map<String, Result> ports = Map.of("h1", Result.REFUSED, "holder", Result.REFUSED);
+    Map<String, Result> ports = Map.of("h1", Result.REFUSED, "h2", Result.REFUSED);
 
-    assertThat(decision.survivors(ports, "holder"::equals, 0))
+    assertThat(decision.survivors(ports, 0))
         .isEqualTo(new ClusterReturn.Survivors(List.of(), Optional.empty()));
   }
 
   @Test
-  @DisplayName("SY-8: it waits for an unreachable member until that has downed itself")
+  @DisplayName("SY-8: it waits for an unreachable member for the tolerated silence")
   void waitsForUnreachableMembers() {
     Map<String, Result> ports = Map.of("h1", Result.NONE, "h2", Result.REFUSED);
 
@@ -89,7 +74,7 @@ class ClusterReturnTest {
   @Test
   @DisplayName("SY-8: a control plane that has grown beyond --nodes needs its former majority")
   void needsTheMajorityOfAGrownControlPlane() {
-    decision = decision(new FormerCluster(List.of("s2", "s3"), List.of()), 1);
+    decision = decision(new FormerCluster(List.of("s2", "s3"), List.of(), List.of()), 1);
     Map<String, Result> none = Map.of("s2", Result.REFUSED, "s3", Result.REFUSED);
 
     assertThat(reason(none).orElseThrow()).contains("no reply from s2, s3", "--force-new-cluster");
@@ -103,7 +88,5 @@ class ClusterReturnTest {
   void namesTheUnreachableMembers() {
     assertThat(reason(Map.of("h1", Result.OPEN))).isEmpty();
     assertThat(reason(Map.of("h1", Result.NONE)).orElseThrow()).contains("unreachable nodes h1");
-    assertThat(reason(Map.of("holder", Result.REFUSED)).orElseThrow())
-        .contains("holder, whose ranks may still be running", "--force-new-cluster");
   }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 class NewClusterWatchTest {
   private static final DiscoverySettings THREE_NODES =
-      new DiscoverySettings(Optional.empty(), List.of(), 3, 1000, Duration.ZERO, Duration.ZERO);
+      new DiscoverySettings(Optional.empty(), List.of(), 3, 1000, Duration.ZERO);
 
   private final List<ActorSystem<Void>> nodes = new ArrayList<>();
 

@@ -18,7 +18,7 @@ class WaitingReasonTest {
   private final WaitingReason discovering = new WaitingReason("a", true, false, DNS);
 
   private static DiscoverySettings settings(Optional<AddressSource> source, List<String> seeds) {
-    return new DiscoverySettings(source, seeds, 3, 1000, Duration.ZERO, Duration.ZERO);
+    return new DiscoverySettings(source, seeds, 3, 1000, Duration.ZERO);
   }
 
   @Test

@@ -8,7 +8,6 @@ import io.rankmesh.internal.downing.DowningStrategy.Observation;
 import io.rankmesh.internal.downing.DowningStrategy.Verdict;
 import io.rankmesh.internal.downing.DowningStrategy.Wait;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,21 +15,27 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class DowningStrategyTest {
   @ParameterizedTest(name = "{0}")
-  @DisplayName("SY-3: a side removes the others, exits or waits")
+  @DisplayName("SY-3: a side removes the others, or waits until the grace period is over")
   @CsvSource({
-    "a loss is not stable yet, s1 s2 s3 h1, s1 s2, 6, '', NOTHING, false",
-    "the majority removes the others, s1 s2 s3 h1, s1 s2, 7, s3 h1, NOTHING, false",
-    "hosts leave that to the voters, s1 s2 s3 h1, h1 s1 s2, 7, '', NOTHING, false",
-    "the minority exits, s1 s2 s3 h1, s1 h1, 7, '', NOTHING, true",
-    "the minority's host exits, s1 s2 s3 h1, h1 s1, 7, '', NOTHING, true",
-    "a downed voter counts until its removal, s1 s2 -s3, s1, 7, '', NOTHING, true",
-    "one of two voters waits, s1 s2 h1, s1 h1, 7, '', CONTROL_PLANE, false",
+    "a loss is not stable yet, s1 s2 s3 h1 h2, s1 s2 h1, 6, '', NOTHING, false",
+    "a quorum removes the others, s1 s2 s3 h1 h2, s1 s2 h1, 7, s3 h2, NOTHING, false",
+    "hosts leave that to the voters, s1 s2 s3 h1 h2, h1 s1 s2, 7, '', NOTHING, false",
+    "only one voter does that, s1 s2 s3 h1 h2, s2 s1 h1, 7, '', NOTHING, false",
+    "the minority waits, s1 s2 s3 h1, s1 h1, 599, '', CONTROL_PLANE, false",
+    "the minority's host waits, s1 s2 s3 h1, h1 s1, 599, '', CONTROL_PLANE, false",
+    "a node that is alone waits, s1 s2 s3 h1 h2 h3, h1, 599, '', CONTROL_PLANE, false",
+    "the minority exits after the grace period, s1 s2 s3 h1, s1 h1, 600, '', CONTROL_PLANE, true",
+    "a downed voter counts until its removal, s1 s2 -s3, s1, 7, '', CONTROL_PLANE, false",
+    "one of two voters has most hosts, s1 s2 h1, s1 h1, 7, s2, CONTROL_PLANE, false",
+    "the other one waits, s1 s2 h1, s2, 7, '', CONTROL_PLANE, false",
     "a sole voter has half of the hosts, s1 h1 h2, s1 h1, 7, h2, NOTHING, false",
-    "the other half exits, s1 h1 h2, h2, 7, '', NOTHING, true",
+    "the other half waits, s1 h1 h2, h2, 7, '', CONTROL_PLANE, false",
     "a sole voter has lost most hosts, s1 h1 h2 h3, s1 h1, 610, '', HOSTS, false",
+    "three voters have lost most hosts, s1 s2 s3 h1 h2 h3, s1 s2 s3 h1, 610, '', HOSTS, false",
     "those hosts wait, s1 h1 h2 h3, h2 h3, 599, '', CONTROL_PLANE, false",
     "they exit after the grace period, s1 h1 h2 h3, h2 h3, 600, '', CONTROL_PLANE, true",
-    "the sole voter then continues, s1 h1 h2 h3, s1 h1, 611, h2 h3, NOTHING, false",
+    "the sole voter then continues, s1 h1 h2 h3, s1 h1, 611, h2 h3, HOSTS, false",
+    "so do most of three, s1 s2 s3 h1 h2 h3, s1 s2 h1, 611, s3 h2 h3, HOSTS, false",
     "the only host waits, s1 h1, h1, 7, '', CONTROL_PLANE, false",
     "new hosts do not outvote it, s1 h1 +h2 +h3, s1 h2 h3, 7, '', HOSTS, false",
     "lost newcomers block nothing, s1 +s2 +h1, s1, 7, s2 h1, NOTHING, false",
@@ -44,22 +49,37 @@ class DowningStrategyTest {
 
     assertThat(verdict.down()).isEqualTo(words(down));
     assertThat(verdict.waitsFor()).isEqualTo(wait);
-    assertThat(verdict.exit().isPresent()).isEqualTo(exits);
+    assertThat(verdict.mustExit()).isEqualTo(exits);
   }
 
-  @ParameterizedTest(name = "{1} of {0} sees the exit of {2}")
-  @DisplayName("SY-3: a certain exit removes a node at once, but replaces no majority of voters")
+  @ParameterizedTest(name = "{0}")
+  @DisplayName("SY-3: a certain exit removes a node at once, and may give the rest a quorum")
   @CsvSource({
-    "s1 h1, s1, h1, h1",
-    "s1 h1, h1, s1, s1",
-    "s1 s2 s3, s3, s1, s1",
-    "s1 s2 s3, s3, s1 s2, ''",
-    "s1 s2, s1, s2, ''"
+    "a host has exited, s1 h1, s1, h1, 0, h1",
+    "the sole voter has exited, s1 h1, h1, s1, 0, s1",
+    "most voters have exited, s1 s2 s3, s3, s1 s2, 0, s1 s2",
+    "one of two lost voters can't grant leases, s1 s2 s3 h1, s1 h1, s2, 7, s2 s3",
+    "two of three lost voters can't either, s1 s2 s3 s4 s5 h1, s1 s2 h1, s3, 7, s3 s4 s5",
+    "three of four lost voters can, s1 s2 s3 s4 s5 h1, s1 h1, s2, 599, s2",
+    "hosts decide if no voter is left, s1 s2 s3 h1 h2 h3, h1 h2, s1 s2, 7, s1 s2 s3 h3",
+    "but not a minority of them, s1 s2 s3 h1 h2 h3, h1, s1 s2, 599, s1 s2"
   })
-  void certainExits(String nodes, String self, String exited, String down) {
-    Observation seen = new Observation(Rosters.of(nodes), words(nodes), List.of(), words(exited));
+  void certainExits(
+      String what, String nodes, String side, String exited, int seconds, String down) {
+    Roster roster = Rosters.of(nodes);
+    Observation seen =
+        Rosters.partition(roster, words(side), words(exited), roster.voters().size() / 2 + 1);
 
-    assertThat(Rosters.after(0, self, seen).down()).isEqualTo(words(down));
+    assertThat(Rosters.after(seconds, side.split(" ")[0], seen).down()).isEqualTo(words(down));
+  }
+
+  @Test
+  @DisplayName(
+      "SY-3: a voter gives up most hosts only if it has not heard from them for the grace period")
+  void mostHostsThatOnlyOthersHaveLost() {
+    Observation seen = observed("s1 s2 s3 h1", "s2>h1");
+
+    assertThat(Rosters.after(9999, "s1", seen).down()).isEmpty();
   }
 
   @Test
@@ -69,14 +89,14 @@ class DowningStrategyTest {
     String nodes = "s1 h1 h2 h3 h4 h5 h6 h7 h8 h9 h10 h11";
     Observation seen = observed(nodes, "h1>s1 h2>s1");
 
-    assertThat(words(nodes)).noneMatch(node -> Rosters.after(60, node, seen).exit().isPresent());
+    assertThat(words(nodes)).noneMatch(node -> Rosters.after(60, node, seen).mustExit());
     assertThat(Rosters.after(7, "s1", seen).down()).containsExactly("h1", "h2");
   }
 
   @Test
   @DisplayName("SY-3: each loss has its own timer, which stops when the node is reachable again")
   void timers() {
-    String nodes = "s1 s2 s3 h1 h2";
+    String nodes = "s1 s2 s3 h1 h2 h3 h4";
     DowningStrategy strategy = new DowningStrategy("s1", Rosters.STABLE, Rosters.LEASES);
     Observation everything = observed(nodes, "s1>h1 s1>h2 s1>s2 s1>s3");
     strategy.at(everything, 0);
@@ -85,7 +105,7 @@ class DowningStrategyTest {
 
     assertThat(strategy.at(observed(nodes, "s1>h1 s2>h2"), seconds(8)).down())
         .containsExactly("h1");
-    assertThat(strategy.at(everything, seconds(9)).exit()).isEmpty();
+    assertThat(strategy.at(everything, seconds(9)).down()).isEmpty();
   }
 
   @Test
@@ -109,18 +129,21 @@ class DowningStrategyTest {
   })
   void missingVoters(
       String what, int majority, String before, String now, String losses, String missing) {
-    DowningStrategy strategy =
-        new DowningStrategy("h1", Rosters.STABLE, Rosters.LEASES.requiring(majority));
-    strategy.at(observed(before, ""), 0);
+    DowningStrategy strategy = new DowningStrategy("h1", Rosters.STABLE, Rosters.LEASES);
+    strategy.at(Rosters.reported("h1", Rosters.of(before), List.of(), majority), 0);
 
-    Verdict verdict = strategy.at(observed(now, losses), seconds(1));
+    Verdict verdict =
+        strategy.at(
+            Rosters.reported("h1", Rosters.of(now), PartitionDecisionTest.losses(losses), majority),
+            seconds(1));
 
     assertThat(verdict.waitsFor()).isEqualTo(Wait.CONTROL_PLANE);
     assertThat(verdict.missingVoters()).isEqualTo(words(missing));
   }
 
   private static Observation observed(String nodes, String losses) {
-    return new Observation(
-        Rosters.of(nodes), words(nodes), PartitionDecisionTest.losses(losses), Set.of());
+    Roster roster = Rosters.of(nodes);
+    return Rosters.reported(
+        "s1", roster, PartitionDecisionTest.losses(losses), roster.voters().size() / 2 + 1);
   }
 }

@@ -3,7 +3,6 @@ package io.rankmesh.internal.downing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.internal.downing.DowningStrategy.Observation;
-import io.rankmesh.internal.downing.DowningStrategy.Verdict;
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
 import io.rankmesh.internal.downing.Roster.Node;
 import io.rankmesh.internal.downing.Roster.Status;
@@ -11,7 +10,9 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
@@ -20,11 +21,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks the rules of docs/adr/0008 in every state of small clusters. All nodes are running, so
- * each loss is false, whether it stems from silence or from a refused connection.
+ * Checks the rules of docs/adr/0008 in every state of small clusters. All nodes are running, except
+ * for voters whose exit is known. So each other loss is false, whether it stems from silence or
+ * from a refused connection.
  */
 class ExhaustiveSafetyTest {
   private static final int SECONDS = 60;
+
+  /** Many states look the same to one side. */
+  private static final Map<List<?>, Set<String>> REMOVALS = new ConcurrentHashMap<>();
 
   /**
    * What two nodes can believe about a member at the same time. Akka advances a member only when
@@ -46,8 +51,8 @@ class ExhaustiveSafetyTest {
 
   @ParameterizedTest
   @DisplayName(
-      "SY-3: whatever both sides believe, a side that is removed exits, removes nobody and renews no lease")
-  @ValueSource(strings = {"s1 h1 h2", "s1 s2 h1", "sh1 sh2 sh3"})
+      "SY-3: whatever both sides believe, a side that is removed removes nobody and renews no lease")
+  @ValueSource(strings = {"s1 h1 h2", "s1 s2 h1", "sh1 sh2 sh3", "s1 s2 s3 h1"})
   void everyPartitionWithEveryPairOfRosters(String cluster) {
     List<String> nodes = List.of(cluster.split(" "));
     assertThat(partitions(nodes, List.of(), List.of(), Set.of(), 0)).as("removals").isPositive();
@@ -70,7 +75,14 @@ class ExhaustiveSafetyTest {
       List<String> nodes, List<Node> ours, List<Node> theirs, Set<String> side, int previous) {
     int next = ours.size();
     if (next == nodes.size()) {
-      return check(known(ours), side, known(theirs)) ? 1 : 0;
+      List<String> voters = nodes.stream().filter(node -> node.contains("s")).toList();
+      List<String> lost = voters.stream().filter(node -> !side.contains(node)).toList();
+      int majority = voters.size() / 2 + 1;
+      return (int)
+          IntStream.range(0, 1 << lost.size())
+              .mapToObj(bits -> Set.copyOf(subset(lost, bits)))
+              .filter(exited -> check(known(ours), side, known(theirs), exited, majority))
+              .count();
     }
     String name = nodes.get(next);
     IntStream choices = IntStream.range(name.endsWith("1") ? 0 : previous, 2 * BELIEFS.size());
@@ -88,24 +100,46 @@ class ExhaustiveSafetyTest {
         .sum();
   }
 
-  private static boolean check(Roster ours, Set<String> side, Roster theirs) {
-    Observation seen = Rosters.partition(ours, side);
+  private static boolean check(
+      Roster ours, Set<String> side, Roster theirs, Set<String> exited, int majority) {
+    Set<String> removed = removed(ours, side, exited, majority);
+    if (removed.isEmpty()) {
+      return false;
+    }
+    Set<String> others =
+        theirs.names(node -> !side.contains(node.name()) && !exited.contains(node.name()));
+    // Too few voters to grant a lease are also too few to act. They may remove nodes, to no effect.
+    boolean canAct = others.stream().filter(node -> node.contains("s")).count() >= majority;
+    assertThat(
+            renews(theirs, others, majority)
+                || (canAct && !removed(theirs, others, exited, majority).isEmpty()))
+        .as(
+            "%s of %s removes %s; %s of %s; exited: %s",
+            side, ours, removed, others, theirs, exited)
+        .isFalse();
+    return true;
+  }
+
+  /** Returns the running nodes that a side removes, except for newcomers, which have no ranks. */
+  private static Set<String> removed(
+      Roster roster, Set<String> side, Set<String> exited, int majority) {
+    return REMOVALS.computeIfAbsent(
+        List.of(roster, side, exited, majority),
+        key -> decide(Rosters.partition(roster, side, exited, majority), side));
+  }
+
+  private static Set<String> decide(Observation seen, Set<String> side) {
     Set<String> removed = new HashSet<>();
     side.stream()
         .filter(seen.members()::contains)
         .forEach(node -> removed.addAll(Rosters.after(SECONDS, node, seen).down()));
-    removed.removeAll(ours.names(node -> node.status() == Status.JOINING)); // they have no ranks
-    if (removed.isEmpty()) {
-      return false;
-    }
-    Set<String> others = theirs.names(node -> !side.contains(node.name()));
-    for (String node : others) {
-      Verdict verdict = Rosters.after(SECONDS, node, Rosters.partition(theirs, others));
-      assertThat(verdict.exit().isPresent() && verdict.down().isEmpty() && !renews(theirs, others))
-          .as("%s of %s removes %s; %s of %s: %s", side, ours, removed, node, theirs, verdict)
-          .isTrue();
-    }
-    return true;
+    removed.removeAll(seen.roster().names(node -> node.status() == Status.JOINING));
+    removed.removeAll(seen.exited());
+    return removed;
+  }
+
+  private static <T> List<T> subset(List<T> all, long bits) {
+    return BitSet.valueOf(new long[] {bits}).stream().mapToObj(all::get).toList();
   }
 
   @ParameterizedTest
@@ -120,21 +154,25 @@ class ExhaustiveSafetyTest {
         nodes.stream()
             .flatMap(a -> nodes.stream().filter(b -> !a.equals(b)).map(b -> new Loss(a, b)))
             .toList();
+    int majority = roster.voters().size() / 2 + 1;
     Set<Set<String>> removals = new HashSet<>();
     for (long broken = 0; broken < 1 << links.size(); broken++) {
-      List<Loss> losses =
-          BitSet.valueOf(new long[] {broken}).stream().mapToObj(links::get).toList();
+      List<Loss> losses = subset(links, broken);
       nodes.forEach(
           node ->
               removals.add(
-                  Rosters.after(SECONDS, node, new Observation(roster, nodes, losses, Set.of()))
+                  Rosters.after(SECONDS, node, Rosters.reported(node, roster, losses, majority))
                       .down()));
     }
 
-    assertThat(removals).hasSizeGreaterThan(1).noneMatch(removed -> renews(roster, removed));
+    assertThat(removals)
+        .hasSizeGreaterThan(1)
+        .noneMatch(removed -> renews(roster, removed, majority));
+    removals.removeIf(
+        removed -> roster.voters().stream().filter(v -> !removed.contains(v)).count() < majority);
     for (Set<String> removed : removals) {
       assertThat(removals)
-          .as("any two views keep a common voter")
+          .as("any two views that leave a control plane keep a common voter")
           .allMatch(
               other ->
                   roster.voters().stream()
@@ -143,11 +181,11 @@ class ExhaustiveSafetyTest {
   }
 
   /** Returns whether these nodes can extend a lease that was granted before the partition. */
-  private static boolean renews(Roster roster, Set<String> side) {
+  private static boolean renews(Roster roster, Set<String> side, int majority) {
     LeaseExpiry lease = new LeaseExpiry(Rosters.LEASES, 0);
     lease.confirmed("s0", 0, Rosters.LEASES, Rosters.of("s0"), 0);
     long before = lease.expiryNs();
-    side.forEach(node -> lease.confirmed(node, 1, Rosters.LEASES, roster, 1));
+    side.forEach(node -> lease.confirmed(node, 1, Rosters.LEASES.requiring(majority), roster, 1));
     return lease.expiryNs() > before;
   }
 

@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaseExpiryTest {
   private final LeaseExpiry lease = new LeaseExpiry(Rosters.LEASES, 0);
@@ -49,7 +51,7 @@ class LeaseExpiryTest {
 
   @Test
   @DisplayName(
-      "SY-3: the last of three voters renews no lease, because the others may create a cluster")
+      "SY-3: the last of three voters grants no lease, because the others may create a cluster")
   void notByTheRemainder() {
     LeaseSettings ofThree = Rosters.LEASES.requiring(2);
     lease.confirmed("s1", 0, ofThree, Rosters.of("s1 s2 h1"), 0);
@@ -57,7 +59,32 @@ class LeaseExpiryTest {
 
     lease.confirmed("s1", seconds(5), ofThree, roster, seconds(5));
 
-    assertThat(confirmed(5, "h1 h2 h3")).isEqualTo(10);
+    assertThat(confirmed(5, "h1")).isEqualTo(10);
+  }
+
+  @ParameterizedTest
+  @DisplayName(
+      "SY-3: most hosts keep their leases for the grace period, whatever the number of voters")
+  @ValueSource(strings = {"s1", "s1 s2 s3", "s1 s2 s3 s4 s5"})
+  void withoutAControlPlane(String voters) {
+    roster = Rosters.of(voters + " h1 h2 h3");
+    confirmed(0, voters);
+
+    IntStream.range(1, 999).forEach(second -> confirmed(second, "h1 h2"));
+
+    assertThat(lease.expiryNs()).isEqualTo(seconds(599 + 10));
+  }
+
+  @Test
+  @DisplayName("SY-3: the grace period counts from the last confirmation of all voters")
+  void aSilentVoterKnowsWhenTheGracePeriodEnds() {
+    roster = Rosters.of("s1 s2 s3 h1 h2 h3");
+    confirmed(0, "s1 s2 s3");
+    IntStream.range(1, 100).forEach(second -> confirmed(second, "s1 s2"));
+
+    IntStream.range(100, 999).forEach(second -> confirmed(second, "h1 h2"));
+
+    assertThat(lease.expiryNs()).isEqualTo(seconds(599 + 10));
   }
 
   /** Returns the expiry in seconds. */

@@ -27,6 +27,7 @@ class PartitionDecisionTest {
     "two hosts have lost only each other, a>b b>a, b",
     "a node of the control plane has died that had lost another, s1>s2 s2>s1 s3>s1, s1",
     "two of the control plane have lost only each other, s1>s2 s2>s1, s2",
+    "one of them has also lost a host, s1>s2 s2>s1 s1>a, s1",
     "a dead host that only another one watches, c>a, a",
     "two hosts have lost a node of the control plane, a>s1 b>s1, a b",
     "one node of the control plane can't reach the hosts, s1>a s1>b s1>c a>s1 b>s1, s1",

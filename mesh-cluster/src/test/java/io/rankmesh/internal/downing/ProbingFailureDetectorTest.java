@@ -27,14 +27,13 @@ class ProbingFailureDetectorTest {
   }
 
   @Test
-  @DisplayName("SY-3: a silent node on the same machine is available as long as it may be paused")
-  void aSilentNodeOnThisMachine() throws IOException {
+  @DisplayName(
+      "SY-3: a silent node is available for the acceptable pause, unless its port is closed")
+  void aSilentNode() throws IOException {
     ServerSocket process = new ServerSocket(port, 5, InetAddress.getLoopbackAddress());
     ProbingFailureDetector patient = detector(process, "1h");
     ProbingFailureDetector impatient = detector(process, "1ms");
 
-    Waiting.until("the silence", () -> patient.phi() > patient.threshold());
-    Waiting.until("the connection", patient::isAvailable);
     Waiting.until("the end of the pause", () -> !impatient.isAvailable());
     assertThat(patient.isAvailable()).isTrue();
 
@@ -42,12 +41,11 @@ class ProbingFailureDetectorTest {
     Waiting.until("the end of the process", () -> !patient.isAvailable());
   }
 
-  private static ProbingFailureDetector detector(ServerSocket process, String localPause) {
+  private static ProbingFailureDetector detector(ServerSocket process, String pause) {
     Config config =
         ConfigFactory.parseString(
-                "acceptable-heartbeat-pause = 1ms, expected-response-after = 1ms, min-std-deviation ="
-                    + " 1ms, heartbeat-interval = 10ms, acceptable-pause-on-same-machine = "
-                    + localPause)
+                "min-std-deviation = 1ms, heartbeat-interval = 10ms, acceptable-heartbeat-pause = "
+                    + pause)
             .withFallback(
                 KIT.system().settings().config().getConfig("akka.cluster.failure-detector"));
     ProbingFailureDetector detector =

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Clusters for tests. Names with an {@code s} are voters, names with an {@code h} are hosts. */
@@ -41,13 +42,28 @@ final class Rosters {
     return Duration.ofSeconds(seconds).toNanos();
   }
 
-  /** Returns what one side of a partition observes. */
+  /** Returns what one side of a partition observes, if all voters of the mesh are members. */
   static Observation partition(Roster roster, Set<String> side) {
+    return partition(roster, side, Set.of(), roster.voters().size() / 2 + 1);
+  }
+
+  static Observation partition(Roster roster, Set<String> side, Set<String> exited, int majority) {
+    Set<String> others = roster.names(node -> !side.contains(node.name()));
     List<Loss> losses = new ArrayList<>();
-    for (String other : roster.names(node -> !side.contains(node.name()))) {
+    for (String other : others) {
       side.forEach(node -> losses.add(new Loss(node, other)));
     }
-    return new Observation(roster, roster.names(node -> true), losses, Set.of());
+    return new Observation(roster, roster.names(node -> true), losses, others, exited, majority);
+  }
+
+  /** Returns what a node observes if all nodes share these reports. */
+  static Observation reported(String self, Roster roster, List<Loss> losses, int majority) {
+    Set<String> silent =
+        losses.stream()
+            .filter(loss -> loss.observer().equals(self))
+            .map(Loss::subject)
+            .collect(Collectors.toSet());
+    return new Observation(roster, roster.names(node -> true), losses, silent, Set.of(), majority);
   }
 
   /** Returns the verdict of a node whose observation has not changed for this time. */

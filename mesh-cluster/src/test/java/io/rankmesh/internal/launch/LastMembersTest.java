@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.internal.discovery.FormerCluster;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 class LastMembersTest {
   private static final FormerCluster MEMBERS =
       new FormerCluster(
-          List.of("akka://mesh@10.0.0.1:25520"), List.of("akka://mesh@10.0.0.2:41234"));
+          List.of("akka://mesh@10.0.0.1:25520"),
+          List.of("akka://mesh@10.0.0.2:41234"),
+          List.of(new ClusterNode("akka://mesh@10.0.0.3:25520", Long.MIN_VALUE)));
 
   @TempDir private Path directory;
 

@@ -7,6 +7,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
+import io.rankmesh.internal.downing.LeaseSettings;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -47,18 +48,14 @@ class NodeConfigTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "mesh.detection = patient"})
+  @ValueSource(strings = {"", "mesh.tolerated-silence = 10m", STABLE_AFTER + " = 10m"})
   void aHandshakeOutlastsEachPauseThatIsTolerated(String settings) {
-    Config akka =
-        NodeConfig.withRoles().over(ConfigFactory.parseString(settings)).getConfig("akka");
-    Config detector = akka.getConfig("cluster.failure-detector");
+    Config config = NodeConfig.withRoles().over(ConfigFactory.parseString(settings));
+    Config akka = config.getConfig("akka");
+    Duration watch = akka.getDuration("remote.watch-failure-detector.acceptable-heartbeat-pause");
 
-    assertThat(akka.getDuration("remote.artery.advanced.handshake-timeout"))
-        .isGreaterThan(akka.getDuration("remote.watch-failure-detector.acceptable-heartbeat-pause"))
-        .isGreaterThan(
-            detector
-                .getDuration("acceptable-heartbeat-pause")
-                .plus(detector.getDuration("acceptable-pause-on-same-machine")));
+    assertThat(akka.getDuration("remote.artery.advanced.handshake-timeout")).isGreaterThan(watch);
+    assertThat(watch).isGreaterThan(LeaseSettings.from(config).expiry());
   }
 
   @Test
@@ -111,22 +108,33 @@ class NodeConfigTest {
         .isEqualTo(Duration.ofSeconds(1));
     Config own = ConfigFactory.parseString(interval + " = 2s");
     assertThat(host.over(own).getDuration(interval)).isEqualTo(Duration.ofSeconds(2));
-    assertThat(host.withFastFailureDetection().over(ConfigFactory.empty()).getDuration(interval))
-        .isEqualTo(Duration.ofMillis(200));
+  }
+
+  @ParameterizedTest
+  @DisplayName(
+      "SY-3: a silent node is suspected within seconds, and removed after the tolerated silence")
+  @ValueSource(ints = {3, 10, 75, 600})
+  void oneSettingSaysHowLongSilenceIsTolerated(int seconds) {
+    Config config =
+        NodeConfig.withRoles(MeshRoles.HOST)
+            .over(ConfigFactory.parseString("mesh.tolerated-silence = " + seconds + "s"));
+    Duration suspected =
+        config.getDuration("akka.cluster.failure-detector.acceptable-heartbeat-pause");
+
+    assertThat(suspected).isLessThanOrEqualTo(Duration.ofSeconds(3));
+    assertThat(suspected.plus(config.getDuration(STABLE_AFTER))).hasSeconds(seconds);
+    assertThat(LeaseSettings.from(config).duration()).hasSeconds(seconds);
   }
 
   @Test
-  @DisplayName("one setting selects fast detection")
-  void fastDetectionIsOneSetting() {
-    Config normal = NodeConfig.withRoles(MeshRoles.HOST).load();
-    Config fast = NodeConfig.withRoles(MeshRoles.HOST).withFastFailureDetection().load();
-    Config said =
+  void theResolverOfAnApplicationKeepsItsTimes() {
+    Config config =
         NodeConfig.withRoles(MeshRoles.HOST)
-            .over(ConfigFactory.parseString("mesh.detection = fast"));
+            .withSeeds(List.of("akka://shop@a:1"))
+            .over(ConfigFactory.empty());
 
-    assertThat(normal.getDuration(STABLE_AFTER)).isEqualTo(Duration.ofSeconds(7));
-    assertThat(List.of(fast, said))
-        .allMatch(config -> config.getDuration(STABLE_AFTER).toSeconds() < 3);
+    assertThat(config.getDuration(STABLE_AFTER))
+        .isEqualTo(ConfigFactory.defaultReference().getDuration(STABLE_AFTER));
   }
 
   @Test
@@ -140,26 +148,20 @@ class NodeConfigTest {
   }
 
   @Test
-  void theApplicationOverridesFastDetection() {
-    Config config =
-        NodeConfig.withRoles()
-            .withFastFailureDetection()
-            .over(ConfigFactory.parseString(STABLE_AFTER + " = 3s"));
+  void theApplicationOverridesADerivedTimeout() {
+    Config config = NodeConfig.withRoles().over(ConfigFactory.parseString(STABLE_AFTER + " = 3s"));
 
     assertThat(config.getDuration(STABLE_AFTER)).isEqualTo(Duration.ofSeconds(3));
   }
 
   @Test
-  @DisplayName(
-      "an unknown detection is refused, and the error contains the setting and its "
-          + "possible values")
-  void anUnknownDetectionIsRefused() {
+  void aSilenceOfZeroIsRefusedByName() {
     assertThatThrownBy(
             () ->
                 NodeConfig.withRoles()
-                    .over(ConfigFactory.parseString("mesh.detection = instantaneous")))
+                    .over(ConfigFactory.parseString("mesh.tolerated-silence = 0s")))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("mesh.detection must be normal, fast or patient, was instantaneous");
+        .hasMessageContaining("mesh.tolerated-silence");
   }
 
   @Test

@@ -21,8 +21,7 @@ class DowningCheckTest {
   @DisplayName("SY-3: the default settings of the mesh's programs pass the check")
   void theProgramsOwnSettingsAreFine() {
     assertThat(DowningCheck.complaints(NodeConfig.withRoles().load())).isEmpty();
-    assertThat(DowningCheck.complaints(NodeConfig.withRoles().withFastFailureDetection().load()))
-        .isEmpty();
+    assertThat(DowningCheck.complaints(NodeConfig.withRoles().load())).isEmpty();
   }
 
   @Test

@@ -7,6 +7,7 @@ import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.Cluster;
+import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -105,18 +106,31 @@ class MembershipFeedTest {
   }
 
   @Test
-  @DisplayName("SY-3: a new control plane waits for the lease of a host that was removed before")
-  void aStoredHost() throws IOException {
-    node(
-        MeshRoles.SYSTEM,
-        "akka.cluster { failure-detector.acceptable-heartbeat-pause = 200ms, split-brain-resolver.stable-after = 200ms }");
+  @DisplayName(
+      "SY-3: a new control plane waits for the lease of a removed host, and for the grace period of a host of a former cluster")
+  void storedHosts() throws IOException {
+    String settings =
+        """
+        akka.cluster.run-coordinated-shutdown-when-down = off
+        akka.cluster.failure-detector.acceptable-heartbeat-pause = 200ms
+        akka.cluster.split-brain-resolver.stable-after = 200ms
+        """;
+    Cluster cluster = Cluster.get(node(MeshRoles.SYSTEM, settings));
+    Member host = Cluster.get(node(MeshRoles.HOST, settings)).selfMember();
+    cluster.down(host.address());
+    Waiting.until("the removal", () -> cluster.state().members().size() == 1);
     try (ServerSocket paused = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-      ClusterNode host = new ClusterNode("akka://mesh@127.0.0.1:" + paused.getLocalPort(), 1);
+      ClusterNode former = new ClusterNode("akka://mesh@127.0.0.1:" + paused.getLocalPort(), 1);
+      ClusterNode removed = ClusterMembership.node(host);
       long startNs = System.nanoTime();
 
-      assertThat(until(subscribe(Set.of(host)), new NodeRemoved(host)::equals))
-          .startsWith(new NodeUnreachable(host))
-          .anyMatch(event -> event instanceof Members members && members.nodes().contains(host));
+      // The timer of the first host starts first.
+      TestProbe<MembershipEvent> events = subscribe(new LinkedHashSet<>(List.of(former, removed)));
+
+      assertThat(until(events, new NodeRemoved(removed)::equals))
+          .startsWith(new NodeUnreachable(former), new NodeUnreachable(removed))
+          .anyMatch(event -> event instanceof Members members && members.nodes().contains(removed))
+          .doesNotContain(new NodeRemoved(former));
       assertThat(Duration.ofNanos(System.nanoTime() - startNs))
           .isGreaterThan(Duration.ofMillis(400));
     }
@@ -124,26 +138,24 @@ class MembershipFeedTest {
 
   @Test
   @DisplayName(
-      "SA-26: a host that waits for a sole control plane is lost only after its grace period")
-  void aWaitingHost() throws IOException {
-    node(
-        MeshRoles.SYSTEM,
-        """
-        akka.cluster.failure-detector.acceptable-heartbeat-pause = 100ms
-        akka.cluster.split-brain-resolver.stable-after = 100ms
-        """);
-    try (ServerSocket one = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-        ServerSocket other = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-      ClusterNode waiting = new ClusterNode("akka://mesh@127.0.0.1:" + one.getLocalPort(), 1);
-      ClusterNode removed = new ClusterNode("akka://mesh@127.0.0.1:" + other.getLocalPort(), 2);
+      "SY-3: the operator ends the wait for a host of a former cluster, through any member")
+  void theOperatorReleasesAFormerHost() throws IOException {
+    ActorSystem<Void> control = node(MeshRoles.SYSTEM, "");
+    ActorSystem<Void> contact = node(MeshRoles.HOST, "");
+    List.of(control, contact).forEach(ManualDowning::start);
+    try (ServerSocket paused = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+      ClusterNode former = new ClusterNode("akka://mesh@127.0.0.1:" + paused.getLocalPort(), 1);
+      TestProbe<MembershipEvent> events = subscribe(Set.of(former));
+      until(events, Members.class::isInstance);
 
-      // The timer of the first host starts first.
-      TestProbe<MembershipEvent> events =
-          subscribe(new LinkedHashSet<>(List.of(waiting, removed)), Set.of(waiting));
+      ManualDowning.request(
+              contact,
+              List.of(contact.address().toString()),
+              List.of(former.address()),
+              Duration.ofMinutes(1))
+          .join();
 
-      assertThat(until(events, new NodeRemoved(removed)::equals))
-          .contains(new NodeUnreachable(waiting))
-          .doesNotContain(new NodeRemoved(waiting));
+      until(events, new NodeRemoved(former)::equals);
     }
   }
 
@@ -197,13 +209,10 @@ class MembershipFeedTest {
   }
 
   private TestProbe<MembershipEvent> subscribe(Set<ClusterNode> stored) {
-    return subscribe(stored, Set.of());
-  }
 
-  private TestProbe<MembershipEvent> subscribe(Set<ClusterNode> stored, Set<ClusterNode> waiting) {
     ActorSystem<Void> control = kits.get(0).system();
     TestProbe<MembershipEvent> events = TestProbe.create(control);
-    new ClusterMembership(control, Cluster.get(control), waiting).subscribe(events.ref(), stored);
+    new ClusterMembership(control, Cluster.get(control)).subscribe(events.ref(), stored);
     return events;
   }
 
