@@ -76,6 +76,28 @@ class CodeOfWorldsTest {
   }
 
   @Test
+  @Tag("slow")
+  @DisplayName("SY-11: a node keeps shipped code in its store, and the files of ranks elsewhere")
+  void theCodeIsKeptWithTheStore() throws IOException {
+    Path store = directory.resolve("store");
+    Path report = directory.resolve("report");
+    try (Nodes stored = new Nodes("mesh.store.directory = \"" + store + '"')) {
+      ActorSystem<Void> node = stored.node(MeshRoles.SYSTEM, MeshRoles.HOST);
+      Nodes.join(node);
+      WorldSpec spec =
+          WorldSpec.named("train")
+              .withShape("slot=1")
+              .withProgram("sh", "-c", "test -d classes && pwd -P >" + report)
+              .withFile(classes);
+
+      Waiting.get(Waiting.get(Mesh.get(node).createWorld(spec)).exits());
+    }
+
+    assertThat(jars(store.toFile())).hasSize(1);
+    assertThat(report).content().isNotBlank().doesNotStartWith(store.toRealPath().toString());
+  }
+
+  @Test
   @Tag("faults")
   @DisplayName("SA-19: a client can send code while the control plane moves")
   void theControlPlaneMovesWhileCodeIsSent() {

@@ -183,9 +183,22 @@ public final class CodeAgent {
         (done, failure) -> {
           users.remove(keep.replyTo());
           keep.replyTo()
-              .tell(new Kept(self, Optional.ofNullable(failure).map(Throwable::getMessage)));
+              .tell(
+                  new Kept(
+                      self,
+                      failure == null ? force(done) : Optional.of(Throwables.message(failure))));
         });
     load(new Load(keep.replyTo(), keep.jars(), text -> {}, files), Optional.of(keep.source()));
+  }
+
+  /** Returns why the files may not be on the disk. */
+  private Optional<String> force(List<Path> files) {
+    try {
+      ContentStore.force(files);
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(node + " can't write it: " + reason(e));
+    }
   }
 
   private Behavior<Command> load(Load load, Optional<ActorRef<CodeMessage>> client) {

@@ -32,6 +32,11 @@ public record CodeSettings(Path cache, long cacheBytes, Duration transferTimeout
         in.positiveDuration("advanced.transfer-timeout"));
   }
 
+  /** Returns these settings with another directory. */
+  public CodeSettings withCache(Path directory) {
+    return new CodeSettings(directory, cacheBytes, transferTimeout);
+  }
+
   /**
    * Returns the address on which a node listens, if other machines can connect to it without a
    * trusted certificate. Looks up the address, so call this method on a thread that may block.

@@ -9,9 +9,11 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.security.DigestInputStream;
 import java.security.DigestOutputStream;
@@ -60,7 +62,8 @@ public final class ContentStore implements AutoCloseable {
    * Opens the first store below {@code parent} that no process uses. Deletes partial jars, and the
    * {@link ProgramFiles} of a host that has crashed.
    *
-   * @param maxBytes maximum size of all jars
+   * @param maxBytes maximum size of all jars. They also leave at least as much of the disk free as
+   *     they take.
    * @param clock determines when a jar was last used
    */
   public static ContentStore open(Path parent, long maxBytes, InstantSource clock)
@@ -143,21 +146,30 @@ public final class ContentStore implements AutoCloseable {
   private void makeRoom(CodeJar jar, Set<String> inUse) throws IOException {
     record Stored(Path file, long bytes, FileTime used) {}
     List<Stored> deletable = new ArrayList<>();
-    long free = maxBytes - jar.bytes();
+    long needed = jar.bytes();
+    long available = directory.toFile().getUsableSpace();
     for (Part part : parts.values()) {
-      free -= part.jar.bytes();
+      needed += part.jar.bytes();
+      available += part.bytes;
     }
     for (Path file : PrivateDirectory.list(directory, "*" + JAR)) {
-      free -= Files.size(file);
+      needed += Files.size(file);
+      available += Files.size(file);
       if (!inUse.contains(file.getFileName().toString().replace(JAR, ""))) {
         deletable.add(new Stored(file, Files.size(file), Files.getLastModifiedTime(file)));
       }
     }
     deletable.sort(Comparator.comparing(Stored::used));
+    long limit = Math.min(maxBytes, available / 2);
+    long free = limit - needed;
     if (free + deletable.stream().mapToLong(Stored::bytes).sum() < 0) {
+      String remedy =
+          limit == maxBytes
+              ? "raise mesh.code.cache-size"
+              : "free or enlarge the disk, because jars may take half of the space that is left for them";
       throw new IOException(
-          "the cache in %s has no room for its %s bytes, because the other jars are in use; raise mesh.code.cache-size (currently %s bytes)"
-              .formatted(directory, jar.bytes(), maxBytes));
+          "the cache in %s has no room for its %s bytes beside the jars in use; %s (currently %s bytes)"
+              .formatted(directory, jar.bytes(), remedy, limit));
     }
     for (Stored oldest : deletable) {
       if (free < 0) {
@@ -185,6 +197,15 @@ public final class ContentStore implements AutoCloseable {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+
+  /** Makes jars survive a power failure. */
+  static void force(List<Path> files) throws IOException {
+    for (Path file : files) {
+      try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+        channel.force(true);
+      }
     }
   }
 

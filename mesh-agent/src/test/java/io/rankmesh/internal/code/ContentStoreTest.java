@@ -157,6 +157,18 @@ class ContentStoreTest {
   }
 
   @Test
+  void leavesHalfOfTheFreeSpaceToOthers() throws IOException {
+    CodeJar jar = new CodeJar("a.jar", "a".repeat(64), directory.toFile().getUsableSpace() / 4 * 3);
+
+    try (ContentStore unlimited =
+        ContentStore.open(directory.resolve("other"), Long.MAX_VALUE, Instant::now)) {
+      assertThatExceptionOfType(IOException.class)
+          .isThrownBy(() -> unlimited.create(jar, Set.of()))
+          .withMessageContaining("free or enlarge the disk");
+    }
+  }
+
+  @Test
   void aStoreSharesTheJarsOfAnotherAndKeepsThem() throws IOException {
     CodeJar jar = add('a', 60);
 

@@ -37,11 +37,13 @@ import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.process.output.OutputSink;
 import io.rankmesh.internal.protocol.CodeMessage;
 import io.rankmesh.internal.settings.UnknownSettings;
+import io.rankmesh.internal.store.StoreSettings;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.ProcId.Incarnation;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -61,21 +63,17 @@ public final class MeshNode implements Extension {
   private final Member self;
   private final Optional<ControlPlaneNode> controlPlaneNode;
   private final ActorRef<SystemMessage> controlPlane;
-  private final ActorRef<Object> codeAgent;
   private final CompletableFuture<Done> terminated = new CompletableFuture<>();
 
   private MeshNode(ActorSystem<?> system) {
     this.system = system;
     this.actorTypes = actorTypes(system);
     this.self = Cluster.get(system).selfMember();
-    this.codeAgent =
-        system.systemActorOf(
-            CodeAgent.create(
-                CodeSettings.from(system.settings().config()),
-                WallClock::now,
-                () -> codeKeepers(system)),
-            NodeActors.CODE_AGENT,
-            CodeAgent.DISPATCHER);
+    CodeSettings cached = CodeSettings.from(system.settings().config());
+    Optional<CodeSettings> stored =
+        store(system, self).map(store -> cached.withCache(store.resolve("code")));
+    ActorRef<Object> codeAgent =
+        startCodeAgent(system, stored.orElse(cached), NodeActors.CODE_AGENT);
     this.controlPlaneNode =
         self.hasRole(MeshRoles.SYSTEM)
             ? Optional.of(new ControlPlaneNode(system, codeAgent.narrow()))
@@ -103,7 +101,8 @@ public final class MeshNode implements Extension {
     system.systemActorOf(linkNotifier(), "mesh-link-notifier", ProcSettings.AGENT_DISPATCHER);
     if (self.hasRole(MeshRoles.HOST)) {
       ExitWatch.startForHost(system);
-      startHost();
+      // Programs run in the directory of their host's agent, and must not fill the store's disk.
+      startHost(stored.isEmpty() ? codeAgent : startCodeAgent(system, cached, "mesh-host-code"));
     }
   }
 
@@ -138,6 +137,21 @@ public final class MeshNode implements Extension {
         .get(MeshSetup.class)
         .map(byHand -> found.with(byHand.actorTypes()))
         .orElse(found);
+  }
+
+  /** Returns the directory in which a control plane node persists its state. */
+  private static Optional<Path> store(ActorSystem<?> system, Member self) {
+    return self.hasRole(MeshRoles.SYSTEM)
+        ? StoreSettings.from(system.settings().config()).directory()
+        : Optional.empty();
+  }
+
+  private static ActorRef<Object> startCodeAgent(
+      ActorSystem<?> system, CodeSettings settings, String name) {
+    return system.systemActorOf(
+        CodeAgent.create(settings, WallClock::now, () -> codeKeepers(system)),
+        name,
+        CodeAgent.DISPATCHER);
   }
 
   /** Returns the CodeAgents of the control plane's nodes that are up and reachable. */
@@ -196,7 +210,7 @@ public final class MeshNode implements Extension {
     return self.address().toString();
   }
 
-  private void startHost() {
+  private void startHost(ActorRef<Object> codeAgent) {
     HostSetup setup =
         new HostSetup(
             address(),
