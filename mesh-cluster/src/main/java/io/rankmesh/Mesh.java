@@ -67,10 +67,11 @@ public final class Mesh implements Extension, AutoCloseable {
   /**
    * Connects a program to the mesh that runs it. Blocks until the mesh replies.
    *
-   * <p>The mesh is found through {@code akka.cluster.seed-nodes}, which {@code mesh run} sets.
-   * Without seed nodes, for example when the program is started by an IDE, this method starts a
-   * mesh in this JVM, with as many hosts as its worlds need. Connections use mutual TLS with
-   * {@linkplain TlsKeys#ofUser the user's keys}, unless {@code mesh.tls} selects others.
+   * <p>The mesh is found through {@code mesh.discovery.source}, or else {@code
+   * akka.cluster.seed-nodes}. {@code mesh run} sets them. Without either, for example when the
+   * program is started by an IDE, this method starts a mesh in this JVM, with as many hosts as its
+   * worlds need. Connections use mutual TLS with {@linkplain TlsKeys#ofUser the user's keys},
+   * unless {@code mesh.tls} selects others.
    *
    * <pre>{@code
    * try (Mesh mesh = Mesh.connect()) {
@@ -137,25 +138,39 @@ public final class Mesh implements Extension, AutoCloseable {
    *
    * @param contacts addresses of any nodes of the mesh, such as {@code
    *     akka://mesh@127.0.0.1:25520}. All are contacted at once, and the first to reply is used. If
-   *     that node is lost, the client fails over to another contact, or reconnects when the node
-   *     has restarted.
+   *     that node is lost, the client fails over to another contact or control plane node, or
+   *     reconnects when the node has restarted.
    * @return the mesh; fails with {@link MeshException} if no contact replies within {@code
    *     mesh.client.attach-timeout}, and with IllegalArgumentException if the provider is {@code
    *     local} or a contact is not an address
    */
   public static CompletableFuture<Mesh> attach(ActorSystem<?> system, List<String> contacts) {
+    return attach(system, contacts, Optional.empty());
+  }
+
+  /**
+   * Attaches to the nodes that {@link #discover} finds, and fails as that method and {@link
+   * #attach(ActorSystem, List)} do. The client looks the source up again while no node responds.
+   */
+  public static CompletableFuture<Mesh> attach(ActorSystem<?> system, String source) {
+    return discover(system, source)
+        .thenCompose(found -> attach(system, found, Optional.of(AddressSource.parse(source))));
+  }
+
+  private static CompletableFuture<Mesh> attach(
+      ActorSystem<?> system, List<String> contacts, Optional<AddressSource> source) {
     try {
       Attachment.check(system, contacts);
     } catch (IllegalArgumentException e) {
       return CompletableFuture.failedFuture(e);
     }
     Duration timeout = ClientSettings.from(system.settings().config()).attachTimeout();
-    return Attachment.start(system, List.copyOf(contacts), timeout)
+    return Attachment.start(system, List.copyOf(contacts), source, timeout)
         .thenApply(client -> new Mesh(client, client.pending(), () -> {}));
   }
 
   /**
-   * Looks up the control plane nodes of a mesh, as contacts for {@link #attach}.
+   * Looks up the addresses of the control plane nodes of a mesh.
    *
    * @param source where they are listed, as for {@link NodeConfig#withDiscovery}
    * @return at least one address; fails with {@link MeshException} if there are none or the source

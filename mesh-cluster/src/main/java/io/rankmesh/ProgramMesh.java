@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 
 /** The mesh of a program that has no ActorSystem of its own. */
 final class ProgramMesh {
@@ -36,7 +37,9 @@ final class ProgramMesh {
 
   private ProgramMesh() {}
 
-  /** Connects to the mesh of the configured seed nodes, or starts one if there are none. */
+  /**
+   * Connects to the mesh of the configured source or seed nodes, or starts one if there are none.
+   */
   static Mesh connect(Config application) {
     Optional<Long> parent = Optional.ofNullable(Long.getLong(PARENT));
     parent.ifPresent(ProgramMesh::haltWith);
@@ -48,8 +51,12 @@ final class ProgramMesh {
             .withFallback(DAEMONIC)
             .withFallback(parent.isPresent() ? NO_SHUTDOWN_HOOKS : ConfigFactory.empty());
     Config config = NodeConfig.detached().over(settings);
+    String source = config.getString(NodeConfig.DISCOVERY);
+    if (!source.equals("off")) {
+      return attach(config, system -> Mesh.attach(system, source));
+    }
     List<String> seeds = config.getStringList(SEEDS);
-    return seeds.isEmpty() ? start() : attach(config, seeds);
+    return seeds.isEmpty() ? start() : attach(config, system -> Mesh.attach(system, seeds));
   }
 
   private static void haltWith(long process) {
@@ -60,10 +67,11 @@ final class ProgramMesh {
             () -> Halt.with("exiting, because `mesh run` (process " + process + ") has exited"));
   }
 
-  private static Mesh attach(Config config, List<String> seeds) {
+  private static Mesh attach(
+      Config config, Function<ActorSystem<?>, CompletableFuture<Mesh>> attachment) {
     ActorSystem<Void> system = NodeConfig.startClient("mesh-program", config);
     try {
-      return Mesh.attach(system, seeds).join().onClose(() -> terminate(system));
+      return attachment.apply(system).join().onClose(() -> terminate(system));
     } catch (CompletionException e) {
       terminate(system);
       throw e.getCause() instanceof MeshException cause ? cause : e;

@@ -9,6 +9,7 @@ import io.rankmesh.Mesh;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.cli.MainInThisJvm;
 import io.rankmesh.it.RunningMesh;
+import io.rankmesh.it.listing.ListingProgram;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
 import io.rankmesh.testing.Prerequisites;
@@ -169,6 +170,35 @@ class DiscoveryIT {
                             "akka://mesh@" + SYSTEMS.get(1) + ":" + port, "world", "show", "w")
                         .stdout())
                 .contains("world w is LIVE"));
+  }
+
+  @Test
+  @DisplayName("SY-11: a driver finds a control plane that has returned at a new address")
+  void aDriverLooksTheNameUpAgain() throws IOException {
+    Path classes = directory.resolve("classes");
+    ConsumerProject.copyPackage(ListingProgram.class, classes);
+    startSoleSystem(SYSTEMS.get(0));
+    run("world", "create", "w", "--shape=slot=1", "--no-wait").succeeds();
+
+    try (Program driver =
+        Program.mesh("run", "--config=" + settings, "--discover=" + source, classes.toString())) {
+      driver.stdout().awaitLine("connected");
+      nodes.get(SYSTEMS.get(0)).send(Signal.KILL);
+      nodes.get(SYSTEMS.get(0)).awaitExit();
+      startSoleSystem(SYSTEMS.get(1));
+      driver.closeInput();
+
+      assertThat(driver.awaitExit()).as(driver.stderr().text()).isZero();
+      assertThat(driver.stdout().lines()).contains("worlds: 1");
+    }
+  }
+
+  /** Starts a node with the one store, and makes it the only address of the name. */
+  private void startSoleSystem(String address) throws IOException {
+    Files.writeString(directory.resolve("records"), address + " " + NAME + "\n");
+    dns.send(Signal.HUP);
+    start("system", address, "--store=" + directory.resolve("store"), "--nodes=1");
+    awaitUp(address);
   }
 
   @Test

@@ -100,7 +100,8 @@ public final class Connection implements AutoCloseable {
    * @throws MeshException if no node replies; the message gives the reason
    */
   public Mesh attach() {
-    return Await.value(Mesh.attach(system, seeds));
+    return Await.value(
+        source.equals(NodeOptions.OFF) ? Mesh.attach(system, seeds) : Mesh.attach(system, source));
   }
 
   /** Downs nodes through a seed, and returns the other unreachable members. */

@@ -115,7 +115,11 @@ final class ApplicationJob implements Workload {
       properties.put(NodeOptions.SEEDS + "." + i, seeds.get(i));
     }
     for (String setting :
-        List.of(NodeOptions.HOSTNAME, TlsOptions.SETTING, "mesh.tolerated-silence")) {
+        List.of(
+            NodeOptions.HOSTNAME,
+            NodeOptions.DISCOVERY,
+            TlsOptions.SETTING,
+            "mesh.tolerated-silence")) {
       if (client.hasPath(setting)) {
         properties.put(setting, client.getString(setting));
       }

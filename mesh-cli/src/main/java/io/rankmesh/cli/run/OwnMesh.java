@@ -62,6 +62,7 @@ final class OwnMesh implements RunMesh {
     this.client =
         tls.applyTo(ConfigFactory.defaultOverrides().withFallback(settings).withFallback(DEFAULTS))
             .withValue(NodeOptions.HOSTNAME, ConfigValueFactory.fromAnyRef("127.0.0.1"))
+            .withValue(NodeOptions.DISCOVERY, ConfigValueFactory.fromAnyRef(NodeOptions.OFF))
             .withValue(NodeOptions.SEEDS, ConfigValueFactory.fromIterable(List.of(address())));
   }
 

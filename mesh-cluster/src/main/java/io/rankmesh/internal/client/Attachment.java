@@ -5,6 +5,7 @@ import akka.actor.AddressFromURIString;
 import akka.actor.Identify;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.MeshException;
+import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.discovery.SeedDiagnosis;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.membership.MeshVersion;
@@ -28,15 +29,26 @@ public final class Attachment {
    * time, and immediately if a contact uses a different protocol version.
    *
    * @param contacts addresses of nodes
+   * @param source where the contacts were looked up
    */
   public static CompletableFuture<ControlPlaneClient> start(
-      ActorSystem<?> system, List<String> contacts, Duration timeout) {
+      ActorSystem<?> system,
+      List<String> contacts,
+      Optional<AddressSource> source,
+      Duration timeout) {
     UnknownSettings.warn(system);
     Links.get(system); // receives events and large replies
     CompletableFuture<ControlPlaneClient> result = new CompletableFuture<>();
     CompletableFuture<?>[] attempts =
         contacts.stream()
-            .map(contact -> attempt(system, contact, timeout, result, contacts))
+            .map(
+                contact ->
+                    attempt(
+                        system,
+                        contact,
+                        timeout,
+                        result,
+                        () -> client(system, contact, contacts, source)))
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(attempts)
         .handle((replied, noReply) -> result.isDone())
@@ -59,7 +71,7 @@ public final class Attachment {
       String contact,
       Duration timeout,
       CompletableFuture<ControlPlaneClient> result,
-      List<String> contacts) {
+      Supplier<ControlPlaneClient> attached) {
     // Akka sends nothing else to a restarted node until it has replied to an actor selection.
     NodeActors.receptionists(system, contact).tell(new Identify(contact), ActorRef.noSender());
     ControlPlaneClient client =
@@ -75,15 +87,23 @@ public final class Attachment {
     return client
         .ping(timeout)
         .thenCompose(reply -> comparison.get())
-        .thenRun(() -> result.complete(client(system, contact, contacts)));
+        .thenRun(
+            () -> {
+              if (!result.isDone()) { // a client starts actors, which run as long as the system
+                result.complete(attached.get());
+              }
+            });
   }
 
   /** Returns a client that fails over to the other contacts if this one is lost. */
   private static ControlPlaneClient client(
-      ActorSystem<?> system, String contact, List<String> contacts) {
+      ActorSystem<?> system,
+      String contact,
+      List<String> contacts,
+      Optional<AddressSource> source) {
     List<String> others = contacts.stream().filter(other -> !other.equals(contact)).toList();
     List<String> all = Stream.concat(Stream.of(contact), others.stream()).toList();
-    return new ControlPlaneClient(system, new ContactPoints(all, AwakeClock::instant));
+    return new ControlPlaneClient(system, new ContactPoints(all, source, AwakeClock::instant));
   }
 
   private static MeshException noMesh(

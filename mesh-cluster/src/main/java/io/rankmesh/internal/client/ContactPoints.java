@@ -9,13 +9,16 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.membership.ContactList;
 import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.system.SystemMessage;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -23,7 +26,7 @@ import java.util.stream.Stream;
  * Forwards the messages of an attached application to the control plane, through one of several
  * nodes. Fails over to the next node if one does not reply. Messages may be lost in the meantime;
  * requests are retried. It follows the {@link ContactList}, so it outlasts all nodes that it was
- * given.
+ * given. While no list arrives, it asks the hosts for one, and repeats its discovery.
  *
  * <p>Akka drops all messages to a node that has terminated, even after it has restarted, until the
  * node has replied to an {@link ActorSelection}. It keeps the messages to a node that has never
@@ -37,20 +40,27 @@ final class ContactPoints {
   private static final Duration REFRESH = Duration.ofSeconds(5);
 
   private final List<String> seeds;
+  private final Optional<AddressSource> source;
   private final InstantSource clock;
   private final Set<Object> hasReplied = new HashSet<>(); // addresses
   private List<String> nodes;
+  private List<ClusterNode> hosts = List.of();
+  private Optional<String> askedForList = Optional.empty(); // empty once a list has arrived
   private volatile String current; // written by the actor
   private long askedAt;
   private boolean isSilent;
 
-  private record Refresh() implements DeadLetterSuppression {}
+  record Refresh() implements DeadLetterSuppression {}
+
+  private record Discovered(List<String> nodes) implements DeadLetterSuppression {}
 
   /**
    * @param seeds addresses of the nodes; the first one has replied, and is used first
+   * @param source where the seeds were looked up
    */
-  ContactPoints(List<String> seeds, InstantSource clock) {
+  ContactPoints(List<String> seeds, Optional<AddressSource> source, InstantSource clock) {
     this.seeds = seeds;
+    this.source = source;
     this.nodes = seeds;
     this.current = seeds.get(0);
     this.clock = clock;
@@ -81,9 +91,11 @@ final class ContactPoints {
       hasReplied.add(reply.correlationId());
       isSilent &= !reply.correlationId().equals(current);
     } else if (message instanceof ContactList.Contacts contacts) {
-      onContacts(contacts.nodes(), context);
+      onContacts(contacts, context);
+    } else if (message instanceof Discovered discovered) {
+      add(discovered.nodes(), context);
     } else if (message instanceof Refresh) {
-      ContactList.ask(context.getSystem(), contact(context), context.getSelf().narrow());
+      onRefresh(context);
     } else {
       NodeActors.receptionists(context.getSystem(), contact(context))
           .tell(message, ActorRef.noSender());
@@ -91,10 +103,37 @@ final class ContactPoints {
     return Behaviors.same();
   }
 
+  private void onRefresh(ActorContext<Object> context) {
+    if (askedForList.isPresent()) {
+      search(context);
+      if (askedForList.get().equals(current)) { // it may respond, but be cut off from the others
+        failOver(context);
+      }
+    }
+    askedForList = Optional.of(contact(context));
+    ContactList.ask(context.getSystem(), current, context.getSelf().narrow());
+  }
+
+  /** A lookup fails while the source lists no nodes. The next refresh repeats it. */
+  private void search(ActorContext<Object> context) {
+    var self = context.getSelf();
+    hosts.forEach(host -> ContactList.ask(context.getSystem(), host, self.narrow()));
+    source.ifPresent(
+        from ->
+            from.addresses(context.getSystem()).thenApply(Discovered::new).thenAccept(self::tell));
+  }
+
   /** A seed that is not listed may be gone, so it must reply again before it is used. */
-  private void onContacts(List<String> listed, ActorContext<?> context) {
-    nodes = Stream.of(listed, List.of(current), seeds).flatMap(List::stream).distinct().toList();
-    hasReplied.removeIf(node -> !node.equals(current) && !listed.contains(node));
+  private void onContacts(ContactList.Contacts contacts, ActorContext<?> context) {
+    askedForList = Optional.empty();
+    hosts = contacts.hosts();
+    hasReplied.removeIf(node -> !node.equals(current) && !contacts.nodes().contains(node));
+    nodes = Stream.concat(Stream.of(current), seeds.stream()).toList();
+    add(contacts.nodes(), context);
+  }
+
+  private void add(List<String> listed, ActorContext<?> context) {
+    nodes = Stream.concat(listed.stream(), nodes.stream()).distinct().toList();
     listed.stream()
         .filter(node -> !hasReplied.contains(node))
         .forEach(node -> identify(node, context));

@@ -4,53 +4,91 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.ClusterEvent.CurrentClusterState;
+import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.protocol.ProtocolMessage;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
  * Tells applications outside the cluster where the control plane nodes are now. An update may
  * replace them by nodes at other addresses, as on Kubernetes.
+ *
+ * <p>A node replies only while it reaches most control plane nodes. Otherwise its list may be
+ * outdated, and the application should use another node.
  */
 public final class ContactList {
   private static final String NAME = "mesh-contacts";
+  private static final int LISTED_HOSTS = 8;
 
   private ContactList() {}
 
-  record GetContacts(ActorRef<Contacts> replyTo) implements ProtocolMessage {}
+  /** With a {@code uid}, only that incarnation of a node replies. */
+  record GetContacts(Optional<Long> uid, ActorRef<Contacts> replyTo) implements ProtocolMessage {}
 
-  /** The addresses of the control plane nodes that are up. */
-  public record Contacts(List<String> nodes) implements ProtocolMessage {}
+  /**
+   * The reply to {@link GetContacts}.
+   *
+   * @param nodes the addresses of the control plane nodes that are up and reachable
+   * @param hosts some hosts, which know the successors if all those nodes are replaced at once
+   */
+  public record Contacts(List<String> nodes, List<ClusterNode> hosts) implements ProtocolMessage {}
 
   /** Starts the actor that replies on this node. */
   public static void start(ActorSystem<?> system) {
+    Cluster cluster = Cluster.get(system);
+    long uid = cluster.selfMember().uniqueAddress().longUid();
     Behavior<GetContacts> behavior =
         Behaviors.receiveMessage(
             request -> {
-              request.replyTo().tell(contacts(Cluster.get(system)));
+              if (request.uid().orElse(uid) == uid) {
+                contacts(cluster.state()).ifPresent(request.replyTo()::tell);
+              }
               return Behaviors.same();
             });
     system.systemActorOf(behavior, NAME, ProcSettings.AGENT_DISPATCHER);
   }
 
-  private static Contacts contacts(Cluster cluster) {
-    return new Contacts(
-        StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
-            .filter(member -> member.hasRole(MeshRoles.SYSTEM))
-            .filter(member -> member.status().equals(MemberStatus.up()))
-            .map(member -> member.address().toString())
-            .toList());
+  private static Optional<Contacts> contacts(CurrentClusterState state) {
+    List<String> nodes = reachable(state, MeshRoles.SYSTEM).map(ClusterNode::address).toList();
+    List<ClusterNode> hosts = reachable(state, MeshRoles.HOST).limit(LISTED_HOSTS).toList();
+    return 2L * nodes.size() > up(state, MeshRoles.SYSTEM).count()
+        ? Optional.of(new Contacts(nodes, hosts))
+        : Optional.empty();
+  }
+
+  private static Stream<ClusterNode> reachable(CurrentClusterState state, String role) {
+    return up(state, role)
+        .filter(member -> !state.getUnreachable().contains(member))
+        .map(up -> new ClusterNode(up.address().toString(), up.uniqueAddress().longUid()));
+  }
+
+  private static Stream<Member> up(CurrentClusterState state, String role) {
+    return StreamSupport.stream(state.getMembers().spliterator(), false)
+        .filter(member -> member.hasRole(role) && member.status().equals(MemberStatus.up()));
   }
 
   /** Asks whichever node runs at an address. There may be no reply. */
   public static void ask(ActorSystem<?> system, String node, ActorRef<Contacts> replyTo) {
+    send(system, node, new GetContacts(Optional.empty(), replyTo));
+  }
+
+  /** Asks a host, but no later node at its address, which may belong to another mesh. */
+  public static void ask(ActorSystem<?> system, ClusterNode host, ActorRef<Contacts> replyTo) {
+    send(system, host.address(), new GetContacts(Optional.of(host.uid()), replyTo));
+  }
+
+  private static void send(ActorSystem<?> system, String node, GetContacts request) {
     system
         .classicSystem()
         .actorSelection(node + "/system/" + NAME)
-        .tell(new GetContacts(replyTo), akka.actor.ActorRef.noSender());
+        .tell(request, akka.actor.ActorRef.noSender());
   }
 }

@@ -3,20 +3,30 @@ package io.rankmesh.internal.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.membership.ContactList;
 import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
@@ -25,17 +35,26 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** An attached application with two contacts, of which only one is running. */
+/** An attached application whose contacts are not all running. */
 class ContactPointsTest {
   private final int port = ReservedPorts.next();
   private final AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
   private final Queue<SnapshotFilter> received = new ConcurrentLinkedQueue<>();
+  private Duration tick = Duration.ofSeconds(2);
+  private Optional<AddressSource> source = Optional.empty();
 
   @AutoClose("shutdownTestKit")
-  private final ActorTestKit client = ActorTestKit.create("client", config(0));
+  private final ActorTestKit client =
+      ActorTestKit.create(
+          "client",
+          ConfigFactory.parseString(
+                  "akka.discovery.config.services.mesh.endpoints = [{host = 127.0.0.1}]")
+              .withFallback(config(0)));
 
   @AutoClose("shutdownTestKit")
-  private final ActorTestKit node = ActorTestKit.create("mesh", config(port));
+  private final ActorTestKit node =
+      ActorTestKit.create(
+          "mesh", NodeConfig.withRoles(MeshRoles.SYSTEM).withAddress("127.0.0.1", port).load());
 
   private static String address(int port) {
     return "akka://mesh@127.0.0.1:" + port;
@@ -82,11 +101,83 @@ class ContactPointsTest {
   void followsTheControlPlaneToOtherAddresses() {
     ActorRef<SystemMessage> forwarder = forwardTwoRequests(ReservedPorts.next());
 
-    forwarder.unsafeUpcast().tell(new ContactList.Contacts(List.of(address(port))));
+    forwarder.unsafeUpcast().tell(new ContactList.Contacts(List.of(address(port)), List.of()));
 
     Waiting.until(
         "a request at the node",
         () -> {
+          forwarder.tell(request("later"));
+          return !received.isEmpty();
+        });
+  }
+
+  @Test
+  @DisplayName("SY-11: a client looks its source up again when all its contacts are gone")
+  void findsNewNodesInItsSource() {
+    source = Optional.of(AddressSource.parse("config:mesh:" + port));
+
+    refreshUntilARequestArrives(forwardTwoRequests(ReservedPorts.next()));
+  }
+
+  @Test
+  @DisplayName("SY-11: a client without a source asks the hosts when all its contacts are gone")
+  void findsNewNodesThroughAHost() {
+    int gone = ReservedPorts.next();
+    ActorRef<SystemMessage> forwarder = forwardTwoRequests(gone);
+
+    forwarder
+        .unsafeUpcast()
+        .tell(new ContactList.Contacts(List.of(address(gone)), List.of(formCluster())));
+
+    refreshUntilARequestArrives(forwarder);
+  }
+
+  @Test
+  @DisplayName("a node at the address of a former host does not lead a client to its own mesh")
+  void onlyTheListedHostReplies() {
+    ClusterNode host = formCluster();
+    TestProbe<ContactList.Contacts> stranger = client.createTestProbe();
+    TestProbe<ContactList.Contacts> own = client.createTestProbe();
+
+    ContactList.ask(
+        client.system(), new ClusterNode(host.address(), host.uid() + 1), stranger.ref());
+    ContactList.ask(client.system(), host, own.ref());
+
+    assertThat(own.receiveMessage().nodes()).containsExactly(address(port));
+    stranger.expectNoMessage(Duration.ZERO);
+  }
+
+  @Test
+  @DisplayName("a client leaves a contact that responds, but does not reach the control plane")
+  void leavesAContactThatIsCutOff() {
+    int other = ReservedPorts.next();
+    ActorTestKit cutOff =
+        ActorTestKit.create(
+            "mesh", NodeConfig.withRoles(MeshRoles.SYSTEM).withAddress("127.0.0.1", other).load());
+    try {
+      ContactList.start(cutOff.system());
+      formCluster();
+      tick = Duration.ZERO; // no contact is ever overdue
+
+      refreshUntilARequestArrives(forwardTwoRequests(other, port));
+    } finally {
+      cutOff.shutdownTestKit();
+    }
+  }
+
+  private ClusterNode formCluster() {
+    Cluster cluster = Cluster.get(node.system());
+    cluster.manager().tell(Join.create(cluster.selfMember().address()));
+    Waiting.until("the node is up", () -> cluster.selfMember().status() == MemberStatus.up());
+    ContactList.start(node.system());
+    return new ClusterNode(address(port), cluster.selfMember().uniqueAddress().longUid());
+  }
+
+  private void refreshUntilARequestArrives(ActorRef<SystemMessage> forwarder) {
+    Waiting.until(
+        "a request at the node",
+        () -> {
+          forwarder.unsafeUpcast().tell(new ContactPoints.Refresh());
           forwarder.tell(request("later"));
           return !received.isEmpty();
         });
@@ -106,7 +197,8 @@ class ContactPointsTest {
     ContactPoints contacts =
         new ContactPoints(
             IntStream.of(ports).mapToObj(ContactPointsTest::address).toList(),
-            () -> now.updateAndGet(before -> before.plusSeconds(2)));
+            source,
+            () -> now.updateAndGet(before -> before.plus(tick)));
     return client.spawn(
         Behaviors.setup(
             context -> {
