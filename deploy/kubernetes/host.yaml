@@ -23,7 +23,7 @@ spec:
         fsGroupChangePolicy: OnRootMismatch # a job refuses checkpoints that its group can write to
         seccompProfile: {type: RuntimeDefault}
       containers:
-        - name: mesh # needs no liveness probe, because a host exits when it is removed from the cluster
+        - name: mesh # needs no liveness probe, because a host exits when it learns of its removal
           image: rankmesh
           args:
             - host

@@ -61,6 +61,7 @@ spec:
             httpGet: {path: /alive, port: http}
             periodSeconds: 10
             timeoutSeconds: 5
+            failureThreshold: 10 # at least 90 s, which must exceed mesh.tolerated-silence
           resources:
             requests: {cpu: 500m, memory: 1Gi}
             limits: {memory: 1Gi}
@@ -92,4 +93,4 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         resources:
-          requests: {storage: 1Gi}
+          requests: {storage: 1Gi} # shipped code may fill half of it

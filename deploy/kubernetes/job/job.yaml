@@ -6,6 +6,10 @@ metadata:
 spec:
   backoffLimit: 6
   podReplacementPolicy: Failed # the next pod starts when this one has stopped its world
+  podFailurePolicy:
+    rules:
+      - action: Ignore # an eviction or a preemption does not count towards the backoffLimit
+        onPodConditions: [{type: DisruptionTarget, status: "True"}]
   template:
     metadata:
       labels: {app: mesh-driver}
