@@ -61,9 +61,13 @@ public final class TlsKeys {
           + " -J-Dkeystore.pkcs12.certPbeIterationCount=1"
           + " -J-Dkeystore.pkcs12.macIterationCount=1";
 
+  private final Path directory;
+
+  /** The file whose permissions were checked, without symbolic links. */
   private final Path file;
 
-  private TlsKeys(Path file) {
+  private TlsKeys(Path directory, Path file) {
+    this.directory = directory;
     this.file = file;
   }
 
@@ -185,17 +189,18 @@ public final class TlsKeys {
     }
     try {
       Path real = file.toRealPath();
-      if (!PrivateDirectory.isPrivate(requireNonNull(real.getParent()))
-          && !PrivateDirectory.isSharedByRoot(real)) {
+      Path parent = requireNonNull(real.getParent());
+      if (!PrivateDirectory.isPrivate(parent) && !PrivateDirectory.isSharedByRoot(real)) {
+        Path exposed = parent.startsWith(directory.toRealPath()) ? directory : parent;
         throw new IllegalArgumentException(
             ("keys %s: the directory is owned by or accessible to other users; if the keys are yours"
                     + " and still secret, run `chown -R %s %s && chmod -R go= %3$s`")
-                .formatted(directory, PrivateDirectory.user(), requireNonNull(real.getParent())));
+                .formatted(directory, PrivateDirectory.user(), exposed));
       }
       if (!KeyStore.getInstance(real.toFile(), PASSWORD.toCharArray()).isKeyEntry(ALIAS)) {
         throw new IOException(FILE + " has no private key");
       }
-      return new TlsKeys(real);
+      return new TlsKeys(directory.toAbsolutePath(), real);
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalArgumentException(
           "keys %s: can't be read: %s; use an intact copy that belongs to user %s"
@@ -239,9 +244,12 @@ public final class TlsKeys {
         : e.getMessage();
   }
 
-  /** Returns the absolute path of the directory. */
+  /**
+   * Returns the absolute path of the directory. Symbolic links are not resolved, because their
+   * targets may be temporary, as in a Kubernetes secret.
+   */
   public Path directory() {
-    return requireNonNull(file.getParent());
+    return directory;
   }
 
   /** Returns Akka's settings for a node with these keys. They contain no secret. */

@@ -217,7 +217,8 @@ public final class WorldSpec {
   /**
    * Stops the world together with the application that creates it with {@link Mesh#createWorld}:
    * when the application's ActorSystem terminates, about {@code mesh.system.subscription-lease}
-   * after its process was killed, or when it has been paused or unreachable for {@code
+   * after its process was killed (at least {@code mesh.tolerated-silence} if it ran on another
+   * machine than the control plane), or when it has been paused or unreachable for {@code
    * mesh.system.silent-creator-timeout}. By default, a world runs until it is stopped explicitly.
    *
    * <p>If the world is also {@link Importance#ESSENTIAL}, the whole mesh shuts down with it.
@@ -259,7 +260,7 @@ public final class WorldSpec {
    *
    * <p>A rank that is lost more than {@code mesh.client.max-restarts} times within {@code
    * mesh.client.restart-window} is not restarted again. The world is then evicted, as without this
-   * option.
+   * option. A rank that the mesh has given up because it or its host was silent does not count.
    */
   public WorldSpec withRespawn() {
     return withRespawn(false, Optional.empty());

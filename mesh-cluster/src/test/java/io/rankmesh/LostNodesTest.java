@@ -8,6 +8,7 @@ import akka.actor.typed.ActorSystem;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.testing.Waiting;
@@ -35,8 +36,8 @@ class LostNodesTest {
 
   @Test
   @DisplayName(
-      "SA-12, SA-13: procs on a crashed node become unreachable, and their world is evicted")
-  void aCrashedNodeEndsItsWorld() {
+      "SA-12, SA-13: procs on a crashed node become unreachable, and their world waits for it")
+  void aWorldWaitsForACrashedNode() {
     nodes = new Nodes(Nodes.NO_DOWNING + QUICK_EVICTION);
     ActorSystem<Void> control = nodes.control();
     ActorSystem<Void> survivor = nodes.node(MeshRoles.HOST);
@@ -56,8 +57,10 @@ class LostNodesTest {
         .filteredOn(proc -> proc.node().equals(Nodes.address(crashing)))
         .extracting(ProcInfo::proc)
         .containsExactly(silent.proc());
-    next(WorldEvent.Unhealthy.class);
-    next(WorldEvent.Evicted.class);
+    WorldProblems causes = next(WorldEvent.Unhealthy.class).causes();
+    assertThat(causes.silentHosts().orElseThrow().nodes()).containsExactly(Nodes.address(crashing));
+    assertThat(causes.keptUntil()).isEmpty();
+    get(torn.stop());
     assertThatThrownBy(() -> get(mesh.createWorld(WorldSpec.named("torn").withShape("host=1"))))
         .hasMessageContainingAll("have not confirmed its stop", Nodes.address(crashing));
     World again =

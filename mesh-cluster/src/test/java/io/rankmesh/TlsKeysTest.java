@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,9 +49,21 @@ class TlsKeysTest {
   }
 
   @Test
-  void usesTheTemporaryDirectoryWithoutAHome() throws IOException {
+  void usesTheTemporaryDirectoryWithoutAHome() {
     assertThat(TlsKeys.ofUser(Map.of("HOME", "/dev/null"), directory).directory())
-        .hasParent(directory.toRealPath());
+        .hasParent(directory);
+  }
+
+  @Test
+  @DisplayName("SY-9: suggested commands name the mount of a secret, not its temporary target")
+  void keepsThePathOfASecret() throws IOException {
+    Path target = TlsKeys.create(directory.resolve("..2026_11_21_12_00_00.1")).directory();
+    Files.createSymbolicLink(directory.resolve(FILE), target.resolve(FILE));
+
+    Config node = NodeConfig.detached().withTls(TlsKeys.in(directory)).over(ConfigFactory.empty());
+
+    assertThat(MeshCommands.of(node, "akka://mesh@h:1").line("down", "NODE"))
+        .endsWith("--tls " + directory);
   }
 
   @ParameterizedTest

@@ -40,7 +40,10 @@ final class LiveWorld {
           Duration.ofSeconds(1),
           2_000,
           Duration.ofHours(1),
-          Duration.ofSeconds(55));
+          Duration.ofSeconds(55),
+          Duration.ofMinutes(10),
+          Duration.ofSeconds(75),
+          Duration.ofMinutes(10));
 
   private final Fleet fleet;
   private final Worlds worlds = new Worlds(new Epoch(1), LIMITS);

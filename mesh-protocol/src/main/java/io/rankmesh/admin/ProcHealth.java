@@ -15,6 +15,19 @@ public sealed interface ProcHealth {
     return this instanceof Restarting;
   }
 
+  /**
+   * Returns whether the mesh has given up on the proc because it or its host was silent. The proc
+   * has not crashed, so its loss counts toward no restart limit.
+   */
+  default boolean isLostToSilence() {
+    if (this instanceof Exited exited) {
+      return exited.exit().outcome() instanceof Outcome.LeaseExpired
+          || exited.exit().outcome() instanceof Outcome.Unresponsive;
+    }
+    return this instanceof ConnectionFailure
+        || (this instanceof Expired expired && expired.wasSilent());
+  }
+
   /** Returns whether the proc will not reply again. An unreachable proc may still reply. */
   default boolean hasEnded() {
     return !(this instanceof Alive || this instanceof Unreachable);
@@ -90,8 +103,14 @@ public sealed interface ProcHealth {
    *
    * @param host the node of the proc's host, if the host is the cause; empty if only the proc is
    *     affected
+   * @param wasSilent whether the mesh has waited for the node, rather than learned of its exit
    */
-  record Expired(Optional<String> host) implements ProcHealth {
+  record Expired(Optional<String> host, boolean wasSilent) implements ProcHealth {
+    /** Creates the health of a proc whose node has exited. */
+    public Expired(Optional<String> host) {
+      this(host, false);
+    }
+
     /** Creates the health of a proc whose host is not the cause. */
     public Expired() {
       this(Optional.empty());

@@ -83,6 +83,14 @@ public record WorldProblems(
     return problems.isEmpty() && others.isEmpty();
   }
 
+  /** Returns the hosts for which the world is waiting, if any. */
+  public Optional<WorldCause.SilentHosts> silentHosts() {
+    return others.stream()
+        .filter(WorldCause.SilentHosts.class::isInstance)
+        .map(WorldCause.SilentHosts.class::cast)
+        .findFirst();
+  }
+
   /** Returns the failure that probably caused the others. */
   public Optional<RankFailure> first() {
     return problems.stream().findFirst().map(Problem::first);
@@ -210,6 +218,47 @@ public record WorldProblems(
                 wasStarted ? "rejoined" : "joined yet",
                 death.map(" since it "::concat).orElse(""),
                 activity);
+      }
+    }
+
+    /**
+     * The world waits for hosts that do not respond.
+     *
+     * @param nodes the nodes of the first of these hosts
+     * @param count the number of all these hosts
+     * @param limit the silence after which the ranks of a host are lost
+     * @param longestLimit that time if the hosts may have extended their leases
+     */
+    record SilentHosts(List<String> nodes, int count, Duration limit, Duration longestLimit)
+        implements WorldCause {
+      public SilentHosts {
+        nodes = List.copyOf(nodes);
+      }
+
+      /** Returns which hosts are silent, how long the mesh waits, and how to end the wait. */
+      public String describe(MeshCommands commands) {
+        List<String> addresses = nodes.stream().map(RankFailure::address).toList();
+        String more = count > nodes.size() ? " and " + (count - nodes.size()) + " more" : "";
+        return ("%s not respond; the mesh gives up after about %s of silence, or %s if most hosts or"
+                + " the control plane were lost. If %s stopped for good, end the wait with `%s`")
+            .formatted(
+                (count == 1 ? "host %s does" : "hosts %s do")
+                    .formatted(String.join(", ", addresses) + more),
+                text(limit),
+                text(longestLimit),
+                count == 1 ? "it has" : "they have",
+                commands.line("down", addresses.toArray()));
+      }
+
+      private static String text(Duration time) {
+        return time.toMinutes() < 5
+            ? time.toSeconds() + " s"
+            : time.plusSeconds(30).toMinutes() + " min";
+      }
+
+      @Override
+      public String toString() {
+        return describe(MeshCommands.DEFAULTS);
       }
     }
 

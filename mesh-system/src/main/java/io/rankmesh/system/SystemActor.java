@@ -300,8 +300,8 @@ public final class SystemActor {
 
   private void onRestoreTimeout() {
     if (isRestoring) {
-      context.getLog().warn("system: not all hosts and procs have reported after the takeover");
-      worlds.restoreTimedOut();
+      context.getLog().info("system: not all hosts and procs have reported yet after the takeover");
+      worlds.restoreTimedOut(setup.now());
     }
   }
 

@@ -1,6 +1,5 @@
 package io.rankmesh.testkit;
 
-import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.internal.controlplane.Membership;
 import io.rankmesh.internal.controlplane.MembershipEvent;
@@ -30,7 +29,7 @@ class ScriptedMembership implements Membership {
   }
 
   @Override
-  public Probe probe(Address node) {
+  public Probe probe(ActorRef<?> creator) {
     return () -> CompletableFuture.completedFuture(creators);
   }
 

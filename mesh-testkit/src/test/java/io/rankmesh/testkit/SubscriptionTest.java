@@ -6,13 +6,16 @@ import static io.rankmesh.testkit.TestPlane.life;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.controlplane.Membership.Presence;
+import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.testing.ManualScheduler;
@@ -31,6 +34,7 @@ import org.junit.jupiter.api.Test;
 class SubscriptionTest {
   private static final ActorTestKit KIT = TestKits.create(ManualScheduler.config());
   private static final Duration SILENT_CREATOR = Duration.ofHours(5);
+  private static final Duration TOLERATED_SILENCE = Duration.ofSeconds(75);
   private static final WorldId EVAL = new WorldId("eval");
 
   private TestPlane plane;
@@ -172,14 +176,64 @@ class SubscriptionTest {
   }
 
   @Test
-  @DisplayName("a world stops if its creator's node responds, but renews nothing")
+  @DisplayName("a world stops if its creator's node responds, but its subscriber is gone")
   void aWorldStopsIfAnotherProcessRespondsForItsCreator() {
+    createWithSilentCreator();
+    plane.membership.creatorsAre(Presence.UNSUBSCRIBED);
+
+    plane.timePasses(LEASE);
+
+    assertThat(plane.snapshot().worlds()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("SA-3: a creator that responds has the whole timeout, and its eviction is logged")
+  void aCreatorThatRespondsHasNotTerminated() {
     createWithSilentCreator();
     plane.membership.creatorsAre(Presence.RESPONSIVE);
 
-    plane.timePasses(LEASE.multipliedBy(2));
+    plane.timePasses(SILENT_CREATOR.minus(LEASE));
+    assertThat(plane.snapshot().worlds()).hasSize(1);
 
+    LoggingTestKit.warn("runs, but has not reached the control plane for 18000 s")
+        .expect(
+            KIT.system(),
+            () -> {
+              plane.timePasses(LEASE);
+              return plane.snapshot();
+            });
+  }
+
+  @Test
+  @DisplayName("SA-3: refused connections end no world within the tolerated silence")
+  void aFirewallMayRefuseConnections() {
+    createWithSilentCreator();
+    plane.membership.creatorsAre(Presence.REFUSING);
+
+    plane.timePasses(TOLERATED_SILENCE);
+    assertThat(plane.snapshot().worlds()).hasSize(1);
+
+    plane.timePasses(LEASE);
     assertThat(plane.snapshot().worlds()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("SA-3: the silence of a creator does not count while the control plane is cut off")
+  void anOutageOfTheControlPlaneDoesNotCount() {
+    createWithSilentCreator();
+    plane.membership.creatorsAre(Presence.REFUSING);
+    plane.host("h");
+    plane.membership.publish(new MembershipEvent.NodeUnreachable(TestPlane.node("h")));
+    plane.timePasses(TOLERATED_SILENCE.multipliedBy(4));
+
+    plane.membership.publish(new MembershipEvent.NodeReachable(TestPlane.node("h")));
+    plane.timePasses(TOLERATED_SILENCE);
+    assertThat(plane.snapshot().worlds())
+        .extracting(WorldSnapshot::isStopping)
+        .containsExactly(false);
+
+    plane.timePasses(LEASE.multipliedBy(2));
+    assertThat(plane.snapshot().worlds()).allMatch(WorldSnapshot::isStopping);
   }
 
   @Test

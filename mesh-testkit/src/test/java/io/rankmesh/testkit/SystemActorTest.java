@@ -235,7 +235,7 @@ class SystemActorTest {
     plane.create(TRAIN, 2);
     plane.proc(PROC, "n0");
     TestProbe<ProcMessage> survivor = plane.proc(TRAIN.proc(1), "n1");
-    plane.membership.publish(new MembershipEvent.NodeUnreachable(TestPlane.node("n0")));
+    plane.membership.publish(new MembershipEvent.NodeRemoved(TestPlane.node("n0")));
 
     plane.timePasses(EVICTION.minusMillis(1));
     plane.expectNoMessage(survivor);

@@ -59,6 +59,7 @@ final class TestPlane {
   static final Duration GRACE = Duration.ofSeconds(8);
   static final Duration ANNOUNCE_INTERVAL = Duration.ofMillis(200);
   static final Duration EVICTION = Duration.ofSeconds(30);
+  static final Duration RECOVERY = Duration.ofMinutes(10);
   static final Duration SPAWN_ANSWER = Duration.ofSeconds(2);
   static final Duration LEASE = Duration.ofSeconds(20);
   static final Duration RESTORE_TIME = Duration.ofSeconds(5);

@@ -104,7 +104,7 @@ class WaitingWriteTest {
   @Test
   @DisplayName("SA-3, SA-19: an owner keeps its world while its new subscription waits for a write")
   void anOwnerKeepsItsWorld() {
-    plane.membership.creatorsAre(Presence.RESPONSIVE);
+    plane.membership.creatorsAre(Presence.UNSUBSCRIBED);
     TestProbe<WorldUpdate> owner = KIT.createTestProbe();
     plane.create(TRAIN, owner.ref());
     CompletableFuture<Void> saved = plane.store.hold();
@@ -144,13 +144,13 @@ class WaitingWriteTest {
     plane.timePasses(Duration.ZERO);
     CompletableFuture<Void> saved = plane.store.hold();
     requestEval();
-    plane.timePasses(TestPlane.EVICTION.dividedBy(2));
+    plane.timePasses(TestPlane.RECOVERY.minusSeconds(15));
 
     plane.host("spare");
     plane.timePasses(OVERDUE);
     saved.complete(null);
 
-    plane.timePasses(TestPlane.EVICTION.minusSeconds(1));
+    plane.timePasses(TestPlane.RECOVERY.minusSeconds(1));
     assertThat(plane.snapshot().worlds()).extracting(WorldSnapshot::world).contains(TRAIN);
     plane.timePasses(TestPlane.EVICTION);
     assertThat(plane.snapshot().worlds()).extracting(WorldSnapshot::world).containsExactly(EVAL);

@@ -171,8 +171,9 @@ final class RankFailures {
       if (failFast) {
         awaitCause(isCertain ? 0 : GRACES_FOR_CAUSE);
       }
-    } else if (verdict instanceof WorldEvent.Unhealthy && !causes.isEmpty()) {
-      messages.say(causes + "; the job continues, because that may be temporary");
+    } else if (verdict instanceof WorldEvent.Unhealthy && causes.first().isPresent()) {
+      // The client logs how long the mesh waits for a silent host.
+      messages.say(causes.with(List.of()) + "; the job continues, because that may be temporary");
     }
   }
 

@@ -24,6 +24,7 @@ final class RunningRanks implements Goal<CachedWorld, Done> {
 
   private final Ranks ranks;
   private Instant remindedAt;
+  private Optional<String> logged = Optional.empty();
 
   RunningRanks(Ranks ranks, Instant now) {
     this.ranks = ranks;
@@ -37,6 +38,7 @@ final class RunningRanks implements Goal<CachedWorld, Done> {
       return new Verdict.Failed<>(subject + "it " + world.end().get().how());
     }
     if (!world.summary().isStopping() && awaited(world).findAny().isEmpty()) {
+      logged.ifPresent(any -> LOG.warn("{}the ranks are running", subject));
       return new Verdict.Reached<>(Done.getInstance());
     }
     Optional<String> obstacle =
@@ -44,7 +46,8 @@ final class RunningRanks implements Goal<CachedWorld, Done> {
     if (obstacle.isPresent()) {
       return new Verdict.Failed<>(subject + obstacle.get() + missing(world));
     }
-    if (!now.isBefore(remindedAt.plus(REMINDER))) {
+    if (!now.isBefore(remindedAt.plus(REMINDER)) && !logged.equals(Optional.of(missing(world)))) {
+      logged = Optional.of(missing(world));
       remindedAt = now;
       LOG.warn("{}still waiting for ranks{}", subject, missing(world));
     }

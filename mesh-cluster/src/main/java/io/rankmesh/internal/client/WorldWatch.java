@@ -9,6 +9,8 @@ import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldProblems.WorldCause.SilentHosts;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.TerminationCause;
@@ -25,6 +27,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A client's copy of one world's state. Its casts, requests, waits and supervisors all read this
@@ -32,6 +36,8 @@ import java.util.stream.IntStream;
  * until the world terminates. Thread-safe.
  */
 public final class WorldWatch implements WorldSubscription.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(WorldWatch.class);
+
   private final ControlPlaneClient client;
   private final WorldRef ref;
   private final Links links;
@@ -165,9 +171,21 @@ public final class WorldWatch implements WorldSubscription.Listener {
       List.copyOf(listeners).forEach(listener -> listener.onChange(diff));
     }
     updateLinks(diff);
+    logSilentHosts(diff.before().summary(), diff.after().summary());
     if (diff.after().end().isPresent()) {
       client.forget(this);
       terminated.complete(Done.getInstance());
+    }
+  }
+
+  /** Logs when the world begins to wait for a host, and when it no longer waits for any. */
+  private void logSilentHosts(WorldSnapshot before, WorldSnapshot after) {
+    List<String> known = before.problems().silentHosts().map(SilentHosts::nodes).orElse(List.of());
+    Optional<SilentHosts> silent = after.problems().silentHosts();
+    if (silent.isPresent() && !known.containsAll(silent.get().nodes())) {
+      LOG.warn("world {}: {}", ref.name(), silent.get().describe(client.commands()));
+    } else if (silent.isEmpty() && !known.isEmpty() && !after.isStopping()) {
+      LOG.warn("world {}: the wait for its hosts is over; it is {}", ref.name(), after.status());
     }
   }
 

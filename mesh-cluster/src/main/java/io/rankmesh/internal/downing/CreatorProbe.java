@@ -2,54 +2,72 @@ package io.rankmesh.internal.downing;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akka.actor.ActorIdentity;
 import akka.actor.Address;
 import akka.actor.Identify;
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.Cluster;
 import akka.pattern.Patterns;
 import io.rankmesh.internal.controlplane.Membership;
 import io.rankmesh.internal.controlplane.Membership.Presence;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Probes the node of a world's creator: first its port, and then its ActorSystem. */
+/** Probes a world's creator: first the port of its node, and then its subscriber. */
 public final class CreatorProbe implements Membership.Probe {
-  /** How long the port, and then the ActorSystem, may take to respond. */
+  /** How long the port, and then the subscriber, may take to respond. */
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private static final int POLLS = 20;
 
   private final ActorSystem<?> system;
+  private final ActorRef<?> creator;
   private final Address node;
-  private final ProcessProbe port;
+  private final Optional<ProcessProbe> remotePort;
 
-  public CreatorProbe(ActorSystem<?> system, Address node) {
+  public CreatorProbe(ActorSystem<?> system, ActorRef<?> creator) {
     this.system = system;
-    this.node = node;
-    this.port = ProcessProbe.of(node);
+    this.creator = creator;
+    this.node = creator.path().address();
+    this.remotePort = Optional.of(node).filter(Address::hasGlobalScope).map(ProcessProbe::of);
   }
 
   @Override
   public CompletionStage<Presence> check() {
+    if (remotePort.isEmpty()) {
+      return identify();
+    }
     return ClusterInternals.hasRemoved(Cluster.get(system), node.toString())
         ? completedFuture(Presence.GONE)
-        : checkPort(POLLS);
+        : check(remotePort.get(), POLLS);
   }
 
-  private CompletionStage<Presence> checkPort(int polls) {
+  private CompletionStage<Presence> check(ProcessProbe port, int polls) {
     return switch (port.ask()) {
-      case REFUSED -> completedFuture(Presence.GONE);
+      case REFUSED -> completedFuture(port.hasExited() ? Presence.GONE : Presence.REFUSING);
       case OPEN -> identify();
       case NONE ->
           polls == 0
               ? completedFuture(Presence.SILENT)
-              : Patterns.after(TIMEOUT.dividedBy(POLLS), system, () -> checkPort(polls - 1));
+              : Patterns.after(TIMEOUT.dividedBy(POLLS), system, () -> check(port, polls - 1));
     };
   }
 
   private CompletionStage<Presence> identify() {
     return Patterns.ask(
-            system.classicSystem().actorSelection(node + "/system"), new Identify(0), TIMEOUT)
-        .handle((reply, timedOut) -> timedOut == null ? Presence.RESPONSIVE : Presence.SILENT);
+            system.classicSystem().actorSelection(creator.path()), new Identify(0), TIMEOUT)
+        .handle(
+            (reply, timedOut) ->
+                timedOut == null ? presence((ActorIdentity) reply) : Presence.SILENT);
+  }
+
+  /** An actor of another process at the same path has another uid. */
+  private Presence presence(ActorIdentity found) {
+    return found.getActorRef().equals(Optional.of(Adapter.toClassic(creator)))
+        ? Presence.RESPONSIVE
+        : Presence.UNSUBSCRIBED;
   }
 }

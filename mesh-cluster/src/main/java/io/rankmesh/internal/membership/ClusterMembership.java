@@ -1,6 +1,5 @@
 package io.rankmesh.internal.membership;
 
-import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Props;
@@ -17,7 +16,6 @@ import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.StreamSupport;
 
 /** The control plane's view of Akka Cluster. */
@@ -51,10 +49,8 @@ public record ClusterMembership(ActorSystem<?> system, Cluster cluster) implemen
   }
 
   @Override
-  public Probe probe(Address node) {
-    return node.hasLocalScope()
-        ? () -> CompletableFuture.completedFuture(Presence.GONE) // it can't have been paused alone
-        : new CreatorProbe(system, node);
+  public Probe probe(ActorRef<?> creator) {
+    return new CreatorProbe(system, creator);
   }
 
   /** Akka downs nodes by address. The filter protects a newer node at the same address. */

@@ -7,6 +7,7 @@ import io.rankmesh.MemberReplacement;
 import io.rankmesh.MeshFailure;
 import io.rankmesh.Ownership.FailurePolicy;
 import io.rankmesh.Restarts;
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.topology.ProcId;
@@ -94,7 +95,7 @@ final class MeshSupervision {
 
   /**
    * Applies an input to the member of a proc, if any, then the state of its rank. Counts the
-   * failures.
+   * failures, except losses to silence.
    */
   List<MemberFailure> update(ProcId proc, Function<SupervisedRank, List<MemberFailure>> input) {
     SupervisedRank rank = ranks.get(proc);
@@ -106,6 +107,9 @@ final class MeshSupervision {
     down.compute(proc, (same, was) -> rank.stage() == SupervisedRank.Stage.RUNNING ? null : rank);
     failures.addAll(news);
     for (MemberFailure failure : news) {
+      if (failure.proc().filter(ProcHealth::isLostToSilence).isPresent()) {
+        continue;
+      }
       deaths
           .computeIfAbsent(proc, first -> new ArrayList<>())
           .add(new Death(nanoTime.getAsLong(), failure));

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.MemberFailure;
 import io.rankmesh.Ownership.FailurePolicy;
 import io.rankmesh.Restarts;
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.client.Events;
@@ -18,6 +19,7 @@ import io.rankmesh.internal.supervision.MeshSupervision.Next;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -195,6 +197,24 @@ class MeshSupervisionTest {
             train[0].a[0]: the world was evicted: proc train[0] is gone, and 499 more ranks (1-499)
               so mesh train.a has failed""");
     assertThat(mesh.failure().failures()).hasSize(500);
+  }
+
+  @Test
+  @DisplayName("SA-14: a loss to silence does not use up the restart limit of a member")
+  void aLossToSilenceDoesNotCount() {
+    MeshSupervision mesh = mesh(FailurePolicy.REPLACE_RANK);
+    ProcHealth silent = new ProcHealth.Expired(Optional.of("h"), true);
+    long incarnation = 1;
+    for (ProcHealth loss : List.of(silent, silent, KILLED)) {
+      assertThat(changed(mesh, List.of(lost(0, loss)))).hasSize(1);
+      changed(mesh, List.of(Events.joined(0, ++incarnation)));
+      assertThat(mesh.takeDue()).containsKey(rank(0));
+      mesh.restarted(new MeshMember(rank(0).actor("a", 0), at(10), incarnation));
+    }
+
+    changed(mesh, List.of(lost(0, KILLED)));
+
+    assertThat(mesh.afterFailures()).isEqualTo(Next.STOP_REST);
   }
 
   private List<MemberFailure> changed(MeshSupervision mesh, List<WorldEvent.Change> events) {

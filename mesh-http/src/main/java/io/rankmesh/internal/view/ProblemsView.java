@@ -18,6 +18,7 @@ import java.util.Optional;
  *
  * @param omitted the number of failed ranks that are not listed
  * @param withoutHost the lost ranks whose host is gone, and that will restart on another host
+ * @param silentHosts which hosts do not respond, how long the mesh waits, and how to end the wait
  * @param keptUntil when the world is evicted or removed
  */
 public record ProblemsView(
@@ -25,6 +26,7 @@ public record ProblemsView(
     int omitted,
     Optional<Restarts> restarts,
     RankSet withoutHost,
+    Optional<String> silentHosts,
     Optional<Instant> keptUntil) {
 
   /** The restarts that a world has used in a period. */
@@ -104,6 +106,7 @@ public record ProblemsView(
                 restarts ->
                     new Restarts(restarts.used(), restarts.max(), restarts.window().toMillis())),
         withoutHost,
+        problems.silentHosts().map(Object::toString),
         problems.keptUntil());
   }
 
@@ -112,8 +115,8 @@ public record ProblemsView(
     boolean isRestarting =
         problems
             .restarts()
-            .filter(restarts -> restarts.used() < restarts.max() || problems.keptUntil().isEmpty())
-            .isPresent();
+            .map(restarts -> restarts.used() < restarts.max() || problems.keptUntil().isEmpty())
+            .orElse(world.restartsLostRanks());
     if (!isRestarting || world.status().isOver()) {
       return RankSet.none();
     }

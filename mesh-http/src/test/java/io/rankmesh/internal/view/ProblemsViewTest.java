@@ -91,6 +91,21 @@ class ProblemsViewTest {
         .contains("\"withoutHost\":\"1\"");
   }
 
+  @Test
+  @DisplayName("SA-12: a world shows the host that it waits for, even if no rank has failed")
+  void namesASilentHost() {
+    WorldSnapshot failed = world(new WorldStatus.Unhealthy(NOON));
+    var silent =
+        new WorldProblems.WorldCause.SilentHosts(
+            List.of("akka://mesh@h:1"), 1, Duration.ofSeconds(157), Duration.ofMinutes(13));
+
+    for (WorldProblems problems : List.of(failed.problems(), WorldProblems.none())) {
+      assertThat(
+              Rendered.problems(failed.with(problems.with(List.of(silent))), ZoneOffset.UTC).text())
+          .contains("host h:1 does not respond", "157 s", "13 min", "`mesh down h:1`");
+    }
+  }
+
   private static WorldSnapshot world(WorldStatus status) {
     List<RankFailure> failures = new ArrayList<>();
     for (int rank = 0; rank < 8; rank++) {

@@ -209,7 +209,10 @@ public final class EffectRunner {
         : setup.settings().spawnReplyTimeout();
   }
 
-  /** Logs an event at INFO. Checkpoints, changed causes and events of high ranks go to DEBUG. */
+  /**
+   * Logs an eviction at WARN, and other events at INFO. Checkpoints, changed causes and events of
+   * high ranks go to DEBUG.
+   */
   public void log(WorldEvent.Change event) {
     boolean isOneOfMany =
         event instanceof WorldEvent.Checkpointed
@@ -221,7 +224,9 @@ public final class EffectRunner {
             || (event instanceof WorldEvent.ProcJoined joined
                 && joined.proc().rank().value() >= LOGGED)
             || (event instanceof WorldEvent.ProcLost lost && lost.proc().rank().value() >= LOGGED);
-    if (isOneOfMany) {
+    if (event instanceof WorldEvent.Evicted) {
+      context.getLog().warn("{}", event);
+    } else if (isOneOfMany) {
       context.getLog().debug("{}", event);
     } else {
       context.getLog().info("{}", event);

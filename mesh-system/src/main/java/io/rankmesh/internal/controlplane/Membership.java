@@ -1,6 +1,5 @@
 package io.rankmesh.internal.controlplane;
 
-import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.util.List;
@@ -20,10 +19,10 @@ public interface Membership {
   /** Returns the addresses of the control plane nodes and the hosts, in order. */
   List<String> nodes();
 
-  /** Returns a probe for the node of a world's creator, which need not be a member. */
-  Probe probe(Address node);
+  /** Returns a probe for the subscriber of a world's creator, whose node need not be a member. */
+  Probe probe(ActorRef<?> creator);
 
-  /** Finds out why a node has not renewed a lease. */
+  /** Finds out why a creator has not renewed a lease. */
   interface Probe {
     /** Completes within a few seconds, and never fails. Must not be called again before that. */
     CompletionStage<Presence> check();
@@ -31,10 +30,15 @@ public interface Membership {
 
   /** What a {@link Probe} has found. */
   enum Presence {
-    /** Its port refuses connections, or the cluster has removed it. */
+    /** Its process has exited, or the cluster has removed it. */
     GONE,
+    /** Its node responds, but the subscriber is not there. */
+    UNSUBSCRIBED,
+    /** Its port refuses connections. It has exited, unless a firewall rejects them. */
+    REFUSING,
     /** It is paused, its machine sleeps, or the network has failed. */
     SILENT,
+    /** It responds, so it has just resumed or has not found this control plane. */
     RESPONSIVE
   }
 

@@ -71,7 +71,7 @@ public final class Reports {
 
   public Runnable onReportSupervision(SystemMessage.ReportSupervision report) {
     Optional<Refusal> ignored = worlds.procs().reported(report.state(), setup.now());
-    ignored.ifPresent(refusal -> context.getLog().warn("{}", refusal));
+    ignored.ifPresent(refusal -> context.getLog().debug("{}", refusal));
     return () -> report.replyTo().tell(new Ack());
   }
 
@@ -185,7 +185,7 @@ public final class Reports {
 
   public void onHostTimedOut(ControlPlaneCommand.HostTimedOut timeout) {
     if (timeout.request() instanceof Effect.StopRequest) {
-      context.getLog().warn("system: no reply to {}", timeout.request());
+      context.getLog().debug("system: no reply to {}", timeout.request());
     } else {
       worlds.timedOut(timeout.request());
     }

@@ -233,6 +233,7 @@ public final class Requests {
 
   public void onCreatorProbed(CreatorProbed probed) {
     ProcAddress creator = effects.addressOf(probed.creator());
-    subscriptions.onProbed(probed).ifPresent(how -> worlds.ownerLost(creator, how));
+    boolean isCutOff = commits.isOverdue() || worlds.hosts().areMostUnreachable();
+    subscriptions.onProbed(probed, isCutOff).ifPresent(how -> worlds.ownerLost(creator, how));
   }
 }

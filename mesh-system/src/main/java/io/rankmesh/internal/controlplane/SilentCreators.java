@@ -17,7 +17,6 @@ import org.slf4j.LoggerFactory;
  * has exited loses its worlds at once, but one that may be paused or asleep gets much longer.
  */
 final class SilentCreators {
-  private static final String TERMINATED = "has terminated";
   private static final Logger LOG = LoggerFactory.getLogger(SystemActor.class);
 
   private final ActorRef<ControlPlaneCommand> self;
@@ -29,7 +28,7 @@ final class SilentCreators {
     final Membership.Probe probe;
     Duration silence = Duration.ZERO;
     boolean isProbing;
-    Optional<Presence> presence = Optional.empty();
+    boolean isLogged;
 
     Creator(Membership.Probe probe) {
       this.probe = probe;
@@ -46,8 +45,7 @@ final class SilentCreators {
   /** Probes a creator that has missed another lease. The result is a {@link CreatorProbed}. */
   void probe(ActorRef<WorldUpdate> subscriber) {
     Creator creator =
-        creators.computeIfAbsent(
-            subscriber, first -> new Creator(membership.probe(first.path().address())));
+        creators.computeIfAbsent(subscriber, first -> new Creator(membership.probe(first)));
     creator.silence = creator.silence.plus(settings.subscriptionLease());
     if (!creator.isProbing) {
       creator.isProbing = true;
@@ -55,41 +53,62 @@ final class SilentCreators {
     }
   }
 
-  /** Forgets a creator that has renewed its subscription, or has no worlds left. */
+  void renewed(ActorRef<WorldUpdate> subscriber) {
+    Creator creator = creators.remove(subscriber);
+    if (creator != null && creator.isLogged) {
+      LOG.warn("system: the client at {} is back", subscriber.path().address());
+    }
+  }
+
+  /** Forgets a creator that has no worlds left. */
   void forget(ActorRef<WorldUpdate> subscriber) {
     creators.remove(subscriber);
   }
 
-  /** Returns how the creator was lost, or nothing if it may return. */
-  Optional<String> onProbed(ActorRef<WorldUpdate> subscriber, Presence presence) {
+  /**
+   * Returns how the creator was lost, or nothing if it may return. Its silence begins anew one
+   * lease after the control plane was last cut off.
+   */
+  Optional<String> onProbed(ActorRef<WorldUpdate> subscriber, Presence presence, boolean isCutOff) {
     Creator creator = creators.get(subscriber);
     if (creator == null) {
       return Optional.empty();
     }
-    boolean isRepeated = creator.presence.equals(Optional.of(presence));
-    creator.presence = Optional.of(presence);
     creator.isProbing = false;
+    if (isCutOff) {
+      creator.silence = settings.subscriptionLease().negated();
+    }
+    Optional<String> loss = loss(presence, creator.silence);
+    if (loss.isEmpty() && !isCutOff && !creator.isLogged) {
+      creator.isLogged = true;
+      LOG.warn(
+          "system: the client at {} is silent; its worlds keep running for up to {} s",
+          subscriber.path().address(),
+          settings.longestCreatorSilence().toSeconds());
+    }
+    return loss;
+  }
+
+  private Optional<String> loss(Presence presence, Duration silence) {
+    String time = " for " + silence.toSeconds() + " s";
+    String remedy = "; raise mesh.system.silent-creator-timeout to wait longer";
+    Duration timeout = settings.longestCreatorSilence();
     return switch (presence) {
-      case GONE -> Optional.of(TERMINATED);
-      // A node that has just resumed renews within a lease. Otherwise, the creator is not on it.
-      case RESPONSIVE -> isRepeated ? Optional.of(TERMINATED) : Optional.empty();
-      case SILENT -> onSilent(subscriber, creator.silence, isRepeated);
+      case GONE -> Optional.of("has terminated");
+      case UNSUBSCRIBED ->
+          Optional.of("has given up the world, or was replaced by another process");
+      case REFUSING ->
+          after(
+              settings.leastCreatorSilence(),
+              silence,
+              "was silent" + time + ", and its port is closed");
+      case SILENT -> after(timeout, silence, "was paused, asleep or unreachable" + time + remedy);
+      case RESPONSIVE ->
+          after(timeout, silence, "runs, but has not reached the control plane" + time + remedy);
     };
   }
 
-  private Optional<String> onSilent(
-      ActorRef<WorldUpdate> creator, Duration silence, boolean isRepeated) {
-    if (silence.compareTo(settings.silentCreatorTimeout()) >= 0) {
-      return Optional.of(
-          "was paused, asleep or unreachable for %s s; raise mesh.system.silent-creator-timeout to wait longer"
-              .formatted(silence.toSeconds()));
-    }
-    if (!isRepeated) {
-      LOG.warn(
-          "system: the client at {} is silent; its worlds keep running for up to {} s",
-          creator.path().address(),
-          settings.silentCreatorTimeout().toSeconds());
-    }
-    return Optional.empty();
+  private static Optional<String> after(Duration timeout, Duration silence, String how) {
+    return silence.compareTo(timeout) >= 0 ? Optional.of(how) : Optional.empty();
   }
 }

@@ -93,7 +93,7 @@ public final class Subscriptions {
   }
 
   void renew(ActorRef<WorldUpdate> subscriber) {
-    creators.forget(subscriber);
+    creators.renewed(subscriber);
     renewedAtNanos.put(subscriber, AwakeClock.nanos());
     startLease(subscriber);
   }
@@ -128,7 +128,7 @@ public final class Subscriptions {
 
   public void onReturned(UpdateReturned returned) {
     if (remove(returned.subscriber())) {
-      LOG.warn(
+      LOG.info(
           "system: an update did not reach a subscriber on {}: {}. It receives the current"
               + " state when it renews its subscription",
           returned.subscriber().path().address(),
@@ -148,9 +148,13 @@ public final class Subscriptions {
     }
   }
 
-  /** Returns how a creator was lost, if its worlds must be evicted. */
-  Optional<String> onProbed(CreatorProbed probed) {
-    return creators.onProbed(probed.creator(), probed.presence());
+  /**
+   * Returns how a creator was lost, if its worlds must be evicted.
+   *
+   * @param isCutOff whether the control plane itself may be out of the creator's reach
+   */
+  Optional<String> onProbed(CreatorProbed probed, boolean isCutOff) {
+    return creators.onProbed(probed.creator(), probed.presence(), isCutOff);
   }
 
   /** Sends a change to the matching subscribers, unless their first state already includes it. */

@@ -3,7 +3,10 @@ package io.rankmesh.internal.controlplane;
 import com.typesafe.config.Config;
 import io.rankmesh.internal.controlplane.core.state.Limits;
 import io.rankmesh.internal.settings.Settings;
+import io.rankmesh.internal.settings.ToleratedSilence;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * The settings of the control plane, from the section {@code mesh.system}.
@@ -12,7 +15,7 @@ import java.time.Duration;
  * @param announceInterval interval between requests to a new host to announce itself
  * @param hostReportInterval interval at which the procs of a host are compared with the goals
  * @param spawnReplyTimeout how long a host may take to reply to a start request before it is resent
- * @param restoreTime how long the control plane waits for procs to rejoin after a failover
+ * @param restoreTime how long requests wait for procs to rejoin after a failover
  * @param subscriptionLease how long a subscription lasts without renewal
  * @param silentCreatorTimeout how long a world outlasts a creator that may only be paused
  * @param slowWriteThreshold how long requests wait for a write before they are served without it
@@ -29,6 +32,11 @@ public record SystemSettings(
     Duration restoreTime,
     Duration slowWriteThreshold,
     int waitingRequests) {
+  private static final String EVICTION = "world-eviction-timeout";
+
+  /** The time in which users can still inspect a world that can't recover. */
+  private static final Duration AUTO_EVICTION = Duration.ofSeconds(30);
+
   /**
    * Reads {@code mesh.system}.
    *
@@ -37,15 +45,21 @@ public record SystemSettings(
    */
   public static SystemSettings from(Config root) {
     Settings in = Settings.at(root, "mesh.system");
+    Duration silence = ToleratedSilence.from(root);
+    Duration grace = Settings.at(root, "mesh.host").positiveDuration("control-plane-grace");
     return new SystemSettings(
         new Limits(
             in.positiveDuration("advanced.stop-margin"),
-            in.positiveDuration("world-eviction-timeout"),
+            in.positiveDurationOrAuto(EVICTION, AUTO_EVICTION),
             Settings.at(root, "mesh.client").duration("grace-period"),
             in.positiveDuration("advanced.retry-interval"),
             in.integer("max-processes-per-host", 1, 100_000),
             in.positiveDuration("completed-world-retention"),
-            in.positiveDurationOrAuto("change-timeout", derivedChangeTimeout(root))),
+            in.positiveDurationOrAuto(
+                "change-timeout", longest(derivedChangeTimeout(root), silence.plusSeconds(10))),
+            in.positiveDurationOrAuto(EVICTION, longest(grace, silence, AUTO_EVICTION)),
+            silence,
+            grace),
         in.positiveDuration("advanced.announce-interval"),
         in.positiveDuration("advanced.host-report-interval"),
         in.positiveDuration("advanced.spawn-retry-interval"),
@@ -54,6 +68,22 @@ public record SystemSettings(
         in.positiveDuration("advanced.restore-time"),
         in.positiveDuration("advanced.slow-write-threshold"),
         in.integer("advanced.max-waiting-requests", 1, Integer.MAX_VALUE));
+  }
+
+  /**
+   * Returns how long after its last renewal a creator keeps its worlds in any case. The renewal may
+   * have preceded the silence by a quarter of the lease.
+   */
+  Duration leastCreatorSilence() {
+    return limits.toleratedSilence().plus(subscriptionLease.dividedBy(4));
+  }
+
+  Duration longestCreatorSilence() {
+    return longest(silentCreatorTimeout, leastCreatorSilence());
+  }
+
+  private static Duration longest(Duration... times) {
+    return Collections.max(List.of(times));
   }
 
   /** Outlasts a host's wait for a proc, so that the error contains the cause that it reports. */

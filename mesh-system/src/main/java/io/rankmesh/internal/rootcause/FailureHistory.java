@@ -123,6 +123,11 @@ public final class FailureHistory {
     return Optional.ofNullable(unreachable.get(rank)).map(RankFailure::at);
   }
 
+  /** Returns when each of the unresponsive ranks became so. */
+  public Stream<Instant> unreachableSince() {
+    return unreachable.values().stream().map(RankFailure::at);
+  }
+
   /** Records that the world is LIVE. Its failures are kept until the next one. */
   public void recovered(Instant now) {
     hasRecovered = true;

@@ -7,6 +7,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.internal.controlplane.core.state.Limits;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +29,10 @@ class SystemSettingsTest {
                     Duration.ofSeconds(1),
                     2_000,
                     Duration.ofHours(1),
-                    Duration.ofSeconds(55)),
+                    Duration.ofSeconds(85),
+                    Duration.ofMinutes(10),
+                    Duration.ofSeconds(75),
+                    Duration.ofMinutes(10)),
                 Duration.ofMillis(200),
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(2),
@@ -46,6 +50,33 @@ class SystemSettingsTest {
 
     assertThat(SystemSettings.from(slow.withFallback(REFERENCE)).limits().changeTimeout())
         .isEqualTo(Duration.ofSeconds(190));
+  }
+
+  @Test
+  @DisplayName("no timeout that can end work is shorter than the tolerated silence")
+  void theTimeoutsFollowTheToleratedSilence() {
+    Config patient =
+        ConfigFactory.parseString(
+            "mesh.tolerated-silence = 1h, mesh.system.silent-creator-timeout = 1s");
+    SystemSettings settings = SystemSettings.from(patient.withFallback(REFERENCE));
+
+    assertThat(
+            List.of(
+                settings.limits().changeTimeout(),
+                settings.limits().worldRecovery(),
+                settings.leastCreatorSilence(),
+                settings.longestCreatorSilence()))
+        .allSatisfy(timeout -> assertThat(timeout).isGreaterThanOrEqualTo(Duration.ofHours(1)));
+  }
+
+  @Test
+  @DisplayName("SA-13: an explicit eviction timeout applies whether or not a world can recover")
+  void anExplicitEvictionTimeoutAlwaysApplies() {
+    Config quick = ConfigFactory.parseString("mesh.system.world-eviction-timeout = 1s");
+    Limits limits = SystemSettings.from(quick.withFallback(REFERENCE)).limits();
+
+    assertThat(List.of(limits.worldEviction(), limits.worldRecovery()))
+        .containsOnly(Duration.ofSeconds(1));
   }
 
   @ParameterizedTest

@@ -1,7 +1,6 @@
 package io.rankmesh.internal.controlplane.core;
 
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.internal.controlplane.core.health.Evictions;
 import io.rankmesh.internal.controlplane.core.reconcile.Drains;
 import io.rankmesh.internal.controlplane.core.reconcile.Launcher;
 import io.rankmesh.internal.controlplane.core.reconcile.WorldAdmission;
@@ -36,7 +35,6 @@ public record HostEvents(
     Launcher launcher,
     Drains drains,
     Supervision supervision,
-    Evictions evictions,
     Shutdowns shutdowns,
     Routing routing) {
   /** The guard of a lost host kills its programs within 4 s. JVM procs exit immediately. */
@@ -48,6 +46,10 @@ public record HostEvents(
             state.hosts().all().stream().map(HostNode::clusterNode),
             state.unconfirmedStops().values().stream().flatMap(remains -> remains.hosts().stream()))
         .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  public boolean areMostUnreachable() {
+    return state.hosts().areMostUnreachable();
   }
 
   /** Sets the members of the cluster. Removes all other hosts before anything starts on them. */
@@ -101,8 +103,9 @@ public record HostEvents(
 
   /** Handles a node that the failure detector reports as unreachable. */
   public void unreachable(ClusterNode node, Instant now) {
-    state.hosts().reachable(node, false);
+    state.hosts().unreachable(node, now);
     state.hosts().on(node).ifPresent(state::hostUnusable);
+    review(node);
     supervision.nodeReported(node, state.hosts().unreachableHealth(node), now);
   }
 
@@ -115,9 +118,20 @@ public record HostEvents(
       state.hosts().on(node).ifPresent(this::returned);
       state.hosts().on(node).ifPresent(shutdowns::repeatTo);
     }
-    state.hosts().reachable(node, true);
+    if (state.hosts().isUnreachable(node)) {
+      review(node);
+    }
+    state.hosts().reachable(node);
     supervision.nodeReported(node, new ProcHealth.Alive(), now);
     state.hostUsable();
+  }
+
+  /** The causes and the eviction deadline of a world depend on whether its hosts are reachable. */
+  private void review(ClusterNode node) {
+    for (WorldState world : state.hosts().on(node).map(state::worldsOn).orElse(List.of())) {
+      world.unpublished().status();
+      state.wake(world);
+    }
   }
 
   /** The host ignores duplicate requests, and reports the state of its procs again. */
@@ -125,6 +139,7 @@ public record HostEvents(
     for (WorldState world : state.worldsOn(host)) {
       if (world.isConverging()) {
         launcher.repeat(world, world.hosts().processesOn(host));
+        takeover.restartDeadline(world);
       } else if (world.request().isPresent()) {
         shutdowns.restartDeadlines(world.id());
       }
@@ -136,17 +151,24 @@ public record HostEvents(
     shutdowns.hostReplied(request, result);
     Optional<HostNode> drained = state.hosts().on(result.node()).filter(state.hosts()::isDraining);
     if (drained.isPresent() && request instanceof Effect.StopHost && result.ignored().isEmpty()) {
-      gone(drained.get(), now); // its node may have other roles
+      gone(drained.get(), false, now); // its node may have other roles
     }
   }
 
   /** Handles a node that was removed from the cluster. Its procs and its host are lost. */
   public void removed(ClusterNode node, Instant now) {
+    boolean wasSilent =
+        state
+            .hosts()
+            .unreachableSince(node)
+            .filter(since -> takeover.awaits(node) || state.limits().isSilence(since, now))
+            .isPresent();
     takeover.confirm(node);
     state.removed(node);
-    state.hosts().on(node).ifPresent(host -> gone(host, now));
-    state.hosts().reachable(node, true); // forgets the node
-    supervision.nodeReported(node, new ProcHealth.Expired(), now);
+    review(node);
+    state.hosts().on(node).ifPresent(host -> gone(host, wasSilent, now));
+    state.hosts().reachable(node); // forgets the node
+    supervision.nodeReported(node, new ProcHealth.Expired(Optional.empty(), wasSilent), now);
     routing.detachedLost(node);
     for (WorldId world : state.unconfirmedStopsOn(node)) {
       hold(world, true);
@@ -156,7 +178,7 @@ public record HostEvents(
   }
 
   /** Handles a host that was removed or has shut down. The procs that it started are lost. */
-  private void gone(HostNode host, Instant now) {
+  private void gone(HostNode host, boolean wasSilent, Instant now) {
     state.hostUnusable(host);
     List<ProcSlot> procs = new ArrayList<>();
     for (WorldState world : state.worldsOn(host)) {
@@ -165,9 +187,8 @@ public record HostEvents(
       if (world.runsPrograms() && !own.isEmpty()) {
         hold(world.id(), true);
       }
-      evictions.hostGone(world, now);
     }
-    supervision.ended(procs, new ProcHealth.Expired(Optional.of(host.node())), now);
+    supervision.ended(procs, new ProcHealth.Expired(Optional.of(host.node()), wasSilent), now);
     state.worldsOn(host).forEach(world -> world.hosts().remove(host));
     state.hosts().remove(host.node());
     drains.hostGone(host);

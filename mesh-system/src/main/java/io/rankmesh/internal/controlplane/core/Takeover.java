@@ -1,8 +1,10 @@
 package io.rankmesh.internal.controlplane.core;
 
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.internal.controlplane.core.health.Evictions;
 import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
 import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState.Lost;
@@ -37,12 +39,14 @@ final class Takeover {
 
   private final MeshState state;
   private final Shutdowns shutdowns;
+  private final Evictions evictions;
   private final Set<ClusterNode> unconfirmed = new HashSet<>();
   private final Deque<WorldState> awaited = new ArrayDeque<>();
   private boolean isClusterKnown = true;
   private boolean isOver = true;
 
-  Takeover(MeshState state, Shutdowns shutdowns) {
+  Takeover(MeshState state, Shutdowns shutdowns, Evictions evictions) {
+    this.evictions = evictions;
     this.state = state;
     this.shutdowns = shutdowns;
   }
@@ -116,14 +120,11 @@ final class Takeover {
       return;
     }
     WorldState world = state.world(record.world()).orElseThrow();
-    boolean isRetained = record.status().isOver();
-    Duration timeout =
-        isRetained
-            ? state.limits().worldRetention()
-            : state.limits().recoveryTime(record.request());
+    Duration timeout = evictions.timeout(world);
     Duration left = Duration.between(now, record.evictionAt().get());
-    Duration least = isRetained ? left : timeout.dividedBy(2);
-    world.evictAfter(Collections.min(List.of(timeout, Collections.max(List.of(least, left)))), now);
+    Duration least = record.status().isOver() ? left : timeout.dividedBy(2);
+    world.evictAfter(
+        Collections.min(List.of(timeout, Collections.max(List.of(least, left)))), timeout, now);
     world.ranks().in(Starting.class).forEach(slot -> miss(world, slot));
   }
 
@@ -182,25 +183,53 @@ final class Takeover {
     return unconfirmed.contains(node);
   }
 
-  /**
-   * Completes the restoration. A proc that has not rejoined is lost if its world can replace it and
-   * its host can stop it. Otherwise it may still join until the world is evicted.
-   */
-  void timedOut() {
+  /** Completes the restoration. Procs that have not rejoined are unreachable until they do. */
+  void timedOut(Instant now) {
     finish();
-    awaited.removeIf(this::hasTerminated);
+    awaited.removeIf(world -> hasTerminated(world) || !world.isConverging());
     for (WorldState world : awaited) {
       for (ProcSlot slot : world.ranks().in(Unknown.class)) {
-        boolean isCutOff =
-            slot.host().map(HostNode::clusterNode).filter(state.hosts()::isUnreachable).isPresent();
-        if (world.respawns() && !isCutOff && !world.isStopping()) {
-          world.ranks().transition(slot, new Lost(SILENT, Optional.empty(), true));
-        } else {
-          world.ranks().transition(slot, Starting.on(slot.host()));
-          miss(world, slot);
-        }
+        ProcHealth health = new ProcHealth.Unreachable(silentHost(slot).map(HostNode::node));
+        world.failures().unreachable(slot.failure(health, now));
       }
+      restartDeadline(world);
+      state.wake(world);
     }
     awaited.clear();
+  }
+
+  /**
+   * Gives the procs that have not rejoined their whole time, as when one of their hosts returns.
+   */
+  void restartDeadline(WorldState world) {
+    if (isOver && world.ranks().count(Unknown.class) > 0) {
+      state.emit(
+          new Effect.StartDeadline(
+              new Deadline.Rejoin(world.id()), state.limits().toleratedSilence()));
+    }
+  }
+
+  private Optional<HostNode> silentHost(ProcSlot slot) {
+    return slot.host()
+        .filter(
+            host -> awaits(host.clusterNode()) || state.hosts().isUnreachable(host.clusterNode()));
+  }
+
+  /**
+   * Gives up on the procs that have not rejoined although their hosts respond. Such a proc is lost
+   * if its world can replace it. Otherwise it may still join until the world is evicted.
+   */
+  void giveUp(WorldState world) {
+    for (ProcSlot slot : world.ranks().in(Unknown.class)) {
+      if (silentHost(slot).isPresent()) {
+        continue;
+      }
+      if (world.respawns()) {
+        world.ranks().transition(slot, new Lost(SILENT, Optional.empty(), true));
+      } else {
+        world.ranks().transition(slot, Starting.on(slot.host()));
+        miss(world, slot);
+      }
+    }
   }
 }

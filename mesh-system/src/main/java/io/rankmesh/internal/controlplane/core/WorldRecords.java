@@ -145,7 +145,8 @@ record WorldRecords(MeshState state) {
     RankState observed =
         switch (stored.phase()) {
           case PENDING -> new Pending();
-          case ACTIVE -> hadJoined(world, rank) ? new Unknown() : Starting.on(host);
+          case ACTIVE ->
+              !stored.hasHost() || hadJoined(world, rank) ? new Unknown() : Starting.on(host);
           case STOPPING -> new Stopping(Optional.empty());
           case FAILED -> new Failed(stored.exit().orElseThrow(), Optional.empty(), true);
           case ENDED ->

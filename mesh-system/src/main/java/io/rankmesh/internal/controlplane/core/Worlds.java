@@ -102,18 +102,10 @@ public final class Worlds {
     this.reconciler = new Reconciler(state, launcher, changes, drains, evictions);
     this.joining = new Joining(state, routing, shutdowns, evictions);
     this.supervision = new Supervision(state, joining, launcher, shutdowns, routing);
-    this.takeover = new Takeover(state, shutdowns);
+    this.takeover = new Takeover(state, shutdowns, evictions);
     this.hosts =
         new HostEvents(
-            state,
-            takeover,
-            creation,
-            launcher,
-            drains,
-            supervision,
-            evictions,
-            shutdowns,
-            routing);
+            state, takeover, creation, launcher, drains, supervision, shutdowns, routing);
   }
 
   // Results
@@ -179,8 +171,8 @@ public final class Worlds {
   }
 
   /** Completes the restoration. Procs that have not reported by now count as unreachable. */
-  public void restoreTimedOut() {
-    takeover.timedOut();
+  public void restoreTimedOut(Instant now) {
+    takeover.timedOut(now);
   }
 
   // Hosts and procs
@@ -281,6 +273,8 @@ public final class Worlds {
   private void deadlineExpired(Deadline deadline, WorldState world, Instant now) {
     if (deadline instanceof Deadline.Stalled) {
       changes.stalled(world);
+    } else if (deadline instanceof Deadline.Rejoin) {
+      takeover.giveUp(world);
     } else {
       evictions.deadlineExpired(world, now);
     }

@@ -123,19 +123,17 @@ class EvictionTest {
   }
 
   @Test
-  @DisplayName(
-      "SA-13: a node that is reachable again in time cancels the eviction; a later loss starts "
-          + "another")
-  void aReachableNodeCancelsTheEviction() {
+  @DisplayName("SA-13: an unreachable node starts the eviction deadline only when it is removed")
+  void anUnreachableNodeStartsNoDeadline() {
     scene.join(TRAIN, 2);
     scene.unreachable(ownNode(FIRST));
+    scene.evictionIsDue(TRAIN);
     scene.reachable(ownNode(FIRST));
-    assertThat(scene.deadlines()).isEmpty();
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
 
-    scene.evictionIsDue(TRAIN);
-    assertThat(scene.snapshots()).hasSize(1);
     scene.unreachable(ownNode(FIRST));
+    assertThat(scene.deadlines()).isEmpty();
+    scene.removed(ownNode(FIRST));
     assertThat(scene.deadlines()).containsExactly(EVICTION);
   }
 

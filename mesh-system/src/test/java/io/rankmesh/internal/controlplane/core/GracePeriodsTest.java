@@ -67,7 +67,7 @@ class GracePeriodsTest {
 
     assertThat(scene.all(StartDeadline.class))
         .containsExactly(
-            new StartDeadline(new Deadline.Eviction(SLOW), LIMITS.worldEviction().plus(HOUR)));
+            new StartDeadline(new Deadline.Eviction(SLOW), LIMITS.worldRecovery().plus(HOUR)));
   }
 
   @Test
@@ -79,7 +79,7 @@ class GracePeriodsTest {
 
     assertThat(scene.all(StartDeadline.class))
         .contains(
-            new StartDeadline(new Deadline.Eviction(SLOW), LIMITS.worldEviction().plus(HOUR)));
+            new StartDeadline(new Deadline.Eviction(SLOW), LIMITS.worldRecovery().plus(HOUR)));
   }
 
   @Test

@@ -51,6 +51,8 @@ class MovedControlPlaneTest {
     scene.forgetEffects();
 
     scene.restoreTimeIsOver();
+    assertThat(scene.ended()).isEmpty();
+    scene.rejoinIsDue(TRAIN);
     assertThat(scene.ended()).containsExactly("q: train[1]");
     scene.exits(LAST, 143);
 
@@ -105,7 +107,8 @@ class MovedControlPlaneTest {
     scene.forgetEffects();
     scene.poolHosts("p");
 
-    assertThat(scene.ended()).containsExactly("p: train[0]");
+    assertThat(scene.spawned()).containsExactly("p: train[0]");
+    assertThat(scene.ended()).isEmpty();
   }
 
   @Test

@@ -68,13 +68,17 @@ class RankStateTest {
     programs.movesControlPlane();
     programs.exits(TRAIN.proc(1), 0);
     programs.restart(TRAIN, 2);
+    programs.poolHosts(HOST);
     programs.restoreTimeIsOver();
+    programs.rejoinIsDue(TRAIN);
     programs.removed(HOST);
 
     Scene respawning = running(RESPAWN);
     respawning.movesControlPlane();
     respawning.join(TRAIN, 1);
+    respawning.poolHosts(HOST);
     respawning.restoreTimeIsOver();
+    respawning.rejoinIsDue(TRAIN);
     respawning.exits(FIRST, 1);
     respawning.exits(FIRST, 1);
     respawning.restart(TRAIN, 0);

@@ -106,13 +106,10 @@ class ReportTest {
   void aFailedActorDoesNotEvictItsWorld() {
     scene.reports(report(FIRST, ALIVE, failed("boom")));
     assertThat(scene.deadlines()).isEmpty();
-
-    scene.unreachable(ownNode(FIRST));
-    assertThat(scene.deadlines()).containsExactly(new Deadline.Eviction(TRAIN));
-    scene.reachable(ownNode(FIRST));
-
-    assertThat(scene.deadlines()).isEmpty();
     assertThat(scene.status(TRAIN)).isInstanceOf(WorldStatus.Unhealthy.class);
+
+    scene.exits(FIRST, 1);
+    assertThat(scene.deadlines()).containsExactly(new Deadline.Eviction(TRAIN));
   }
 
   @Test
@@ -182,7 +179,6 @@ class ReportTest {
     scene.reports(report(FIRST, ALIVE, failed("boom")));
 
     assertThat(unhealthy().get(0).health()).isEqualTo(new ProcHealth.Unreachable());
-    assertThat(scene.deadlines()).containsExactly(new Deadline.Eviction(TRAIN));
   }
 
   @Test

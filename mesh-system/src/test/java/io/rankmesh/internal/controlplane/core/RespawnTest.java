@@ -124,7 +124,8 @@ class RespawnTest {
     scene.passes(Duration.ofSeconds(29));
     scene.removed("q");
     assertThat(scene.spawned()).containsExactly("r: train[2] train[3]");
-    assertThat(scene.recordOf(TRAIN).evictionAt()).contains(scene.now.plusSeconds(30));
+    assertThat(scene.recordOf(TRAIN).evictionAt())
+        .contains(scene.now.plus(Scene.LIMITS.worldRecovery()));
   }
 
   @Test

@@ -233,6 +233,8 @@ class RestoreTest {
 
     assertThat(scene.worlds.isRestored()).isTrue();
     assertThat(scene.status(TRAIN)).isInstanceOf(WorldStatus.Unhealthy.class);
+    assertThat(scene.deadlines()).isEmpty();
+    scene.rejoinIsDue(TRAIN);
     assertThat(scene.deadlines()).containsExactly(new Deadline.Eviction(TRAIN));
     scene.join(LAST, scene.incarnationOf(LAST));
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());

@@ -78,7 +78,10 @@ final class Scene {
           Duration.ofSeconds(1),
           2_000,
           Duration.ofHours(1),
-          Duration.ofSeconds(55));
+          Duration.ofSeconds(55),
+          Duration.ofMinutes(10),
+          Duration.ofSeconds(75),
+          Duration.ofMinutes(10));
 
   final Set<Transition> transitions = new HashSet<>();
   Worlds worlds = new Worlds(EPOCH, LIMITS, transitions::add);
@@ -117,7 +120,15 @@ final class Scene {
   }
 
   void restoreTimeIsOver() {
-    worlds.restoreTimedOut();
+    worlds.restoreTimedOut(now);
+    keep();
+  }
+
+  /** Expires the deadline for the procs that have not rejoined, which must be running. */
+  void rejoinIsDue(WorldId world) {
+    Deadline deadline = new Deadline.Rejoin(world);
+    assertThat(effects).contains(new Effect.StartDeadline(deadline, LIMITS.toleratedSilence()));
+    worlds.deadlineExpired(deadline, now);
     keep();
   }
 
@@ -388,10 +399,15 @@ final class Scene {
     keep();
   }
 
-  /** Returns the deadlines that were started and not cancelled, except those of changes. */
+  /**
+   * Returns the deadlines that were started and not cancelled, except those of changes and
+   * takeovers.
+   */
   List<Deadline> deadlines() {
     return EffectQueries.deadlines(effects).stream()
-        .filter(deadline -> !(deadline instanceof Deadline.Stalled))
+        .filter(
+            deadline ->
+                !(deadline instanceof Deadline.Stalled || deadline instanceof Deadline.Rejoin))
         .toList();
   }
 

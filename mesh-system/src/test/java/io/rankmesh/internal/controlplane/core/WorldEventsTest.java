@@ -384,7 +384,9 @@ class WorldEventsTest {
     scene.join(TRAIN, 1);
     long incarnation = scene.incarnationOf(FIRST);
     scene.movesControlPlane();
+    scene.poolHosts("p");
     scene.restoreTimeIsOver();
+    scene.rejoinIsDue(TRAIN);
 
     scene.join(FIRST, incarnation);
     assertThat(scene.snapshot(TRAIN).procs()).isEmpty();

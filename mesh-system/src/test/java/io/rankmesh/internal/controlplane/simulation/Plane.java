@@ -83,7 +83,7 @@ final class Plane {
     if (isRestoring) {
       mesh.clock.say("%s: the restore time is over", this);
       mesh.seen.add("restore time over");
-      worlds.restoreTimedOut();
+      worlds.restoreTimedOut(now());
       commit();
     }
   }

@@ -44,13 +44,13 @@ final class ProcessChecker {
     checkRestartLimit(proc);
   }
 
-  /** Each change may start a rank once more, and begins a new limit. */
+  /** Each change may start a rank once more, and begins a new limit. Silences don't count. */
   private void checkRestartLimit(SimulatedProc proc) {
     WorldHistory world = proc.world;
     long from = world.respawns() ? proc.begunAt - Times.RESTART_WINDOW / 2 : -1;
     long starts = world.procs(proc.rank()).filter(other -> other.begunAt > from).count();
     long most = (world.maxRestarts() + 1L) * (mesh.checker.changes.count(world) + 1);
-    check(starts <= most, "%s is started too often", proc);
+    check(starts - world.lossesToSilence(proc.rank()) <= most, "%s is started too often", proc);
   }
 
   void ended(SimulatedProc proc) {

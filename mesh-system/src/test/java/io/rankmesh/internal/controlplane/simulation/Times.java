@@ -4,7 +4,8 @@ import io.rankmesh.internal.controlplane.core.state.Limits;
 import java.time.Duration;
 
 /**
- * Durations in milliseconds, as configured in production or as measured for pauses and partitions.
+ * Durations in milliseconds, as configured or as measured for pauses and partitions, in a mesh that
+ * tolerates about 10 s of silence.
  */
 final class Times {
   /** The interval of the cluster's checks. */
@@ -27,7 +28,7 @@ final class Times {
   /** The maximum time for which a removed node still acts, without pauses. */
   static final long SELF_END_MOST = 5_000;
 
-  /** The duration of a host's lease. */
+  /** The duration of a host's lease, which is the tolerated silence. */
   static final long HOST_LEASE = DETECTION_LEAST + REMOVAL_LEAST;
 
   /** The time from the removal of a host until its lease has certainly expired. */
@@ -61,6 +62,12 @@ final class Times {
   static final long KILL_AFTER = 3_000;
 
   static final long EVICTION = 30_000;
+
+  /**
+   * The time for which a world may lack a rank that can restart; short, to keep histories short.
+   */
+  static final long RECOVERY = 45_000;
+
   static final long CLOCK_SKEW_MOST = 4_000;
 
   static final Limits LIMITS =
@@ -71,7 +78,10 @@ final class Times {
           Duration.ofSeconds(1),
           2_000,
           Duration.ofHours(1),
-          Duration.ofSeconds(55));
+          Duration.ofSeconds(55),
+          Duration.ofMillis(RECOVERY),
+          Duration.ofMillis(HOST_LEASE),
+          Duration.ofMillis(CONTROL_PLANE_GRACE));
 
   /** The time from the last message of a node to its removal, if there is a majority. */
   static final long SILENCE_TO_REMOVAL = DETECTION_MOST + REMOVAL_MOST + 2 * TICK;

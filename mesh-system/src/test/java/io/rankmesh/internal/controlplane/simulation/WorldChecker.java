@@ -120,8 +120,14 @@ final class WorldChecker {
       mesh.seen.add(bytes > FRAME_BYTES / 2 ? "large record" : "small record");
       history.lastWhole = mesh.clock.now();
     }
-    history.kept = Optional.of(record);
+    history.keep(record);
     if (record.ending().filter(ending -> ending.evictedFor().isPresent()).isPresent()) {
+      WorldProblems causes = record.ending().get().evictedFor().get();
+      check(
+          !causes.others().isEmpty()
+              || causes.groups().stream().anyMatch(group -> !group.first().isUnreachable()),
+          "%s is evicted although its ranks are only unreachable",
+          history);
       evicted(history);
     } else if (record.ending().isPresent()) {
       check(history.isStopWanted, "nobody asked for the stop of %s", history);

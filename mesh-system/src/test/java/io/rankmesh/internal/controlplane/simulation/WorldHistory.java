@@ -1,15 +1,18 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.RankFailure.FailureGroup;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.protocol.system.WorldRequest.Recovery;
 import io.rankmesh.topology.Shape;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The actual state of one world that a user has requested, from its creation to its end. */
@@ -46,6 +49,7 @@ final class WorldHistory {
   /** The ranks that have failed and have not joined since, and when that became known. */
   private final Map<Integer, Long> missingSince = new HashMap<>();
 
+  private final Set<FailureGroup> lossesToSilence = new HashSet<>();
   private int lostHosts;
 
   WorldHistory(Mesh mesh, WorldRequest spec) {
@@ -97,7 +101,8 @@ final class WorldHistory {
   }
 
   long recoveryMillis() {
-    return Times.EVICTION + (isJoint() ? spec.gracePeriod().toMillis() : 0);
+    return (respawns() ? Times.RECOVERY : Times.EVICTION)
+        + (isJoint() ? spec.gracePeriod().toMillis() : 0);
   }
 
   ProcBehavior behavior(int rank) {
@@ -126,6 +131,20 @@ final class WorldHistory {
   void losesHost() {
     lostHosts++;
     mayBeEvicted = true;
+  }
+
+  void keep(WorldRecord.Created record) {
+    kept = Optional.of(record);
+    record.failures().stream()
+        .filter(group -> group.first().health().isLostToSilence())
+        .forEach(lossesToSilence::add);
+  }
+
+  /** Returns how often the rank may have restarted because of a silence. */
+  long lossesToSilence(int rank) {
+    return lossesToSilence.stream()
+        .filter(group -> isJoint() || group.ranks().contains(rank))
+        .count();
   }
 
   /** A control plane has seen the rank join. */

@@ -5,6 +5,8 @@ import io.rankmesh.admin.WorldProblems.Restarts;
 import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldSnapshot.FailedActor;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.core.state.Limits;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState.Ended;
@@ -14,6 +16,7 @@ import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.WorldRecord.Death;
 import io.rankmesh.internal.rootcause.FailureHistory;
 import io.rankmesh.internal.rootcause.RootCauses;
+import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.system.SystemMessage.ProcSupervisionState;
@@ -34,14 +37,15 @@ public final class Causes {
   private static final int MAX_OTHERS = 20;
 
   private static final int MAX_REASONS = 5;
+  private static final int MAX_HOSTS = 10;
 
   /** Maximum length of a reason, in characters. Snapshots contain one reason per proc. */
   private static final int MAX_CHARACTERS = 300;
 
   private Causes() {}
 
-  /** Returns the failures of a world since it was last LIVE. */
-  static WorldProblems of(WorldState world) {
+  /** Returns the failures of a world since it was last LIVE, and the hosts that it waits for. */
+  static WorldProblems of(MeshState state, WorldState world) {
     FailureHistory failures = world.failures();
     WorldProblems problems = RootCauses.ofGroups(failures.all());
     return new WorldProblems(
@@ -50,7 +54,22 @@ public final class Causes {
         problems.first().flatMap(first -> restartsUsed(world, first.rank())),
         world.evictionAt(),
         abandoned(world),
-        bounded(givenUp(world)));
+        bounded(Stream.concat(silentHosts(state.limits(), world).stream(), givenUp(world))));
+  }
+
+  private static Optional<WorldCause> silentHosts(Limits limits, WorldState world) {
+    List<String> nodes = world.hosts().unreachable().map(HostNode::node).sorted().toList();
+    if (nodes.isEmpty()
+        || world.isStopping()
+        || !(world.status() instanceof WorldStatus.Unhealthy)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new WorldCause.SilentHosts(
+            nodes.stream().limit(MAX_HOSTS).toList(),
+            nodes.size(),
+            limits.hostLossTime(),
+            limits.hostLossTime().plus(limits.controlPlaneGrace())));
   }
 
   private static Optional<Restarts> restartsUsed(WorldState world, int rank) {
@@ -84,7 +103,7 @@ public final class Causes {
                             .map(ProcSupervisionState::isHealthy)
                             .orElse(true))
             .map(slot -> awaited(world, slot));
-    return of(world).with(bounded(Stream.concat(givenUp(world), awaited)));
+    return of(state, world).with(bounded(Stream.concat(givenUp(world), awaited)));
   }
 
   private static List<WorldCause> bounded(Stream<WorldCause> causes) {

@@ -1,6 +1,5 @@
 package io.rankmesh.internal.controlplane.core.health;
 
-import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldStatus;
@@ -38,6 +37,7 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
   /**
    * Updates the status of a world after a change, unless the world is being stopped. The eviction
    * deadline starts when a proc is lost, and is cancelled when all lost procs have been replaced.
+   * An unreachable proc is not lost.
    *
    * <p>A failed actor makes its world unhealthy but does not start the deadline. The other procs
    * continue, and the owner of the actor decides what to do. Detached procs may exit at any time,
@@ -55,7 +55,7 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
       if (status instanceof WorldStatus.Live) {
         world.failures().recovered(now);
       } else if (status.isOver()) {
-        world.evictAfter(state.limits().worldRetention(), now);
+        world.evictAfter(timeout(world), now);
       }
     }
     if (!status.isOver()) {
@@ -72,13 +72,13 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
 
   private void reviewDeadline(WorldState world, Instant now) {
     boolean hasLost =
-        unhealthy(world).anyMatch(proc -> !(proc.health() instanceof ProcHealth.Alive));
-    if (!hasLost && !hasLostRanks(world)) {
+        hasLostRanks(world) || unhealthy(world).anyMatch(proc -> proc.health().hasEnded());
+    if (!hasLost || waitsForHost(world)) {
       world.cancelEviction();
     } else if (world.request().get().lifecycle() != ProcLifecycle.DETACHED
         && !world.hasIndependentRanks()
-        && world.evictionAt().isEmpty()) {
-      world.evictAfter(recoveryTime(world), now);
+        && !world.hasDeadlineOf(timeout(world))) {
+      world.evictAfter(timeout(world), now);
     }
   }
 
@@ -95,7 +95,9 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     int stopping = world.status() instanceof WorldStatus.Live ? ranks.count(Stopping.class) : 0;
     boolean isWhole =
         ranks.count(Running.class) + ranks.count(Unknown.class) + completed + stopping == size;
-    if (hasLostRanks(world) || unhealthy(world).findAny().isPresent()) {
+    boolean hasLateRanks =
+        ranks.count(Unknown.class) > 0 && world.failures().unreachableSince().findAny().isPresent();
+    if (hasLateRanks || hasLostRanks(world) || unhealthy(world).findAny().isPresent()) {
       return new WorldStatus.Unhealthy(now);
     }
     return isWhole
@@ -123,8 +125,19 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
                         && slot.lostIncarnation() == slot.incarnation());
   }
 
-  private Duration recoveryTime(WorldState world) {
-    return world.request().map(state.limits()::recoveryTime).orElse(state.limits().worldEviction());
+  /**
+   * Returns how long a world may lack a rank, or is kept after its programs have exited. Before a
+   * joint restart, the other ranks stop.
+   */
+  public Duration timeout(WorldState world) {
+    if (world.status().isOver()) {
+      return state.limits().worldRetention();
+    }
+    if (!canRecover(world)) {
+      return state.limits().worldEviction();
+    }
+    Duration timeout = state.limits().worldRecovery();
+    return world.restartsJointly() ? timeout.plus(state.gracePeriod(world)) : timeout;
   }
 
   /**
@@ -138,9 +151,8 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     if (world.status().isOver()) {
       shutdowns.stop(
           new StopScope.Worlds(List.of(world.ref())), Optional.empty(), Optional.empty());
-    } else if (canRecover(world)
-        && (waitsForLease(world) || waitsForStop(world) || world.isDebugged())) {
-      world.evictAfter(recoveryTime(world), now);
+    } else if (canRecover(world) && (waitsForStop(world) || world.isDebugged())) {
+      world.evictAfter(timeout(world), now);
     } else {
       shutdowns.evict(world, Causes.ofEviction(state, world));
     }
@@ -150,9 +162,9 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
    * The ranks of an unreachable host may still be running, so the world has had no chance to
    * recover.
    */
-  private boolean waitsForLease(WorldState world) {
-    return world.hosts().byRank().values().stream()
-        .anyMatch(host -> state.hosts().isUnreachable(host.clusterNode()));
+  private static boolean waitsForHost(WorldState world) {
+    return world.ranks().count(Failed.class) == 0
+        && world.hosts().unreachable().findAny().isPresent();
   }
 
   /** A proc that uses its grace period may keep the lost ranks from starting. */
@@ -161,18 +173,8 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
         .anyMatch(slot -> world.goal().isRecovering(slot.rank()));
   }
 
-  /** Gives a world the full timeout to replace the ranks of a host that it has waited for. */
-  public void hostGone(WorldState world, Instant now) {
-    if (world.evictionAt().isPresent() && canRecover(world) && waitsForLease(world)) {
-      world.evictAfter(recoveryTime(world), now);
-    }
-  }
-
-  private boolean canRecover(WorldState world) {
-    return world.respawns()
-        && world.ranks().count(Failed.class) == 0
-        && !world.status().isOver()
-        && !world.isStopping();
+  private static boolean canRecover(WorldState world) {
+    return world.respawns() && world.ranks().count(Failed.class) == 0;
   }
 
   /**

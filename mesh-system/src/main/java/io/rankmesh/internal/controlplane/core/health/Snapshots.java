@@ -78,7 +78,7 @@ public record Snapshots(MeshState state) {
         List.of(),
         List.of(),
         List.of(),
-        Causes.of(world),
+        Causes.of(state, world),
         world.respawns(),
         state.gracePeriod(world),
         world.request().stream()

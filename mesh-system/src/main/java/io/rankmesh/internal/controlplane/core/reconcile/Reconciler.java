@@ -146,18 +146,30 @@ public record Reconciler(
   }
 
   /** Applies the recovery policy to a lost rank: it becomes outdated, or it has failed. */
-  private static void recover(WorldState world, ProcSlot slot, Instant now) {
+  private void recover(WorldState world, ProcSlot slot, Instant now) {
     if (world.respawns() && world.goal().isOutdated(slot)) {
       return; // lost together with another rank, whose joint restart includes it
     }
     Lost lost = (Lost) slot.state();
     Death death = new Death(slot.rank(), now, Causes.cut(lost.health().toString()));
-    if (world.respawns() && world.budget().spend(death)) {
+    if (world.respawns()
+        && (isCausedBySilence(world, slot, lost, now) || world.budget().spend(death))) {
       world.goal().outdate(List.of(slot), Cause.RECOVERY);
     } else {
       world.goal().clear(slot.rank());
       world.ranks().transition(slot, new Failed(lost.health(), lost.joined(), lost.hadJoined()));
     }
+  }
+
+  /** Ranks that restart jointly may fail on a connection to a silent one before that is lost. */
+  private boolean isCausedBySilence(WorldState world, ProcSlot slot, Lost lost, Instant now) {
+    return lost.health().isLostToSilence()
+        || (world.restartsJointly()
+            && slot.failure(lost.health(), now).isAboutPeer()
+            && world
+                .failures()
+                .unreachableSince()
+                .anyMatch(since -> state.limits().isSilence(since, now)));
   }
 
   /** Prepares a rank that has ended for a restart. Its exit no longer makes the world unhealthy. */

@@ -161,6 +161,9 @@ public sealed interface Effect {
     /** The time at which a world is evicted because it has not recovered. */
     record Eviction(WorldId world) implements Deadline {}
 
+    /** The end of the wait for procs that have not rejoined after a takeover. */
+    record Rejoin(WorldId world) implements Deadline {}
+
     /** The time by which the programs of a lost host are guaranteed to have been killed. */
     record ProgramsKilled(WorldId world) implements Deadline {}
 

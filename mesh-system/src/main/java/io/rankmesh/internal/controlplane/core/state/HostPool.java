@@ -7,10 +7,10 @@ import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.topology.WorldId;
 import java.lang.module.ModuleDescriptor.Version;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,7 @@ public final class HostPool {
 
   private final Map<String, Entry> byNode = new HashMap<>();
   private final Map<ClusterNode, Version> versions = new HashMap<>();
-  private final Set<ClusterNode> unreachable = new HashSet<>();
+  private final Map<ClusterNode, Instant> unreachable = new HashMap<>();
   private final Map<HostNode, Boolean> drains = new LinkedHashMap<>();
   private final NavigableSet<Entry> spare = new TreeSet<>(BY_LOAD);
 
@@ -95,13 +95,31 @@ public final class HostPool {
         host -> versions.getOrDefault(host.clusterNode(), NO_VERSION), Comparator.reverseOrder());
   }
 
-  /** Sets whether a node is reachable. It need not be that of a host. */
-  public void reachable(ClusterNode node, boolean isReachable) {
-    change(node, isReachable ? () -> unreachable.remove(node) : () -> unreachable.add(node));
+  /** Marks a node as unreachable. It need not be that of a host. */
+  public void unreachable(ClusterNode node, Instant now) {
+    change(node, () -> unreachable.putIfAbsent(node, now));
+  }
+
+  public void reachable(ClusterNode node) {
+    change(node, () -> unreachable.remove(node));
   }
 
   public boolean isUnreachable(ClusterNode node) {
-    return unreachable.contains(node);
+    return unreachable.containsKey(node);
+  }
+
+  public Optional<Instant> unreachableSince(ClusterNode node) {
+    return Optional.ofNullable(unreachable.get(node));
+  }
+
+  /** Returns the unreachable hosts, in any order. */
+  Stream<HostNode> unreachableHosts() {
+    return unreachable.keySet().stream().flatMap(node -> on(node).stream());
+  }
+
+  /** Returns whether most hosts are unreachable, so that the fault may be on this side. */
+  public boolean areMostUnreachable() {
+    return 2 * unreachableHosts().count() > byNode.size();
   }
 
   /** Returns the hosts that are being drained, each with whether its drain is forced. */

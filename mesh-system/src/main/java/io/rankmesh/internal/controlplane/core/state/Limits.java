@@ -1,20 +1,22 @@
 package io.rankmesh.internal.controlplane.core.state;
 
-import io.rankmesh.protocol.system.WorldRequest;
-import io.rankmesh.protocol.system.WorldRequest.Recovery;
 import java.time.Duration;
+import java.time.Instant;
 
 /**
  * The timeouts and limits for the decisions of the control plane.
  *
  * @param stopMargin how long the control plane waits for hosts after the grace period of a world
- * @param worldEviction how long a world may be unhealthy because of its procs
+ * @param worldEviction how long a world may lack a rank that is lost for good
  * @param gracePeriod the grace period of a world that nobody has created
  * @param retry interval at which an expired deadline is checked again after a takeover, until hosts
  *     and procs have reported
  * @param processesPerHost how many procs of a world a host may run as separate processes
  * @param worldRetention how long a world is kept after all its programs have exited
  * @param changeTimeout how long a change may make no progress, apart from grace periods
+ * @param worldRecovery how long a world may lack a rank that can still restart
+ * @param toleratedSilence how long a node, proc or client may be silent without losing work
+ * @param controlPlaneGrace how long hosts keep their ranks without a control plane
  */
 public record Limits(
     Duration stopMargin,
@@ -23,11 +25,22 @@ public record Limits(
     Duration retry,
     int processesPerHost,
     Duration worldRetention,
-    Duration changeTimeout) {
-  /** Returns how long a world may lack a rank. Before a joint restart, the other ranks stop. */
-  public Duration recoveryTime(WorldRequest world) {
-    boolean isJoint = world.recovery() instanceof Recovery.Respawn respawn && respawn.isJoint();
-    return isJoint ? worldEviction.plus(world.gracePeriod()) : worldEviction;
+    Duration changeTimeout,
+    Duration worldRecovery,
+    Duration toleratedSilence,
+    Duration controlPlaneGrace) {
+  /** Returns how long a host is silent until it is removed and its lease has expired. */
+  public Duration hostLossTime() {
+    return toleratedSilence.multipliedBy(21).dividedBy(10);
+  }
+
+  /**
+   * Returns whether a node that became unreachable at this time was silent, and has not just
+   * exited. An exit shows within seconds, while a silent node is unreachable for at least two
+   * thirds of the tolerated silence.
+   */
+  public boolean isSilence(Instant unreachableSince, Instant now) {
+    return !unreachableSince.plus(toleratedSilence.dividedBy(2)).isAfter(now);
   }
 
   /** Returns how long the control plane waits for procs that have this grace period. */

@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The losses that count toward the restart limit of one world. Planned stops are not among them.
+ * The losses that count toward the restart limit of one world. Planned stops and losses to silence
+ * are not among them.
  */
 public final class RestartBudget {
   /** Limits the size of the record. A takeover forgets older losses. */

@@ -50,6 +50,11 @@ public final class WorldHosts {
     return Optional.ofNullable(byNode.get(host.node()));
   }
 
+  /** Returns the unreachable hosts of the world, in any order. */
+  public Stream<HostNode> unreachable() {
+    return mesh.hosts().unreachableHosts().filter(host -> rankOf(host).isPresent());
+  }
+
   /** Returns the host to which a rank belongs. */
   public Optional<HostNode> of(ProcSlot slot) {
     return slot.hostRank().flatMap(this::at);

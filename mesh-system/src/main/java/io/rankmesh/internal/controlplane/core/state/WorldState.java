@@ -47,6 +47,7 @@ public final class WorldState {
       new WorldRecord.Group(Optional.empty(), RestartCounts.NONE, false);
   private WorldStatus status = new WorldStatus.AwaitingCreation();
   private Optional<Instant> evictionAt = Optional.empty();
+  private Duration evictionTimeout = Duration.ZERO;
 
   WorldState(MeshState mesh, WorldId id, ChangeLog changes) {
     this.mesh = mesh;
@@ -141,12 +142,23 @@ public final class WorldState {
     return evictionAt;
   }
 
+  /** Returns whether the eviction deadline is running, and was started with this timeout. */
+  public boolean hasDeadlineOf(Duration timeout) {
+    return evictionAt.isPresent() && evictionTimeout.equals(timeout);
+  }
+
   /** Starts the eviction deadline, or starts it again. */
   public void evictAfter(Duration timeout, Instant now) {
-    evictionAt = Optional.of(now.plus(timeout));
+    evictAfter(timeout, timeout, now);
+  }
+
+  /** Continues an eviction deadline with the time that is left of its timeout. */
+  public void evictAfter(Duration left, Duration timeout, Instant now) {
+    evictionAt = Optional.of(now.plus(left));
+    evictionTimeout = timeout;
     unpublished.status();
     changed();
-    mesh.emit(new Effect.StartDeadline(new Deadline.Eviction(id), timeout));
+    mesh.emit(new Effect.StartDeadline(new Deadline.Eviction(id), left));
   }
 
   public void cancelEviction() {
