@@ -39,7 +39,7 @@ public final class SeedJoiner {
   public static final Config WITHOUT_TIMEOUT =
       ConfigFactory.parseString("akka.cluster.seed-node-timeout = 20d");
 
-  private static final Logger LOG = LoggerFactory.getLogger(SeedJoiner.class);
+  private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
   private static final Duration PROBE_INTERVAL = Duration.ofMillis(200);
 
   /** Akka does not ask a node again once it has replied, but it may have joined a cluster since. */
@@ -133,7 +133,7 @@ public final class SeedJoiner {
     join(seedNodes(survivors));
     if (!survivors.waitingReason().equals(reported)) {
       reported = survivors.waitingReason();
-      reported.ifPresent(reason -> LOG.info("{}: {}", name, reason));
+      reported.ifPresent(reason -> PROGRESS.info("{}: {}", name, reason));
     }
     return Behaviors.same();
   }

@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ControlPlaneMembers {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneMembers.class);
+ private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
 
   /** Number of intervals for which it is normal to wait for nodes that start or stop in turn. */
   private static final int PATIENCE = 6;
@@ -148,7 +149,7 @@ public final class ControlPlaneMembers {
   public void reached() {
     if (!logged.isEmpty()) {
       logged = "";
-      LOG.info("system: no longer waiting for a majority of the control plane nodes");
+      PROGRESS.info("system: no longer waiting for a majority of the control plane nodes");
     }
   }
 
