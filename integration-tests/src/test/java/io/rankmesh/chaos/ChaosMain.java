@@ -3,6 +3,7 @@ package io.rankmesh.chaos;
 import io.rankmesh.chaos.check.Bounds;
 import io.rankmesh.chaos.check.Verdict;
 import io.rankmesh.chaos.lab.Netlab;
+import io.rankmesh.chaos.lab.NodeSettings;
 import io.rankmesh.chaos.schedule.Fault;
 import io.rankmesh.chaos.schedule.Schedule;
 import io.rankmesh.chaos.schedule.ScheduleGenerator;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Option;
     description = {
       "Runs 3 control plane nodes, 4 hosts and a client in network namespaces, injects faults on a"
           + " seeded schedule, and checks the guarantees for procs, messages and jobs.",
+      "Faults that must not end any work come first, one at a time.",
       "Requires root, python3, iproute2, nftables and iptables."
     },
     exitCodeListHeading = "%nExit codes:%n",
@@ -37,14 +39,25 @@ import picocli.CommandLine.Option;
 final class ChaosMain implements Callable<Integer> {
   static final int SKIPPED = ExitCode.USAGE;
 
+  /** The default of the long times, as a multiple of the tolerated silence. */
+  private static final int SILENCES = 15;
+
   @Option(names = "--seed", description = "Seed of the schedule. Default: random.")
   private Optional<Long> seed = Optional.empty();
 
   @Option(
+      names = "--silence",
+      description =
+          "mesh.tolerated-silence in seconds, which scales all faults. Default: ${DEFAULT-VALUE}."
+              + " A mesh has 75 by default.",
+      defaultValue = "12")
+  private int silenceSeconds;
+
+  @Option(
       names = "--duration",
-      description = "Seconds during which faults overlap. Default: ${DEFAULT-VALUE}.",
-      defaultValue = "180")
-  private int seconds;
+      description =
+          "Seconds during which faults overlap. Default: " + SILENCES + " times --silence.")
+  private Optional<Integer> seconds = Optional.empty();
 
   @Option(names = "--rolling", description = "Run a rolling restart of the control plane instead.")
   private boolean rolling;
@@ -64,9 +77,9 @@ final class ChaosMain implements Callable<Integer> {
 
   @Option(
       names = "--settle",
-      description = "Seconds that the mesh has to recover. Default: ${DEFAULT-VALUE}.",
-      defaultValue = "180")
-  private int settle;
+      description =
+          "Seconds that the mesh has to recover. Default: " + SILENCES + " times --silence.")
+  private Optional<Integer> settle = Optional.empty();
 
   @Option(
       names = "--plant",
@@ -115,15 +128,17 @@ final class ChaosMain implements Callable<Integer> {
   private int run(Netlab netlab) throws Exception {
     long chosen = seed.orElseGet(() -> (long) new Random().nextInt(1_000_000));
     Path run = directory.isPresent() ? directory.get() : Files.createTempDirectory("mesh-chaos");
+    Duration silence = Duration.ofSeconds(silenceSeconds);
+    Duration length = Duration.ofSeconds(seconds.orElse(SILENCES * silenceSeconds));
     Verdict verdict =
         new ChaosRun(
                 new ChaosRun.Plan(
-                    schedule(chosen, Duration.ofSeconds(seconds)).only(this::isWanted),
-                    Duration.ofSeconds(settle),
-                    Bounds.OF_PROGRAMS,
+                    schedule(chosen, length, silence).only(this::isWanted),
+                    Duration.ofSeconds(settle.orElse(SILENCES * silenceSeconds)),
+                    Bounds.of(silence),
                     plant,
                     run.toAbsolutePath(),
-                    settings.map(Path::toAbsolutePath)))
+                    new NodeSettings(silence, settings.map(Path::toAbsolutePath))))
             .run(netlab);
     System.out.println(verdict.text());
     String again =
@@ -131,7 +146,9 @@ final class ChaosMain implements Callable<Integer> {
             + (single ? " --single" : "")
             + (kinds.isEmpty() ? "" : " --faults " + String.join(",", kinds))
             + " --duration "
-            + seconds;
+            + length.toSeconds()
+            + " --silence "
+            + silenceSeconds;
     System.out.printf(
         "RESULT passed=%s violations=%d files=%s load=%.1f again: %s%n",
         verdict.passed(), verdict.violations().size(), run, load(), again);
@@ -142,13 +159,13 @@ final class ChaosMain implements Callable<Integer> {
     return kinds.isEmpty() || kinds.contains(fault.getClass().getSimpleName());
   }
 
-  private Schedule schedule(long chosen, Duration length) {
+  private Schedule schedule(long chosen, Duration length, Duration silence) {
     if (rolling) {
       return ScheduleGenerator.rolling(length);
     }
     return single
-        ? ScheduleGenerator.single(chosen, length, Worlds.RING_SIZE)
-        : ScheduleGenerator.schedule(chosen, length, Worlds.RING_SIZE);
+        ? ScheduleGenerator.single(chosen, length, silence, Worlds.RING_SIZE)
+        : ScheduleGenerator.schedule(chosen, length, silence, Worlds.RING_SIZE);
   }
 
   /** Returns the load per processor. On an overloaded machine, slow nodes look lost. */

@@ -11,6 +11,7 @@ import io.rankmesh.chaos.fact.FactLog;
 import io.rankmesh.chaos.lab.Lab;
 import io.rankmesh.chaos.lab.Netlab;
 import io.rankmesh.chaos.lab.NodeLogs;
+import io.rankmesh.chaos.lab.NodeSettings;
 import io.rankmesh.chaos.lab.Timeline;
 import io.rankmesh.chaos.schedule.Schedule;
 import io.rankmesh.chaos.workload.Phase;
@@ -21,7 +22,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * One run: starts a mesh, disturbs it, waits until it has recovered, shuts it down and checks the
@@ -42,7 +42,6 @@ final class ChaosRun {
    *
    * @param settle the maximum time for the mesh to recover, before and after the faults
    * @param directory the directory for all files
-   * @param settings a configuration file for all nodes
    */
   record Plan(
       Schedule schedule,
@@ -50,7 +49,7 @@ final class ChaosRun {
       Bounds bounds,
       PlantedFault plant,
       Path directory,
-      Optional<Path> settings) {}
+      NodeSettings settings) {}
 
   ChaosRun(Plan plan) throws IOException {
     this.plan = plan;
@@ -71,14 +70,22 @@ final class ChaosRun {
             log,
             timeline)) {
       timeline.say("machines are up; files are in " + plan.directory());
-      Operator operator = new Operator(lab, plan.schedule().machines(), plan.directory(), timeline);
+      Operator operator =
+          new Operator(
+              lab,
+              plan.schedule().machines(),
+              plan.settings().silence(),
+              plan.directory(),
+              timeline);
       operator.start();
       if (operator.awaitRest(plan.settle())) {
         timeline.say("the worlds are LIVE; the faults begin");
         new Disturbance(lab, plan.directory(), operator, log, timeline, plan.plant())
             .play(plan.schedule(), plan.settle());
       } else {
-        timeline.say("the mesh has not come up: no faults; " + operator.state());
+        String text = "the mesh has not come up: no faults; " + operator.state();
+        timeline.say(text);
+        log.add(new Fact.Reached(Milestone.UNSETTLED, text));
       }
       end(lab, operator);
     }

@@ -64,9 +64,6 @@ final class Disturbance {
       if (!isPlanted) {
         isPlanted = lab.startTwice();
       }
-      if (schedule.lacksMajority(event.at())) {
-        log.add(new Fact.Reached(Milestone.NO_MAJORITY, "as scheduled"));
-      }
       play(event);
       Phase.RUN.begin(directory);
     }
@@ -75,11 +72,13 @@ final class Disturbance {
   }
 
   private boolean recoversFrom(Step solo, Duration settle) throws InterruptedException {
-    String text = solo.fault().toString();
-    boolean isOutage = solo.fault() instanceof Fault.Outage;
-    log.add(new Fact.Reached(isOutage ? Milestone.OUTAGE : Milestone.STORE_FAULT, text));
+    Fault fault = solo.fault();
+    String text = fault.toString();
+    boolean isOfStore = fault instanceof Fault.FullDisk || fault instanceof Fault.LargeRecords;
+    log.add(new Fact.Reached(isOfStore ? Milestone.STORE_FAULT : Milestone.TOLERATED, text));
+    Duration end = timeline.elapsed().plus(solo.length());
     play(new Event(Duration.ZERO, solo, true));
-    operator.pass(solo.length());
+    passUntil(end);
     play(new Event(solo.length(), solo, false));
     boolean rests = operator.awaitRest(settle);
     log.add(new Fact.Reached(Milestone.RECOVERED, text));

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /** Starts and restarts the nodes, and checks the state of the worlds. */
@@ -19,22 +20,21 @@ final class Operator {
   private static final Duration FOUNDING = Duration.ofSeconds(60);
   private static final Duration FRESH = Duration.ofSeconds(4);
 
-  /** Longer than a removed node takes to notice that, and to exit. */
-  private static final Duration AT_REST = Duration.ofSeconds(15);
-
   private static final Duration LOOK = Duration.ofMillis(200);
   private static final Duration BETWEEN_READS = Duration.ofSeconds(4);
   private static final Duration TELL = Duration.ofSeconds(20);
 
   private final Lab lab;
   private final Set<Machine> machines;
+  private final Duration silence;
   private final Path stateFile;
   private final Timeline timeline;
   private boolean tends;
 
-  Operator(Lab lab, Set<Machine> machines, Path run, Timeline timeline) {
+  Operator(Lab lab, Set<Machine> machines, Duration silence, Path run, Timeline timeline) {
     this.lab = lab;
     this.machines = machines;
+    this.silence = silence;
     this.stateFile = ClientMain.stateOf(run);
     this.timeline = timeline;
   }
@@ -71,7 +71,7 @@ final class Operator {
       if (condition.getAsBoolean()) {
         return true;
       }
-      Thread.sleep(LOOK.toMillis());
+      TimeUnit.NANOSECONDS.sleep(Math.min(LOOK.toNanos(), end - System.nanoTime()));
     }
     return false;
   }
@@ -87,7 +87,10 @@ final class Operator {
     return isSo;
   }
 
-  /** Waits until all nodes have been up and all worlds LIVE for a while. */
+  /**
+   * Waits until all nodes have been members, all worlds LIVE and the job advancing for the
+   * tolerated silence. By then, any timeout that a fault has started has expired.
+   */
   boolean awaitRest(Duration within) throws InterruptedException {
     Rest rest = new Rest();
     return await(within, rest::isLong);
@@ -106,12 +109,18 @@ final class Operator {
           timeline.say("  " + state());
         }
       }
-      return now.minus(since).compareTo(AT_REST) > 0;
+      return now.minus(since).compareTo(silence) > 0;
     }
 
     private boolean isNow() {
       return machines.stream().allMatch(lab.fleet()::isUp)
-          && lines().stream().allMatch(line -> line.matches(".* LIVE, (\\d+) of \\1 recorders"));
+          && lines().stream().allMatch(this::isHealthy);
+    }
+
+    /** A removed node keeps running until it learns of its removal, but is not a member. */
+    private boolean isHealthy(String line) {
+      return line.equals(ClientMain.members(machines.size()))
+          || line.matches(".* LIVE, (\\d+) of \\1 recorders");
     }
   }
 

@@ -8,19 +8,17 @@ import java.time.Duration;
  * @param afterPause the time for which a replaced process may act after a pause in which nothing
  *     could stop it
  * @param outcome the maximum time without an outcome for a message whose sender runs: the delivery
- *     timeout and a margin
+ *     timeout, and a margin for the return of the control plane
  * @param silence the time without facts after which an instance counts as inactive
- * @param outage the time after the loss of the majority in which the control plane may exit
  * @param query the maximum time without an answer from a control plane whose nodes all run
  */
-public record Bounds(
-    Duration afterPause, Duration outcome, Duration silence, Duration outage, Duration query) {
-  /** The limits for a mesh with the settings of its programs. */
-  public static final Bounds OF_PROGRAMS =
-      new Bounds(
-          Duration.ofSeconds(2),
-          Duration.ofSeconds(36),
-          Duration.ofSeconds(1),
-          Duration.ofSeconds(60),
-          Duration.ofSeconds(20));
+public record Bounds(Duration afterPause, Duration outcome, Duration silence, Duration query) {
+  /** Returns the limits for a mesh with this {@code mesh.tolerated-silence}. */
+  public static Bounds of(Duration toleratedSilence) {
+    return new Bounds(
+        Duration.ofSeconds(2),
+        toleratedSilence.multipliedBy(12).dividedBy(5).plusSeconds(30),
+        Duration.ofSeconds(1),
+        Duration.ofSeconds(20));
+  }
 }

@@ -74,6 +74,7 @@ public final class Checker {
         history.all(Fact.Decided.class).size(),
         history.all(Fact.Checkpointed.class).size(),
         history.all(Fact.StaleUse.class).size(),
+        SoloRule.tolerated(history),
         lives.longestOverlap());
   }
 

@@ -350,13 +350,9 @@ class CheckerTest {
   }
 
   @Test
-  void acceptsTheLossOfTheControlPlaneOnlyAfterThatOfItsMajority() {
-    facts.reached(Milestone.NO_MAJORITY, 10).reached(Milestone.CONTROL_PLANE_LOST, 20);
-    assertThat(broken()).isEmpty();
-
-    facts.reached(Milestone.CONTROL_PLANE_LOST, 5).reached(Milestone.CONTROL_PLANE_LOST, 90);
-    assertThat(broken())
-        .containsExactly(Guarantee.CONTROL_PLANE_STAYS, Guarantee.CONTROL_PLANE_STAYS);
+  void detectsTheLossOfTheControlPlane() {
+    facts.reached(Milestone.CONTROL_PLANE_LOST, 20);
+    assertThat(broken()).containsExactly(Guarantee.CONTROL_PLANE_STAYS);
   }
 
   @Test
@@ -403,12 +399,72 @@ class CheckerTest {
 
   @Test
   void detectsAClientOrRankThatDoesNotOutlastAnOutage() {
-    facts.reached(Milestone.OUTAGE, 30).reached(Milestone.RECOVERED, 90);
+    tolerated(30, 90);
     facts.life("reused[0]~400.p", 1, 0, 80).at(95, new Fact.GaveUp("job", "was evicted"));
     assertThat(broken()).isEmpty();
 
     facts.at(60, new Fact.GaveUp("events", "no reply")).life("loop[0]~401.p", 1, 0, 40);
     assertThat(broken()).containsExactly(Guarantee.WORK_OUTLASTS, Guarantee.WORK_OUTLASTS);
+  }
+
+  @Test
+  void countsTheToleratedDisturbancesThatItHasJudged() {
+    assertThat(facts.verdict().text()).contains("says nothing about availability");
+
+    tolerated(20, 40).reached(Milestone.STORE_FAULT, 41).reached(Milestone.RECOVERED, 50);
+    tolerated(51, 70).reached(Milestone.TOLERATED, 80);
+    assertThat(facts.verdict().text()).contains("tolerated disturbances judged: 2", "PASSED");
+  }
+
+  @Test
+  void detectsAnAttemptThatAToleratedDisturbanceHasCost() {
+    tolerated(30, 60).at(61, new Fact.Attempted("job", 3));
+    assertThat(broken()).as("before it, and after the next fault").isEmpty();
+
+    facts.at(55, new Fact.Attempted("job", 2));
+    assertThat(broken()).containsExactly(Guarantee.WORK_OUTLASTS);
+  }
+
+  @Test
+  void detectsANodeThatExitsAfterAToleratedDisturbance() {
+    tolerated(30, 60).at(70, new Fact.Exited("h1", "exit code 1"));
+    assertThat(broken()).isEmpty();
+
+    facts.at(50, new Fact.Exited("h2", "exit code 1"));
+    assertThat(broken()).containsExactly(Guarantee.WORK_OUTLASTS);
+  }
+
+  @Test
+  void detectsARankThatIsRestartedWithoutActingAfterAToleratedPause() {
+    tolerated(30, 60).life("ring[2]~103.p", 1, 0, 29.9).life("ring[2]~104.q", 2, 40, 100);
+
+    assertThat(broken()).containsExactly(Guarantee.WORK_OUTLASTS);
+  }
+
+  @Test
+  void excusesOnlyTheRankThatTheWorkloadStopsDuringAToleratedDisturbance() {
+    tolerated(30, 60).life("reused[0]~400.p", 1, 0, 35).life("reused[0]~401.q", 2, 40, 45);
+    assertThat(broken()).isEmpty();
+
+    facts.life("grid[0]~402.r", 1, 0, 42).at(42.1, new Fact.Ended("grid[0]~402.r", "stopped"));
+    assertThat(broken()).containsExactly(Guarantee.WORK_OUTLASTS);
+  }
+
+  @Test
+  void detectsAToleratedDisturbanceWithoutAJob() {
+    facts.reached(Milestone.TOLERATED, 30).reached(Milestone.RECOVERED, 60);
+    assertThat(broken()).containsExactly(Guarantee.WORK_RUNS);
+  }
+
+  @Test
+  void detectsAToleratedDisturbanceAfterAllRanksHaveEnded() {
+    tolerated(110, 120);
+    assertThat(broken()).containsExactly(Guarantee.WORK_RUNS);
+  }
+
+  private Facts tolerated(double from, double recovered) {
+    facts.at(5, new Fact.Attempted("job", 1));
+    return facts.reached(Milestone.TOLERATED, from).reached(Milestone.RECOVERED, recovered);
   }
 
   @Test
@@ -433,7 +489,7 @@ class CheckerTest {
   void countsMessagesWithoutAnOutcome() {
     facts.sent(A, B, 11, 99.9).sent("ring[2]~1.gone", B, 1, 99.9);
 
-    assertThat(new Checker(Bounds.OF_PROGRAMS).open(facts.entries())).isEqualTo(1);
+    assertThat(new Checker(Facts.BOUNDS).open(facts.entries())).isEqualTo(1);
   }
 
   private List<Guarantee> broken() {

@@ -11,6 +11,7 @@ import java.time.Duration;
  * @param senderEnded the number of messages without an outcome whose sender ended before one was
  *     due
  * @param takenAlong the number of messages whose receiver was killed while it handled them
+ * @param tolerated the number of tolerated disturbances that were checked for a loss of work
  * @param longestOverlap the longest overlap of two incarnations of a rank
  */
 public record Counts(
@@ -31,6 +32,7 @@ public record Counts(
     int decisions,
     int checkpoints,
     int staleUses,
+    int tolerated,
     Duration longestOverlap) {
   String text() {
     return "messages: "
@@ -68,6 +70,8 @@ public record Counts(
         + "\ncheckpoints: "
         + checkpoints
         + ", uses of stale handles: "
-        + staleUses;
+        + staleUses
+        + "\ntolerated disturbances judged: "
+        + (tolerated > 0 ? tolerated : "none, so this run says nothing about availability");
   }
 }

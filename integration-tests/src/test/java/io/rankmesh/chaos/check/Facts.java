@@ -4,6 +4,7 @@ import io.rankmesh.chaos.fact.Entry;
 import io.rankmesh.chaos.fact.Fact;
 import io.rankmesh.chaos.fact.Fact.Milestone;
 import io.rankmesh.chaos.fact.MessageId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,6 +13,7 @@ final class Facts {
   static final String A = "ring[0]~100.a";
   static final String B = "ring[1]~101.b";
   static final long LARGE = 1_000_000;
+  static final Bounds BOUNDS = Bounds.of(Duration.ofMillis(2_500)); // 36 s for an outcome
   private static final double BEAT = 0.2;
 
   private final List<Entry> entries = new ArrayList<>();
@@ -106,7 +108,7 @@ final class Facts {
   }
 
   Verdict verdict() {
-    return new Checker(Bounds.OF_PROGRAMS).judge(entries);
+    return new Checker(BOUNDS).judge(entries);
   }
 
   List<Entry> entries() {

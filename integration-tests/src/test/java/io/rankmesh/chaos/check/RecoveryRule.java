@@ -22,8 +22,8 @@ final class RecoveryRule implements Rule {
 
   @Override
   public void judge(History history, Consumer<Violation> breach) {
-    history.reached(Milestone.CONTROL_PLANE_LOST).stream()
-        .filter(loss -> !followsLossOfMajority(history, loss))
+    history
+        .reached(Milestone.CONTROL_PLANE_LOST)
         .forEach(entry -> breach.accept(violation(Guarantee.CONTROL_PLANE_STAYS, "mesh", entry)));
     history
         .reached(Milestone.UNSETTLED)
@@ -39,12 +39,6 @@ final class RecoveryRule implements Rule {
     }
     last(history.reached(Milestone.SETTLED)).ifPresent(at -> judgeFlow(history, at, breach));
     last(history.reached(Milestone.REPORTED)).ifPresent(at -> judgeReport(history, at, breach));
-  }
-
-  private boolean followsLossOfMajority(History history, Entry loss) {
-    return history.reached(Milestone.NO_MAJORITY).stream()
-        .mapToLong(cause -> loss.nanos() - cause.nanos())
-        .anyMatch(since -> since >= 0 && since <= bounds.outage().toNanos());
   }
 
   /** Checks that the control plane knows all running instances, and that the others have ended. */

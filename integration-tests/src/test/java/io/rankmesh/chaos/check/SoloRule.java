@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Ranks, jobs and clients outlast a fault that concerns only the control plane, and a fault of its
- * store blocks no query. No other fault can excuse a failure, because these occur alone.
+ * Nodes, ranks, actors, clients and the job's attempt outlast a tolerated disturbance and a fault
+ * of the store, and the latter blocks no query. No other fault can excuse a failure, because these
+ * occur alone.
  */
 record SoloRule(Bounds bounds) implements Rule {
   @Override
@@ -20,37 +21,65 @@ record SoloRule(Bounds bounds) implements Rule {
     Optional<Entry> solo = Optional.empty();
     for (Entry entry : history.all(Fact.Reached.class)) {
       Milestone milestone = milestoneOf(entry);
-      if (milestone == Milestone.OUTAGE || milestone == Milestone.STORE_FAULT) {
+      if (milestone == Milestone.TOLERATED || milestone == Milestone.STORE_FAULT) {
         solo = Optional.of(entry);
       } else if (milestone == Milestone.RECOVERED) {
         Entry start = solo.orElseThrow();
         judgeWork(history, start, entry, breach);
         if (milestoneOf(start) == Milestone.STORE_FAULT) {
           judgeQueries(history, start, entry, breach);
+        } else if (!hasWork(history, start)) {
+          String what = "it needs a rank and a job";
+          breach.accept(new Violation(Guarantee.WORK_RUNS, "mesh", what, List.of(start)));
         }
       }
     }
   }
 
-  private static void judgeWork(
-      History history, Entry start, Entry end, Consumer<Violation> breach) {
-    for (Entry entry : between(start, end, history.all(Fact.GaveUp.class))) {
-      Fact.GaveUp failure = (Fact.GaveUp) entry.fact();
-      breach.accept(
-          new Violation(
-              Guarantee.WORK_OUTLASTS, failure.what(), failure.reason(), List.of(start, entry)));
+  /** Returns the number of tolerated disturbances that were observed until the mesh recovered. */
+  static int tolerated(History history) {
+    List<Entry> ends = history.reached(Milestone.RECOVERED);
+    return (int)
+        history.reached(Milestone.TOLERATED).stream()
+            .filter(start -> ends.stream().anyMatch(end -> end.nanos() > start.nanos()))
+            .count();
+  }
+
+  private boolean hasWork(History history, Entry start) {
+    boolean hasJob =
+        history.all(Fact.Attempted.class).stream().anyMatch(entry -> entry.nanos() < start.nanos());
+    return hasJob
+        && history.instances().stream()
+            .filter(instance -> !instance.life().proc().isEmpty())
+            .anyMatch(rank -> rank.start().nanos() < start.nanos() && actsFrom(start, rank));
+  }
+
+  /** An instance that is paused and then killed has its last fact just before the disturbance. */
+  private boolean actsFrom(Entry start, Instance instance) {
+    return instance.lastAct().nanos() > start.nanos() - bounds.silence().toNanos();
+  }
+
+  private void judgeWork(History history, Entry start, Entry end, Consumer<Violation> breach) {
+    for (Entry entry : between(start, end, history.all(Fact.class))) {
+      if (entry.fact() instanceof Fact.GaveUp failure) {
+        breach.accept(loss(failure.what(), failure.reason(), start, entry));
+      } else if (entry.fact() instanceof Fact.Exited exit) {
+        breach.accept(loss(exit.machine(), "its node has exited", start, entry));
+      } else if (entry.fact() instanceof Fact.Attempted next) {
+        breach.accept(loss(next.job(), "attempt " + next.attempt() + " has begun", start, entry));
+      }
     }
     for (Instance instance : history.instances()) {
       boolean isStoppedAnyway = instance.life().proc().equals(Worlds.REUSED.proc(0).toString());
-      if (!isStoppedAnyway && isBetween(start, end, instance.lastAct())) {
-        breach.accept(
-            new Violation(
-                Guarantee.WORK_OUTLASTS,
-                instance.life().instance(),
-                "it has ended",
-                List.of(start, instance.lastAct())));
+      Entry last = instance.lastAct();
+      if (!isStoppedAnyway && actsFrom(start, instance) && last.nanos() < end.nanos()) {
+        breach.accept(loss(instance.life().instance(), "it has ended", start, last));
       }
     }
+  }
+
+  private static Violation loss(String where, String what, Entry start, Entry evidence) {
+    return new Violation(Guarantee.WORK_OUTLASTS, where, what, List.of(start, evidence));
   }
 
   private void judgeQueries(History history, Entry start, Entry end, Consumer<Violation> breach) {

@@ -55,6 +55,9 @@ public sealed interface Fact {
   /** At the end of the run, the control plane knows this incarnation of a proc. */
   record Known(String proc, long start, long uid, boolean alive) implements Fact {}
 
+  /** A rank of a job has begun this attempt. */
+  record Attempted(String job, long attempt) implements Fact {}
+
   /** An attempt of a job has committed the checkpoint of this step. */
   record Checkpointed(String job, long attempt, long step) implements Fact {}
 
@@ -69,6 +72,9 @@ public sealed interface Fact {
 
   /** The run has reached this milestone. */
   record Reached(Milestone milestone, String text) implements Fact {}
+
+  /** The node of this machine has exited, although no fault has killed or stopped it. */
+  record Exited(String machine, String how) implements Fact {}
 
   /** A process of the run that is still running at the end. */
   record Left(long pid, String command) implements Fact {}
@@ -88,17 +94,13 @@ public sealed interface Fact {
     STEADY,
     /** A fault of the store starts in a mesh at rest. No other starts before RECOVERED. */
     STORE_FAULT,
-    /**
-     * The only control plane node of a mesh at rest goes down. No fault follows before RECOVERED.
-     */
-    OUTAGE,
+    /** A tolerated disturbance starts in a mesh at rest. No other starts before RECOVERED. */
+    TOLERATED,
     /** That fault has ended, and the mesh has had its time to recover. */
     RECOVERED,
     /** The control plane has answered a query. */
     ANSWERED,
-    /** Faults affect most control plane nodes. */
-    NO_MAJORITY,
-    /** The last of several control plane nodes has exited. */
+    /** The last of several control plane nodes has exited, and no fault has killed them all. */
     CONTROL_PLANE_LOST,
     /** All faults have ended, and all worlds are LIVE. */
     SETTLED,

@@ -9,6 +9,7 @@ import io.rankmesh.chaos.workload.Worlds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -57,8 +58,10 @@ public final class FaultInjector {
       fleet.hold(kill.machine());
       return toNode(kill.machine(), pid -> signal("KILL", pid));
     }
-    if (fault instanceof Fault.Outage) {
-      return begin(new Fault.KillNode(Machine.S1));
+    if (fault instanceof Fault.Outage outage) {
+      return outage.machines().stream()
+          .map(machine -> begin(new Fault.KillNode(machine)))
+          .collect(Collectors.joining(", "));
     }
     if (fault instanceof Fault.RestartNode restart) {
       fleet.hold(restart.machine());
@@ -73,6 +76,13 @@ public final class FaultInjector {
     } else if (fault instanceof Fault.PauseMachine pause) {
       netlab.run("pause", pause.machine().toString());
       paused.add(pause.machine());
+    } else if (fault instanceof Fault.PauseAll) {
+      signal("STOP", allProcesses());
+      paused.addAll(fault.hurts());
+    } else if (fault instanceof Fault.Blackout) {
+      netlab.run("isolate", fault.hurts().stream().map(Machine::toString).toArray(String[]::new));
+    } else if (fault instanceof Fault.BrokenLink link) {
+      netlab.run("split", link.one() + "|" + link.other());
     } else if (fault instanceof Fault.Split split) {
       netlab.run("split", names(split.hurts()) + "|" + names(others(split)));
     } else if (fault instanceof Fault.Firewall firewall) {
@@ -109,6 +119,14 @@ public final class FaultInjector {
                     () -> signal("CONT", pid)));
     if (fault instanceof Fault.PauseMachine pause) {
       resume(pause.machine());
+    } else if (fault instanceof Fault.PauseAll) {
+      paused.clear();
+      List<Long> all = allProcesses();
+      resume(all, () -> signal("CONT", all));
+    } else if (fault instanceof Fault.Blackout) {
+      netlab.run("heal");
+    } else if (fault instanceof Fault.BrokenLink link) {
+      netlab.run("heal", link.one().toString(), link.other().toString());
     } else if (fault instanceof Fault.OneWay cut) {
       netlab.run("heal", cut.from().toString(), cut.to().toString());
     } else if (fault instanceof Fault.FullDisk) {
@@ -173,6 +191,10 @@ public final class FaultInjector {
         .map(RunProcesses.Member::pid);
   }
 
+  private List<Long> allProcesses() {
+    return marked.members().stream().map(RunProcesses.Member::pid).toList();
+  }
+
   private interface Deed {
     void to(long pid);
   }
@@ -197,11 +219,16 @@ public final class FaultInjector {
   }
 
   private void signal(String name, long pid) {
-    if (!marked.isOne(pid)) {
-      return;
+    if (marked.isOne(pid)) {
+      signal(name, List.of(pid));
     }
+  }
+
+  private static void signal(String name, List<Long> pids) {
+    List<String> command = new ArrayList<>(List.of("kill", "-s", name, "--"));
+    pids.forEach(pid -> command.add(pid.toString()));
     try {
-      new ProcessBuilder("kill", "-s", name, "--", Long.toString(pid)).start().onExit().join();
+      new ProcessBuilder(command).start().onExit().join();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -98,7 +98,7 @@ public final class Fleet {
 
   private void watchControlPlane() {
     boolean hasControlPlane = systems.stream().anyMatch(this::isUp);
-    if (hadControlPlane && !hasControlPlane && systems.size() > 1) {
+    if (hadControlPlane && !hasControlPlane && systems.size() > 1 && !held.containsAll(systems)) {
       String text = "no control plane node is up";
       timeline.say("  " + text);
       log.add(new Fact.Reached(Milestone.CONTROL_PLANE_LOST, text));
@@ -110,6 +110,9 @@ public final class Fleet {
     long now = System.currentTimeMillis();
     if (exitedAt.putIfAbsent(machine, now) == null) {
       timeline.say("  " + machine + " exited: " + node.end());
+      if (!held.contains(machine)) {
+        log.add(new Fact.Exited(machine.toString(), node.end()));
+      }
     }
     if (!held.contains(machine) && now - exitedAt.get(machine) > REST_MS) {
       start(machine);

@@ -36,13 +36,12 @@ public final class Lab implements AutoCloseable {
    *
    * @param systems the machines with a control plane node
    * @param run the directory of the run
-   * @param settings a configuration file for all nodes
    */
   public static Lab up(
       Netlab netlab,
       List<Machine> systems,
       Path run,
-      Optional<Path> settings,
+      NodeSettings settings,
       PlantedFault plant,
       FactLog log,
       Timeline timeline)

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -35,7 +34,7 @@ final class Programs {
   private final Path jar;
   private final Path workload;
   private final Path archive;
-  private final Optional<Path> settings;
+  private final NodeSettings settings;
   private final Map<Machine, String> addresses;
   private final List<Machine> systems;
   private final Disks disks;
@@ -44,7 +43,7 @@ final class Programs {
       Path jar,
       Path workload,
       Path archive,
-      Optional<Path> settings,
+      NodeSettings settings,
       Map<Machine, String> addresses,
       List<Machine> systems,
       Disks disks) {
@@ -61,10 +60,9 @@ final class Programs {
    * Prepares the files for the programs in the directory of a run. Takes seconds.
    *
    * @param systems the machines with a control plane node
-   * @param settings a configuration file for all nodes
    */
   static Programs prepare(
-      Path run, List<Machine> systems, Optional<Path> settings, Function<Machine, String> addressOf)
+      Path run, List<Machine> systems, NodeSettings settings, Function<Machine, String> addressOf)
       throws IOException {
     Path jar = directory("mesh.dist").resolve("mesh.jar");
     if (!Files.isReadable(jar)) {
@@ -90,6 +88,7 @@ final class Programs {
   /** Returns the command for the node of this machine. */
   List<String> command(Machine machine) {
     List<String> command = java();
+    command.add("-Dmesh.tolerated-silence=" + settings.silence().toMillis() + "ms");
     command.add("-XX:SharedArchiveFile=" + archive);
     command.add("-Dmesh.host.jvm.shared-archive=" + archive);
     command.addAll(List.of("-cp", jar + File.pathSeparator + workload));
@@ -106,7 +105,7 @@ final class Programs {
     if (machine.isSystem()) {
       command.addAll(List.of("--store", disks.store(machine).toString()));
     }
-    settings.ifPresent(file -> command.addAll(List.of("--config", file.toString())));
+    settings.file().ifPresent(file -> command.addAll(List.of("--config", file.toString())));
     return command;
   }
 

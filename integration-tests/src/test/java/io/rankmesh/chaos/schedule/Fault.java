@@ -101,6 +101,45 @@ public sealed interface Fault {
     }
   }
 
+  /** Pauses all processes of all machines. */
+  record PauseAll() implements Fault {
+    @Override
+    public Set<Machine> hurts() {
+      return Set.of(Machine.values());
+    }
+
+    @Override
+    public String toString() {
+      return "SIGSTOP of everything on all machines";
+    }
+  }
+
+  /** Drops all packets between all machines. */
+  record Blackout() implements Fault {
+    @Override
+    public Set<Machine> hurts() {
+      return Set.of(Machine.values());
+    }
+
+    @Override
+    public String toString() {
+      return "blackout of the whole network";
+    }
+  }
+
+  /** Drops all packets between two machines, both of which still reach all others. */
+  record BrokenLink(Machine one, Machine other) implements Fault {
+    @Override
+    public Set<Machine> hurts() {
+      return Set.of(one, other);
+    }
+
+    @Override
+    public String toString() {
+      return "broken link between " + one + " and " + other;
+    }
+  }
+
   /** Disconnects these machines from all others, but not from each other. */
   record Split(List<Machine> away) implements Fault {
     public Split {
@@ -211,16 +250,20 @@ public sealed interface Fault {
     }
   }
 
-  /** Kills the only control plane node, which stays down for longer than any request waits. */
-  record Outage() implements Fault {
+  /** Kills these control plane nodes, which return with their stores at the end of the fault. */
+  record Outage(List<Machine> machines) implements Fault {
+    public Outage {
+      machines = List.copyOf(machines);
+    }
+
     @Override
     public Set<Machine> hurts() {
-      return Set.of(Machine.S1);
+      return Set.copyOf(machines);
     }
 
     @Override
     public String toString() {
-      return "outage of the control plane";
+      return "kill -9 of the control plane nodes " + machines;
     }
   }
 

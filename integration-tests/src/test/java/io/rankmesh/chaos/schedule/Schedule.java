@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
  * The faults of a run.
  *
  * @param machines the machines that have a node
- * @param solos the faults that come first, each alone in a mesh at rest. Running work and its
- *     clients must not notice them.
+ * @param solos the faults that come first, each alone in a mesh at rest. They must not end any
+ *     work.
  * @param length the time after which all steps have ended
  * @param steps the faults in the order of their starts
  */
@@ -39,18 +39,6 @@ public record Schedule(
   /** Returns the machines with a control plane node. */
   public List<Machine> systems() {
     return machines.stream().filter(Machine::isSystem).toList();
-  }
-
-  /** Returns whether faults affect most control plane nodes at this time. */
-  public boolean lacksMajority(Duration at) {
-    long affected =
-        steps.stream()
-            .filter(step -> step.at().compareTo(at) <= 0 && at.compareTo(step.end()) <= 0)
-            .flatMap(step -> step.fault().hurts().stream())
-            .filter(Machine::isSystem)
-            .distinct()
-            .count();
-    return 2 * affected > systems().size();
   }
 
   @Override

@@ -15,19 +15,20 @@ import org.junit.jupiter.api.Test;
 @Tag("faults")
 class ScheduleGeneratorTest {
   private static final Duration LENGTH = Duration.ofSeconds(180);
+  private static final Duration SILENCE = Duration.ofSeconds(12);
   private static final int RANKS = 4;
 
   private static List<Schedule> schedules() {
     return LongStream.range(0, 200)
-        .mapToObj(seed -> ScheduleGenerator.schedule(seed, LENGTH, RANKS))
+        .mapToObj(seed -> ScheduleGenerator.schedule(seed, LENGTH, SILENCE, RANKS))
         .toList();
   }
 
   @Test
   void returnsTheSameScheduleForTheSameSeed() {
-    assertThat(ScheduleGenerator.schedule(42, LENGTH, RANKS))
-        .isEqualTo(ScheduleGenerator.schedule(42, LENGTH, RANKS))
-        .isNotEqualTo(ScheduleGenerator.schedule(43, LENGTH, RANKS));
+    assertThat(ScheduleGenerator.schedule(42, LENGTH, SILENCE, RANKS))
+        .isEqualTo(ScheduleGenerator.schedule(42, LENGTH, SILENCE, RANKS))
+        .isNotEqualTo(ScheduleGenerator.schedule(43, LENGTH, SILENCE, RANKS));
   }
 
   @Test
@@ -45,7 +46,8 @@ class ScheduleGeneratorTest {
   void killsAndCutsOffASingleControlPlane() {
     List<Step> steps = new ArrayList<>();
     LongStream.range(0, 100)
-        .forEach(seed -> steps.addAll(ScheduleGenerator.single(seed, LENGTH, RANKS).steps()));
+        .forEach(
+            seed -> steps.addAll(ScheduleGenerator.single(seed, LENGTH, SILENCE, RANKS).steps()));
 
     for (Class<?> kind : List.of(Fault.KillNode.class, Fault.Firewall.class)) {
       assertThat(steps)
@@ -59,28 +61,76 @@ class ScheduleGeneratorTest {
   }
 
   @Test
-  void takesOnlyASingleControlPlaneDownForLong() {
-    Predicate<Fault> isOutage = Fault.Outage.class::isInstance;
-    Schedule outages = ScheduleGenerator.single(1, LENGTH, RANKS).only(isOutage);
+  void keepsOnlyTheWantedFaults() {
+    Schedule outages =
+        ScheduleGenerator.single(1, LENGTH, SILENCE, RANKS).only(Fault.Outage.class::isInstance);
 
     assertThat(outages.steps()).isEmpty();
-    assertThat(outages.solos()).singleElement().matches(solo -> solo.length().toSeconds() >= 45);
-    assertThat(ScheduleGenerator.schedule(1, LENGTH, RANKS).only(isOutage).solos()).isEmpty();
+    assertThat(outages.solos())
+        .extracting(Step::fault)
+        .containsExactly(new Fault.Outage(List.of(Machine.S1)));
   }
 
   @Test
-  void fillsAllDisksAndRequestsLargeWorldsWithoutOtherFaults() {
-    assertThat(ScheduleGenerator.schedule(1, LENGTH, RANKS).solos())
-        .extracting(Step::fault)
-        .containsExactlyInAnyOrder(
-            new Fault.LargeRecords(), new Fault.FullDisk(Machine.of(Machine.Role.SYSTEM)));
+  void evenTheShortestRunHasABlackoutAnOutageAndFaultsOfTheStoreWithoutOtherFaults() {
+    for (int seed = 0; seed < 50; seed++) {
+      for (Schedule schedule :
+          List.of(
+              ScheduleGenerator.schedule(seed, Duration.ZERO, SILENCE, RANKS),
+              ScheduleGenerator.single(seed, Duration.ZERO, SILENCE, RANKS))) {
+        assertThat(schedule.solos())
+            .extracting(Step::fault)
+            .hasSize(5)
+            .contains(
+                new Fault.Blackout(),
+                new Fault.Outage(schedule.systems()),
+                new Fault.LargeRecords(),
+                new Fault.FullDisk(schedule.systems()));
+      }
+    }
+  }
+
+  @Test
+  void breaksALinkPausesAllMachinesAndKillsMostControlPlaneNodesWithoutOtherFaults() {
+    for (Schedule schedule : schedules()) {
+      assertThat(schedule.solos())
+          .extracting(Step::fault)
+          .contains(new Fault.PauseAll())
+          .anyMatch(Fault.BrokenLink.class::isInstance)
+          .anyMatch(fault -> fault instanceof Fault.Outage && fault.hurts().size() == 2);
+    }
+  }
+
+  @Test
+  void keepsToleratedDisturbancesWithinTheLimitAndOutagesLongerThanALease() {
+    Duration silence = Duration.ofSeconds(75);
+    for (int seed = 0; seed < 50; seed++) {
+      for (Step solo :
+          ScheduleGenerator.schedule(seed, Duration.ofMinutes(20), silence, RANKS).solos()) {
+        if (solo.fault() instanceof Fault.Outage || solo.fault() instanceof Fault.FullDisk) {
+          assertThat(solo.length()).isBetween(silence.plusSeconds(30), Duration.ofMinutes(5));
+        } else if (!(solo.fault() instanceof Fault.LargeRecords)) {
+          assertThat(solo.length()).isBetween(Duration.ofSeconds(20), Duration.ofSeconds(30));
+        }
+      }
+    }
+  }
+
+  @Test
+  void someRunsHaveABlackoutOrPauseThatIsLongerThanTolerated() {
+    for (Fault fault : List.of(new Fault.Blackout(), new Fault.PauseAll())) {
+      assertThat(schedules().stream().flatMap(schedule -> schedule.steps().stream()))
+          .filteredOn(step -> step.fault().equals(fault))
+          .hasSizeGreaterThan(10)
+          .allMatch(step -> step.length().compareTo(SILENCE) > 0);
+    }
   }
 
   @Test
   void oftenCutsOffMostHostsFromASingleControlPlaneAndItsClient() {
     assertThat(
             LongStream.range(0, 100)
-                .mapToObj(seed -> ScheduleGenerator.single(seed, LENGTH, RANKS)))
+                .mapToObj(seed -> ScheduleGenerator.single(seed, LENGTH, SILENCE, RANKS)))
         .filteredOn(
             schedule -> schedule.steps().stream().anyMatch(ScheduleGeneratorTest::cutsOffMostHosts))
         .hasSizeGreaterThan(50);
@@ -104,7 +154,7 @@ class ScheduleGeneratorTest {
   }
 
   @Test
-  void affectsAtMostTwoHostsAtATime() {
+  void affectsAtMostTwoHostsAtATimeUnlessOneFaultAffectsAllMachines() {
     for (Schedule schedule : schedules()) {
       for (Step step : schedule.steps()) {
         assertThat(hurt(schedule, step.at()))
@@ -118,12 +168,12 @@ class ScheduleGeneratorTest {
   void leavesTheControlPlaneAMinuteToRecoverItsMajority() {
     List<Duration> gaps = new ArrayList<>();
     for (int seed = 0; seed < 50; seed++) {
-      Schedule schedule = ScheduleGenerator.schedule(seed, Duration.ofMinutes(10), RANKS);
+      Schedule schedule = ScheduleGenerator.schedule(seed, Duration.ofMinutes(10), SILENCE, RANKS);
       List<Step> steps =
           schedule.steps().stream().filter(ScheduleGeneratorTest::hurtsSystem).toList();
       for (int i = 1; i < steps.size(); i++) {
         Duration end = steps.get(i - 1).end();
-        if (schedule.lacksMajority(end) && !steps.get(i).end().equals(end)) {
+        if (lacksMajority(schedule, end) && !steps.get(i).end().equals(end)) {
           gaps.add(steps.get(i).at().minus(end));
         }
       }
@@ -134,7 +184,7 @@ class ScheduleGeneratorTest {
 
   @Test
   void mostShortRunsLoseTheMajority() {
-    assertThat(schedules().stream().filter(schedule -> schedule.lacksMajority(LENGTH)).count())
+    assertThat(schedules().stream().filter(schedule -> lacksMajority(schedule, LENGTH)).count())
         .isBetween(100L, 160L);
   }
 
@@ -159,7 +209,7 @@ class ScheduleGeneratorTest {
   @Test
   void hasFaultsOfEveryKindThatOverlap() {
     Set<Class<?>> kinds = new HashSet<>();
-    ScheduleGenerator.single(1, LENGTH, RANKS)
+    ScheduleGenerator.single(1, LENGTH, SILENCE, RANKS)
         .solos()
         .forEach(solo -> kinds.add(solo.fault().getClass()));
     int overlapping = 0;
@@ -184,6 +234,17 @@ class ScheduleGeneratorTest {
         .isGreaterThan(100);
   }
 
+  private static boolean lacksMajority(Schedule schedule, Duration at) {
+    long hurt =
+        schedule.steps().stream()
+            .filter(step -> step.at().compareTo(at) <= 0 && at.compareTo(step.end()) <= 0)
+            .flatMap(step -> step.fault().hurts().stream())
+            .filter(Machine::isSystem)
+            .distinct()
+            .count();
+    return 2 * hurt > schedule.systems().size();
+  }
+
   private static boolean hurtsSystem(Step step) {
     return step.fault().hurts().stream().anyMatch(Machine::isSystem);
   }
@@ -191,7 +252,8 @@ class ScheduleGeneratorTest {
   private static Set<Machine> hurt(Schedule schedule, Duration at) {
     Set<Machine> hurt = new HashSet<>();
     for (Step step : schedule.steps()) {
-      if (step.at().compareTo(at) <= 0 && step.end().compareTo(at) > 0) {
+      boolean hurtsAll = step.fault().hurts().containsAll(schedule.machines());
+      if (!hurtsAll && step.at().compareTo(at) <= 0 && step.end().compareTo(at) > 0) {
         hurt.addAll(step.fault().hurts());
       }
     }

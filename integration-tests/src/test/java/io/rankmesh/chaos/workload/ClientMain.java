@@ -3,6 +3,10 @@ package io.rankmesh.chaos.workload;
 import akka.Done;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.ClusterEvent.CurrentClusterState;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
@@ -83,6 +87,7 @@ public final class ClientMain {
     while (Phase.now() != Phase.SHUT_DOWN) {
       List<String> state = new ArrayList<>(population.tend());
       activities.forEach(activity -> activity.unrest().ifPresent(state::add));
+      state.add(members(countMembers()));
       write(state);
       boolean isDue = Phase.now() == Phase.REPORT && threads.stream().noneMatch(Thread::isAlive);
       if (isDue && !isReported && population.report()) {
@@ -92,6 +97,22 @@ public final class ClientMain {
       Thread.sleep(TEND_MS);
     }
     shutDown();
+  }
+
+  private int countMembers() {
+    CurrentClusterState cluster = Cluster.get(system).state();
+    int count = 0;
+    for (Member member : cluster.getMembers()) {
+      if (member.status() == MemberStatus.up() && !cluster.getUnreachable().contains(member)) {
+        count++;
+      }
+    }
+    return count;
+  }
+
+  /** Returns the line of the state that says how many nodes are up and reachable. */
+  public static String members(int count) {
+    return count + " reachable members";
   }
 
   private void beat() {

@@ -11,6 +11,8 @@ import io.rankmesh.compute.Compute;
 import io.rankmesh.compute.Op;
 import io.rankmesh.compute.RankContext;
 import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -28,6 +30,9 @@ public final class Training implements Activity {
   private static final long STEP_MS = 100;
   private static final int LENGTH = 50_000;
   private static final int STEPS_A_CHECKPOINT = 20;
+
+  /** A job that has made no step for this long is not at rest. */
+  private static final long STALLED_MS = 4_000;
 
   private final Mesh mesh;
   private final Path checkpoints = FactLog.directory().resolve("checkpoints");
@@ -99,14 +104,28 @@ public final class Training implements Activity {
 
   @Override
   public Optional<String> unrest() {
-    return isRunning ? Optional.empty() : Optional.of("the job is not running");
+    if (!isRunning) {
+      return Optional.of("the job is not running");
+    }
+    boolean advances = System.currentTimeMillis() - progress().toFile().lastModified() < STALLED_MS;
+    return advances ? Optional.empty() : Optional.of("the job makes no progress");
   }
 
-  private static Model train(RankContext rank, String job) throws InterruptedException {
+  /** Returns the file that the first rank writes in each step. */
+  private static Path progress() {
+    return FactLog.directory().resolve("progress");
+  }
+
+  private static Model train(RankContext rank, String job)
+      throws InterruptedException, IOException {
+    FactLog.ofThisProcess().add(new Fact.Attempted(job, rank.attempt()));
     Model model = rank.restore(Model.class).orElse(Model.initial(rank.index()));
     while (rank.allReduce(Phase.now().isSending() ? 0 : 1, Op.SUM) == 0) {
       Thread.sleep(STEP_MS);
       model = model.next(sum(rank, model.value()));
+      if (rank.index() == 0) {
+        Files.writeString(progress(), Long.toString(model.step()));
+      }
       if (model.step() % STEPS_A_CHECKPOINT == 0) {
         rank.checkpoint(model);
         if (rank.index() == 0) {

@@ -49,7 +49,7 @@ public final class CountedTraffic implements AutoCloseable {
 
   /** No message may be without an outcome when the traffic has ended. */
   private static final Bounds BOUNDS =
-      new Bounds(Duration.ZERO, Duration.ZERO, Duration.ofSeconds(1), Duration.ZERO, Duration.ZERO);
+      new Bounds(Duration.ZERO, Duration.ZERO, Duration.ofSeconds(1), Duration.ZERO);
 
   private final WorldId world;
   private final FactLog log;
