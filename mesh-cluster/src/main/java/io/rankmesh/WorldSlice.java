@@ -190,7 +190,7 @@ public sealed class WorldSlice permits World {
 
   /**
    * Waits until all ranks of this slice are running, such as after one was lost. Waits for as long
-   * as the world does, and logs the missing ranks every 30 s. Cancelling the future ends the wait.
+   * as the world does, and logs the missing ranks after 30 s. Cancelling the future ends the wait.
    *
    * @return fails with {@link MeshException} as soon as a rank can't return on its own: it has
    *     exceeded the restart limit, the world does not restart lost ranks, or the world has

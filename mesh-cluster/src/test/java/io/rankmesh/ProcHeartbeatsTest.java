@@ -29,6 +29,7 @@ class ProcHeartbeatsTest {
           """
           akka.cluster.failure-detector.acceptable-heartbeat-pause = 5s
           akka.cluster.split-brain-resolver.stable-after = 5s
+          mesh.tolerated-silence = 10s
           """);
 
   private static final int BLOCKED = 0;

@@ -63,7 +63,12 @@ class PausesIT {
   @DisplayName("a mesh waits for a paused `mesh run`, and tells it if it has waited in vain")
   void aRunningMeshWaitsForAPausedCommand() {
     try (RunningMesh mesh =
-            new RunningMesh(LEASE, RENEWAL, "mesh.system.silent-creator-timeout=16s", "akka.cluster.failure-detector.acceptable-heartbeat-pause=10s", "mesh.tolerated-silence=6s");
+            new RunningMesh(
+                LEASE,
+                RENEWAL,
+                "mesh.system.silent-creator-timeout=16s",
+                "akka.cluster.failure-detector.acceptable-heartbeat-pause=10s",
+                "mesh.tolerated-silence=6s");
         Program brief =
             IMPATIENT.start("run", "--seed", mesh.seed(), "--stdin", "--", "sh", "-c", READ);
         Program tooLong = IMPATIENT.start("run", "--seed", mesh.seed(), "--stdin", "--", "cat")) {

@@ -171,7 +171,10 @@ class PartitionsIT {
     awaitLive("t2", "leased");
 
     crash(first.get(0), t2, t3);
-    awaitUp(successor("s1", "t1", "t1", "s2", "s3"), successor("s2", "s3", "t1", "s2", "s3"), successor("s3", "s2", "t1", "s2", "s3"));
+    awaitUp(
+        successor("s1", "t1", "t1", "s2", "s3"),
+        successor("s2", "s3", "t1", "s2", "s3"),
+        successor("s3", "s2", "t1", "s2", "s3"));
     awaitLive("t1", "leased");
 
     awaitWrites(writes, SOME_WRITES);

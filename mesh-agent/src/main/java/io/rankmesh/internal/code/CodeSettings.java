@@ -3,6 +3,7 @@ package io.rankmesh.internal.code;
 import com.typesafe.config.Config;
 import io.rankmesh.internal.os.PrivateDirectory;
 import io.rankmesh.internal.settings.Settings;
+import io.rankmesh.internal.settings.ToleratedSilence;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -29,7 +30,12 @@ public record CodeSettings(Path cache, long cacheBytes, Duration transferTimeout
     return new CodeSettings(
         cache.isEmpty() ? PrivateDirectory.ofUserCache().resolve("code") : Path.of(cache),
         in.bytes("cache-size", 1, Long.MAX_VALUE),
-        in.positiveDuration("advanced.transfer-timeout"));
+        transferTimeout(root));
+  }
+
+  /** Returns how long a transfer may make no progress. */
+  public static Duration transferTimeout(Config root) {
+    return ToleratedSilence.times(1, root, Duration.ofSeconds(30));
   }
 
   /** Returns these settings with another directory. */

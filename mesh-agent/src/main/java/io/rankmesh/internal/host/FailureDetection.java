@@ -1,6 +1,7 @@
 package io.rankmesh.internal.host;
 
 import com.typesafe.config.Config;
+import io.rankmesh.internal.settings.ToleratedSilence;
 import java.time.Duration;
 
 /**
@@ -14,12 +15,11 @@ import java.time.Duration;
 public record FailureDetection(Duration unreachableAfter, Duration removedAfter) {
   private static final int CHECKS = 2;
 
-  /** Reads the limits from the settings of Akka Cluster. */
+  /** Reads the limits from Akka Cluster's failure detector and the tolerated silence. */
   public static FailureDetection from(Config root) {
-    Config cluster = root.getConfig("akka.cluster");
-    Duration unreachable = cluster.getDuration("failure-detector.acceptable-heartbeat-pause");
-    Duration stable = cluster.getDuration("split-brain-resolver.stable-after");
-    return new FailureDetection(unreachable, unreachable.plus(stable));
+    return new FailureDetection(
+        root.getDuration("akka.cluster.failure-detector.acceptable-heartbeat-pause"),
+        ToleratedSilence.from(root));
   }
 
   /** Returns the interval at which the host checks its procs. */

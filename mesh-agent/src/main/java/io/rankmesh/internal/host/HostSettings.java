@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.rankmesh.internal.host.output.OutputSettings;
 import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.internal.process.environment.JvmCommand;
+import io.rankmesh.internal.settings.ProcStartTimeout;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.topology.Labels;
 import java.nio.file.Files;
@@ -49,7 +50,7 @@ public record HostSettings(
     Settings in = Settings.at(root, "mesh.host");
     return new HostSettings(
         in.duration("advanced.exit-timeout"),
-        in.duration("proc-start-timeout"),
+        ProcStartTimeout.from(root),
         in.integer("advanced.stderr-tail-lines", 0, 10_000),
         OutputSettings.from(root),
         in.integer("advanced.max-exited-procs", 0, 100_000),

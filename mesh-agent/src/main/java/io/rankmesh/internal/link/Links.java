@@ -29,6 +29,7 @@ import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.SendMemory;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.settings.Settings;
+import io.rankmesh.internal.settings.ToleratedSilence;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.routing.Payload;
@@ -131,8 +132,10 @@ public final class Links implements Extension {
   static LinkSettings settings(Config root) {
     String path = "akka.remote.artery.advanced.maximum-frame-size";
     int frame = root.hasPath(path) ? Math.toIntExact(root.getBytes(path)) : 256 * 1024;
+    // The loss of a silent rank is reported after up to 2.1 times the silence, with a better cause.
+    Duration delivery = ToleratedSilence.times(2.4, root, Duration.ofSeconds(30));
     return LinkSettings.from(
-        Settings.at(root, "mesh.link"), frame, Runtime.getRuntime().maxMemory());
+        Settings.at(root, "mesh.link"), delivery, frame, Runtime.getRuntime().maxMemory());
   }
 
   public static Links get(ActorSystem<?> system) {

@@ -27,7 +27,7 @@ class HostSettingsTest {
         .isEqualTo(
             new HostSettings(
                 Duration.ofSeconds(3),
-                Duration.ofSeconds(45),
+                Duration.ofSeconds(75),
                 50,
                 new OutputSettings(
                     Path.of(System.getProperty("java.io.tmpdir")),

@@ -17,9 +17,17 @@ class LinkSettingsTest {
   void theDefaultsAreThoseOfTheDocumentation() {
     LinkSettings settings = Links.settings(ConfigFactory.load());
 
-    assertThat(settings.delivery()).isEqualTo(Duration.ofSeconds(30).toNanos());
+    assertThat(settings.delivery()).isEqualTo(Duration.ofSeconds(180).toNanos());
     assertThat(settings.lease()).isEqualTo(Duration.ofSeconds(5).toNanos());
     assertThat(settings.frameBytes()).isEqualTo(120 * 1024);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3s, 30", "20s, 48", "10m, 1440"})
+  void theDeliveryTimeoutFollowsTheToleratedSilence(String silence, int delivery) {
+    LinkSettings settings = with("mesh.tolerated-silence", silence);
+
+    assertThat(Duration.ofNanos(settings.delivery())).hasSeconds(delivery);
   }
 
   @Test
@@ -55,10 +63,10 @@ class LinkSettingsTest {
   @DisplayName("a lease too long for the delivery timeout is refused, and the error names both")
   void aLeaseTooLongForTheDeliveryTimeoutIsRefused() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> with("mesh.link.advanced.lease", "20s"))
+        .isThrownBy(() -> with("mesh.link.advanced.lease", "100s"))
         .withMessage(
-            "mesh.link.delivery-timeout must be at least 48000 ms, 2.4 times mesh.link.advanced.lease, was"
-                + " 30000 ms");
+            "mesh.link.delivery-timeout must be at least 240000 ms, 2.4 times mesh.link.advanced.lease, was"
+                + " 180000 ms");
   }
 
   private static LinkSettings with(String path, String value) {

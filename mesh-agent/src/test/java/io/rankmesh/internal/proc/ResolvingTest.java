@@ -139,6 +139,22 @@ class ResolvingTest {
   }
 
   @Test
+  @DisplayName("a message waits for its address for as long as the control plane may be down")
+  void aMessageOutlastsTheDeliveryTimeout() {
+    try (TestNode hasty =
+        new TestNode(TestNode.SHORT_TIMEOUT + ", mesh.host.control-plane-grace = 10m")) {
+      NodeProc sender = hasty.proc(world + "[2]");
+
+      sender.client().send(port, "1");
+
+      for (int retry = 0; retry < 20; retry++) { // four times the delivery timeout
+        sender.expectAsks(far);
+      }
+      sender.returned.expectNoMessage(Duration.ZERO);
+    }
+  }
+
+  @Test
   @DisplayName("the search for a member goes on during an outage of the control plane")
   void aRendezvousOutlastsTheDeliveryTimeout() {
     try (TestNode hasty = new TestNode(TestNode.SHORT_TIMEOUT)) {

@@ -3,7 +3,10 @@ package io.rankmesh.internal.client;
 import com.typesafe.config.Config;
 import io.rankmesh.Restarts;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.internal.code.CodeSettings;
+import io.rankmesh.internal.settings.ProcStartTimeout;
 import io.rankmesh.internal.settings.Settings;
+import io.rankmesh.internal.settings.ToleratedSilence;
 import io.rankmesh.protocol.host.HostMessage.OutputSelection;
 import io.rankmesh.topology.Labels;
 import java.nio.file.Path;
@@ -92,21 +95,22 @@ public record ClientSettings(
 
   public static ClientSettings from(Config root) {
     Settings in = Settings.at(root, "mesh.client");
+    Duration shortest = Duration.ofSeconds(30);
     return new ClientSettings(
         in.positiveDurationOrAuto("create-world-timeout", derivedCreateWorldTimeout(root)),
-        in.positiveDuration("ask-timeout"),
+        in.positiveDurationOrAuto("ask-timeout", ToleratedSilence.times(1, root, shortest)),
         in.duration("advanced.timeout-per-mib"),
         in.positiveDurationOrAuto("advanced.spawn-timeout", derivedSpawnTimeout(root)),
         in.duration("grace-period"),
         in.duration("stop-timeout"),
         in.duration("advanced.stop-margin"),
-        in.positiveDuration("actor-lease"),
+        in.positiveDurationOrAuto("actor-lease", ToleratedSilence.times(2, root, shortest)),
         Settings.at(root, "mesh.system").duration("silent-creator-timeout"),
         in.positiveDuration("attach-timeout"),
         in.positiveDuration("inspect-timeout"),
         in.positiveDuration("advanced.late-report-timeout"),
         in.positiveDurationOrAuto("advanced.subscription-renewal", derivedRenewal(root)),
-        in.positiveDuration("control-plane-timeout"),
+        in.positiveDurationOrAuto("control-plane-timeout", derivedControlPlaneTimeout(root)),
         Settings.at(root, "mesh.host").positiveDuration("control-plane-grace"),
         in.positiveDuration("advanced.retry-interval"),
         in.integer("max-restarts", 1, 1_000_000),
@@ -128,16 +132,23 @@ public record ClientSettings(
 
   /** Outlasts the timeouts of the hosts, so that the error contains the cause that they report. */
   private static Duration derivedCreateWorldTimeout(Config root) {
-    Duration start = Settings.at(root, "mesh.host").duration("proc-start-timeout");
-    Duration transfer =
-        Settings.at(root, "mesh.code").positiveDuration("advanced.transfer-timeout");
+    Duration start = ProcStartTimeout.from(root);
+    Duration transfer = CodeSettings.transferTimeout(root);
     return Collections.max(List.of(start.multipliedBy(4).dividedBy(3), transfer.multipliedBy(2)));
   }
 
-  /** Outlasts the timeout of the procs, so that the error shows where an actor's start hangs. */
+  /**
+   * Outlasts the timeout of the procs, so that the error shows where an actor's start hangs, and
+   * the report of a silent rank's loss.
+   */
   private static Duration derivedSpawnTimeout(Config root) {
     Duration start = Settings.at(root, "mesh.proc").positiveDuration("start-actor-timeout");
-    return start.multipliedBy(6).dividedBy(5);
+    return start.multipliedBy(6).dividedBy(5).plus(ToleratedSilence.from(root).multipliedBy(2));
+  }
+
+  /** Outlasts the removal of a silent control plane node, and the takeover by the next one. */
+  private static Duration derivedControlPlaneTimeout(Config root) {
+    return ToleratedSilence.from(root).plusSeconds(20);
   }
 
   private static Duration derivedRenewal(Config root) {

@@ -22,6 +22,7 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.client.RetriedRequest.Request;
 import io.rankmesh.internal.protocol.Timeouts;
+import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.Change.ChangeReply;
@@ -253,7 +254,7 @@ public final class ControlPlaneClient {
           new UpsertWorldReply.Refused(world.oversize().get()));
     }
     stops.onCreation();
-    return request(
+    return announced(
             new Request<>(
                 "the request to create a world",
                 UpsertWorldReply.class,
@@ -373,7 +374,7 @@ public final class ControlPlaneClient {
 
   CompletableFuture<ChangeReply> apply(Change change) {
     String id = newId();
-    return request(
+    return announced(
         new Request<>(
             "the request",
             ChangeReply.class,
@@ -420,6 +421,20 @@ public final class ControlPlaneClient {
               }
               return type.cast(reply);
             });
+  }
+
+  /** Sends a request that warns of an outage, because its caller may have no subscription. */
+  private <T> CompletableFuture<T> announced(Request<T> request) {
+    CompletableFuture<T> result = request(request);
+    AwakeClock.after(outage.warnAfter())
+        .thenRun(
+            () -> {
+              if (!result.isDone()) {
+                outage.warn();
+                result.thenRun(outage::onContact);
+              }
+            });
+    return result;
   }
 
   private <T> CompletableFuture<T> request(Request<T> request) {

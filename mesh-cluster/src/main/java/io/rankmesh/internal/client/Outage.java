@@ -15,6 +15,7 @@ final class Outage {
   private static final Logger LOG = LoggerFactory.getLogger(Outage.class);
 
   private final Duration grace;
+  private final Duration requestTimeout;
 
   /** A control plane that returns at the end of the grace still has to take over. */
   private final Duration limit;
@@ -24,7 +25,13 @@ final class Outage {
 
   Outage(ClientSettings settings) {
     this.grace = settings.controlPlaneGrace();
-    this.limit = grace.plus(settings.controlPlaneTimeout());
+    this.requestTimeout = settings.controlPlaneTimeout();
+    this.limit = grace.plus(requestTimeout);
+  }
+
+  /** Returns the silence that is worth a warning. A planned hand-over takes less time. */
+  Duration warnAfter() {
+    return requestTimeout.dividedBy(8);
   }
 
   /** Returns whether a wait of this length may continue. */
@@ -47,15 +54,21 @@ final class Outage {
                       + " mesh.host.control-plane-grace")
                   .formatted(grace.toSeconds()));
     }
+    warn();
+    return verdict.map(why -> new MeshException("system: " + why));
+  }
+
+  /** Logs that the control plane is silent, once per outage. */
+  synchronized void warn() {
     if (verdict.isEmpty() && !hasWarned) {
       hasWarned = true;
       LOG.warn(
           "system: the control plane does not respond, so the state of the ranks is unknown; this"
-              + " client waits for up to {} s (mesh.host.control-plane-grace). Check that a"
-              + " majority of the `mesh system` nodes is running",
-          grace.toSeconds());
+              + " client waits for up to {} s (mesh.host.control-plane-grace), and a new request"
+              + " for {} s. Check that a majority of the `mesh system` nodes is running",
+          grace.toSeconds(),
+          requestTimeout.toSeconds());
     }
-    return verdict.map(why -> new MeshException("system: " + why));
   }
 
   /** Records that the control plane has responded, which ends an outage. */

@@ -20,15 +20,15 @@ import org.slf4j.LoggerFactory;
  */
 final class RunningRanks implements Goal<CachedWorld, Done> {
   private static final Logger LOG = LoggerFactory.getLogger(RunningRanks.class);
-  private static final Duration REMINDER = Duration.ofSeconds(30);
+  private static final Duration LONG_WAIT = Duration.ofSeconds(30);
 
   private final Ranks ranks;
-  private Instant remindedAt;
-  private Optional<String> logged = Optional.empty();
+  private final Instant since;
+  private boolean hasWarned;
 
   RunningRanks(Ranks ranks, Instant now) {
     this.ranks = ranks;
-    this.remindedAt = now;
+    this.since = now;
   }
 
   @Override
@@ -38,7 +38,9 @@ final class RunningRanks implements Goal<CachedWorld, Done> {
       return new Verdict.Failed<>(subject + "it " + world.end().get().how());
     }
     if (!world.summary().isStopping() && awaited(world).findAny().isEmpty()) {
-      logged.ifPresent(any -> LOG.warn("{}the ranks are running", subject));
+      if (hasWarned) {
+        LOG.warn("{}the awaited ranks are running", subject);
+      }
       return new Verdict.Reached<>(Done.getInstance());
     }
     Optional<String> obstacle =
@@ -46,9 +48,8 @@ final class RunningRanks implements Goal<CachedWorld, Done> {
     if (obstacle.isPresent()) {
       return new Verdict.Failed<>(subject + obstacle.get() + missing(world));
     }
-    if (!now.isBefore(remindedAt.plus(REMINDER)) && !logged.equals(Optional.of(missing(world)))) {
-      logged = Optional.of(missing(world));
-      remindedAt = now;
+    if (!hasWarned && !now.isBefore(since.plus(LONG_WAIT))) {
+      hasWarned = true;
       LOG.warn("{}still waiting for ranks{}", subject, missing(world));
     }
     return new Verdict.Pending<>(world);

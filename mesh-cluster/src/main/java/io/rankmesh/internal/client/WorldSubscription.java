@@ -83,6 +83,8 @@ public final class WorldSubscription {
 
   private record Silence(Instant since, Duration length) {}
 
+  private record WarningDue() {}
+
   private record StateOverdue(Instant since) {}
 
   private WorldSubscription(
@@ -119,6 +121,7 @@ public final class WorldSubscription {
         .onMessage(MeshShutDown.class, notice -> onShutdown())
         .onMessage(Sync.class, this::onSync)
         .onMessage(Renew.class, due -> renew())
+        .onMessage(WarningDue.class, due -> onWarningDue())
         .onMessage(Silence.class, this::onSilence)
         .onMessage(StateOverdue.class, this::onStateOverdue)
         .onMessage(Close.class, close -> Behaviors.stopped())
@@ -132,6 +135,7 @@ public final class WorldSubscription {
     client.controlPlane().tell(new SystemMessage.Subscribe(filter, isRecorder, requests, self));
     if (!timers.isTimerActive(Silence.class)) {
       timeSilence(new Silence(WallClock.now(), Duration.ZERO));
+      timers.startSingleTimer(new WarningDue(), client.outage().warnAfter());
     }
     ClientSettings settings = client.settings();
     Duration retry =
@@ -180,6 +184,7 @@ public final class WorldSubscription {
   /** Notes that the control plane runs, but can't answer yet. The renewals go on. */
   private Behavior<Object> onUnavailable(Unavailable notice) {
     unavailable = Optional.of(notice.reason());
+    timers.cancel(new WarningDue());
     client.outage().onContact();
     return Behaviors.same();
   }
@@ -188,11 +193,17 @@ public final class WorldSubscription {
     unavailable = Optional.empty();
     if (timers.isTimerActive(Silence.class)) {
       timers.cancel(Silence.class);
+      timers.cancel(new WarningDue());
       client.outage().onContact();
       ClientSettings settings = client.settings();
       timers.startSingleTimer(
           new Renew(), syncs.isEmpty() ? settings.subscriptionRenewal() : settings.retryInterval());
     }
+    return Behaviors.same();
+  }
+
+  private Behavior<Object> onWarningDue() {
+    client.outage().warn();
     return Behaviors.same();
   }
 

@@ -163,7 +163,7 @@ final class WorldWaiter<S, T> {
     return goal.onReadFailure(cause, expired).map(this::fail).orElseGet(Behaviors::same);
   }
 
-  /** A goal that follows a watch is judged now and then as well, so that it can log reminders. */
+  /** A goal that follows a watch is judged now and then as well, so that it can log a long wait. */
   private Duration readDelay() {
     Duration polling = AwakeClock.since(startedAtNanos).dividedBy(POLLS_PER_ELAPSED_TIME);
     return source.watch().isPresent()

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /** Logs why a node is not up yet, whenever the reason changes. Only a long wait is a warning. */
 public final class JoinReporter {
   private static final Logger LOG = LoggerFactory.getLogger(JoinReporter.class);
- private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
+  private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
 
   /** A diagnosis opens connections, and many hosts may be waiting, so the interval grows. */
   private static final Duration FIRST_DIAGNOSIS = Duration.ofSeconds(1);

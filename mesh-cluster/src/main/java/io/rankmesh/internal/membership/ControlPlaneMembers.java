@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ControlPlaneMembers {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneMembers.class);
- private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
+  private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
 
   /** Number of intervals for which it is normal to wait for nodes that start or stop in turn. */
   private static final int PATIENCE = 6;

@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.internal.code.CodeSettings;
+import io.rankmesh.internal.host.FailureDetection;
+import io.rankmesh.internal.host.HostSettings;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,8 +20,10 @@ class ClientSettingsTest {
   @DisplayName("the defaults are those of reference.conf")
   void readsTheDefaults() {
     ClientSettings settings = ClientSettings.from(with(""));
-    assertThat(settings.createWorldTimeout()).isEqualTo(Duration.ofSeconds(60));
-    assertThat(settings.spawnTimeout()).isEqualTo(Duration.ofSeconds(30));
+    assertThat(settings.createWorldTimeout()).hasSeconds(150);
+    assertThat(settings.spawnTimeout()).hasSeconds(180);
+    assertThat(settings.actorLease()).hasSeconds(150);
+    assertThat(settings.controlPlaneTimeout()).hasSeconds(95);
     assertThat(settings.timeoutPerMib()).hasSeconds(1);
     assertThat(settings.subscriptionRenewal()).hasSeconds(5);
   }
@@ -34,15 +40,37 @@ class ClientSettingsTest {
                 """));
 
     assertThat(settings.createWorldTimeout()).hasMinutes(4);
-    assertThat(settings.spawnTimeout()).hasSeconds(60);
+    assertThat(settings.spawnTimeout()).hasSeconds(210);
     assertThat(settings.subscriptionRenewal()).hasSeconds(15);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "mesh.tolerated-silence = 10m",
+    "akka.cluster.split-brain-resolver.stable-after = 5m"
+  })
+  void noTimeoutThatEndsWorkIsShorterThanTheClusterWaits(String patientCluster) {
+    Config config = parse(patientCluster);
+    ClientSettings settings = ClientSettings.from(config);
+
+    assertThat(
+            List.of(
+                settings.createWorldTimeout(),
+                settings.spawnTimeout(),
+                settings.askTimeout(),
+                FailureDetection.from(config).removedAfter(),
+                settings.controlPlaneTimeout(),
+                settings.actorLease().multipliedBy(2).dividedBy(3), // when a renewal is due
+                HostSettings.from(config).procStartTimeout(),
+                CodeSettings.from(config).transferTimeout()))
+        .allSatisfy(timeout -> assertThat(timeout).isGreaterThanOrEqualTo(Duration.ofMinutes(10)));
   }
 
   @Test
   void worldCreationTimesOutEvenIfProcsMayTakeForever() {
     Config unlimited = parse("mesh.host.proc-start-timeout = 0s");
 
-    assertThat(ClientSettings.from(unlimited).createWorldTimeout()).hasSeconds(60);
+    assertThat(ClientSettings.from(unlimited).createWorldTimeout()).hasSeconds(150);
   }
 
   @Test

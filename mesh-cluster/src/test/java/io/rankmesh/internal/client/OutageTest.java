@@ -96,13 +96,26 @@ class OutageTest {
   }
 
   @Test
+  void aClientWarnsLongBeforeARequestTimesOut() {
+    waitsOfAJob();
+
+    LoggingTestKit.warn("the control plane does not respond")
+        .expect(
+            kit.system(),
+            () -> {
+              passes(Duration.ofSeconds(20));
+              return null;
+            });
+  }
+
+  @Test
   @DisplayName("SA-18: a stop that waits for the store fails with that reason, and is no outage")
   void aWaitingStopIsNoOutage() {
     CompletableFuture<?> stop = client.stop(TRAIN.ref());
 
     passes(GRACE);
     assertThat(stop).isNotDone();
-    passes(Duration.ofMinutes(1));
+    passes(client.settings().controlPlaneTimeout().multipliedBy(2));
 
     assertThatThrownBy(() -> stop.getNow(null)).hasMessageContaining("its disk is full");
   }
@@ -129,7 +142,7 @@ class OutageTest {
   void waitsEndAfterTheGrace() {
     List<CompletableFuture<?>> waits = new ArrayList<>(waitsOfAJob());
 
-    passes(GRACE.plusMinutes(1));
+    passes(GRACE.plus(client.settings().controlPlaneTimeout().multipliedBy(2)));
     waits.add(client.stop(TRAIN.ref()));
     passes(client.settings().controlPlaneTimeout().plus(STEP));
 

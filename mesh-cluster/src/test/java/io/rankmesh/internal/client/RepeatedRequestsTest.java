@@ -257,12 +257,12 @@ class RepeatedRequestsTest {
         poll = system.expectMessageClass(GetProgress.class);
       } while (!answered.add(poll)); // skips repetitions
       poll.replyTo().tell(new Progress.Pending(List.of("train[0]: " + line)));
-      ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(25));
+      ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(62));
     }
 
     assertThatThrownBy(() -> get(restarted))
         .hasMessageStartingWith(
-            "train[0]: the restart continues, but has made no progress for 60000 ms; watch it with"
+            "train[0]: the restart continues, but has made no progress for 150000 ms; watch it with"
                 + " `mesh world show train --seed ")
         .hasMessageEndingWith("`\n  train[0]: waits");
   }

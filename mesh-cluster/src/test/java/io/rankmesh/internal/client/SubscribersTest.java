@@ -83,7 +83,7 @@ class SubscribersTest {
   void failsWhenTheFirstStateIsOverdue() {
     subscribe();
 
-    ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(30));
+    ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(95));
 
     assertThatThrownBy(() -> get(ended))
         .hasMessageStartingWith("system: the control plane did not reply to a subscription");

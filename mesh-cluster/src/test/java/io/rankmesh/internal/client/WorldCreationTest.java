@@ -135,7 +135,7 @@ class WorldCreationTest {
   @Test
   @DisplayName("SA-22: a creation fails only when no rank has joined for the idle timeout")
   void aCreationMayTakeAsLongAsItMakesProgress() {
-    Duration idle = Duration.ofSeconds(60);
+    Duration idle = Duration.ofSeconds(150);
     begin(WorldSpec.named("train").withShape("slot=4"));
 
     for (int rank = 0; rank < 3; rank++) {
@@ -148,7 +148,7 @@ class WorldCreationTest {
 
     assertThatThrownBy(() -> get(result))
         .isInstanceOf(MeshException.class)
-        .hasMessageStartingWith("world train: not live; no progress for 60000 ms");
+        .hasMessageStartingWith("world train: not live; no progress for 150000 ms");
   }
 
   @Test

@@ -29,4 +29,14 @@ public final class ToleratedSilence {
     Duration failover = root.getDuration(PAUSE).plus(stableAfter).plus(margin);
     return Collections.max(List.of(setting, failover));
   }
+
+  /**
+   * Returns a multiple of the tolerated silence, for a timeout that must outlast it.
+   *
+   * @param minimum the time that the timed work may need without any disturbance
+   */
+  public static Duration times(double factor, Config root, Duration minimum) {
+    Duration multiple = Duration.ofMillis(Math.round(factor * from(root).toMillis()));
+    return Collections.max(List.of(minimum, multiple));
+  }
 }

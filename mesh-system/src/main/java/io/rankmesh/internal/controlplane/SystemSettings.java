@@ -2,6 +2,7 @@ package io.rankmesh.internal.controlplane;
 
 import com.typesafe.config.Config;
 import io.rankmesh.internal.controlplane.core.state.Limits;
+import io.rankmesh.internal.settings.ProcStartTimeout;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.settings.ToleratedSilence;
 import java.time.Duration;
@@ -88,7 +89,7 @@ public record SystemSettings(
 
   /** Outlasts a host's wait for a proc, so that the error contains the cause that it reports. */
   private static Duration derivedChangeTimeout(Config root) {
-    Duration start = Settings.at(root, "mesh.host").duration("proc-start-timeout");
+    Duration start = ProcStartTimeout.from(root);
     return Duration.ofSeconds(Math.max(55, start.toSeconds() + 10));
   }
 }

@@ -51,14 +51,15 @@ public record LinkSettings(
    * Reads the settings.
    *
    * @param in the section {@code mesh.link}
+   * @param autoDelivery the delivery timeout if its setting is "auto"
    * @param arteryFrame maximum size of an Artery frame, in bytes
    * @param heap maximum size of this JVM's heap, in bytes
    * @throws IllegalArgumentException if a value is invalid; the message names its path
    */
-  public static LinkSettings from(Settings in, int arteryFrame, long heap) {
+  public static LinkSettings from(Settings in, Duration autoDelivery, int arteryFrame, long heap) {
     long frame = in.bytes("advanced.frame-bytes", 1024, Integer.MAX_VALUE);
     return new LinkSettings(
-        in.positiveDuration("delivery-timeout").toNanos(),
+        in.positiveDurationOrAuto("delivery-timeout", autoDelivery).toNanos(),
         in.positiveDuration("advanced.lease").toNanos(),
         in.integer("advanced.queue", 1, 1_000_000),
         Math.min(heap / 4, in.bytes("advanced.queue-bytes", 1024, Long.MAX_VALUE)),

@@ -20,6 +20,7 @@ import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
@@ -37,6 +38,7 @@ import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,6 +68,7 @@ public final class AddressBook {
   private final LinkedProc self;
   private final ActorRef<ProcMessage> agent;
   private final ActorRef<ProcAgentCommand> commands;
+  private final Duration lookupTimeout; // outlasts an outage of the control plane
   private final AddressTable table = new AddressTable();
   private final Map<ProcId, Deque<Waiting>> queues = new LinkedHashMap<>();
   private ActorRef<SystemMessage> controlPlane;
@@ -101,6 +104,11 @@ public final class AddressBook {
     this.agent = agent;
     this.commands = commands;
     this.controlPlane = setup.controlPlane();
+    Duration grace =
+        Settings.at(system.settings().config(), "mesh.host")
+            .positiveDuration("control-plane-grace");
+    this.lookupTimeout =
+        Collections.max(List.of(grace, Duration.ofNanos(links.settings().delivery())));
   }
 
   /** Returns the incarnation of a proc on this node, otherwise {@link Target#ANY_INCARNATION}. */
@@ -257,10 +265,11 @@ public final class AddressBook {
   /** Returns timed-out messages to their senders, and requests the missing addresses again. */
   public void retry() {
     long now = AwakeClock.nanos();
-    Duration timeout = Duration.ofNanos(links.settings().delivery());
-    Optional<FailureCause> timedOut = Optional.of(new TimedOut(timeout));
+    Optional<FailureCause> timedOut = Optional.of(new TimedOut(lookupTimeout));
     for (ProcId to : awaited()) {
-      flush(to, waiting -> timedOut.filter(any -> now - waiting.sinceNanos() >= timeout.toNanos()));
+      flush(
+          to,
+          waiting -> timedOut.filter(any -> now - waiting.sinceNanos() >= lookupTimeout.toNanos()));
     }
     synchronized (this) {
       isRetryScheduled = false;

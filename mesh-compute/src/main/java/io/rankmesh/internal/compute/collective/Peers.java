@@ -266,7 +266,8 @@ final class Peers {
                 Optional<Loss> gone =
                     failure == null
                         ? onFound(state, wasOpen, AwakeClock.since(sinceNanos))
-                        : Optional.of(returned(failure)).filter(unused -> wasReturned);
+                        : Optional.of(returned(failure))
+                            .filter(unused -> wasReturned && !mayReconnect(failure, sinceNanos));
                 if (!settle(gone)) {
                   Duration next = Collections.min(List.of(retry.multipliedBy(2), LONGEST_RETRY));
                   CompletableFuture.delayedExecutor(
@@ -274,6 +275,13 @@ final class Peers {
                       .execute(() -> search(next, sinceNanos, wasReturned || failure != null));
                 }
               });
+    }
+
+    /** A link that is still down after an outage gets as much time as one that is silent. */
+    private boolean mayReconnect(Throwable failure, long sinceNanos) {
+      return failure instanceof UndeliverableException undeliverable
+          && undeliverable.returned().get(0).cause() instanceof FailureCause.NodeUnreachable
+          && AwakeClock.since(sinceNanos).compareTo(connections.timeout()) < 0;
     }
 
     private CompletableFuture<MemberState> find() {

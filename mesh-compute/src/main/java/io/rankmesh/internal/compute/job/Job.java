@@ -28,8 +28,10 @@ import io.rankmesh.internal.compute.code.SessionLeases;
 import io.rankmesh.internal.compute.collective.Fault;
 import io.rankmesh.internal.compute.job.JobMember.Outcome;
 import io.rankmesh.internal.compute.job.JobMember.Report;
+import io.rankmesh.internal.compute.transport.Connections;
 import io.rankmesh.internal.error.ErrorText;
 import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
@@ -73,6 +75,8 @@ public final class Job {
 
   public record MemberRestarted(MemberReplacement replacement) implements Command {}
 
+  private record AskAgain(int attempt, int index) implements Command {}
+
   private record GraceExpired(int attempt) implements Command {}
 
   private record CheckProcs() implements Command {}
@@ -101,6 +105,7 @@ public final class Job {
   private final CompletableFuture<List<byte[]>> result;
   private Optional<CompletableFuture<Done>> procsRunning = Optional.empty(); // while it is awaited
   private int loggedAttempt;
+  private long attemptStartNanos;
 
   private Job(
       ActorContext<Command> context,
@@ -166,6 +171,7 @@ public final class Job {
     }
     return Behaviors.receive(Command.class)
         .onMessage(Replied.class, this::onReplied)
+        .onMessage(AskAgain.class, this::onAskAgain)
         .onMessage(Fetched.class, this::onFetched)
         .onMessage(MemberLost.class, lost -> onMemberLost(lost.failure()))
         .onMessage(MemberRestarted.class, restarted -> onMemberRestarted(restarted.replacement()))
@@ -186,6 +192,7 @@ public final class Job {
   }
 
   private void askAll() {
+    attemptStartNanos = AwakeClock.nanos();
     IntStream.range(0, members.size()).forEach(this::ask);
   }
 
@@ -215,6 +222,10 @@ public final class Job {
       onReport(replied.attempt(), index, value.value());
     } else if (replied.reply() instanceof Reply.Failure<Report> failure
         && state.awaits(replied.attempt(), index)) {
+      if (mayReconnect(failure.cause())) {
+        timers.startSingleTimer(new AskAgain(replied.attempt(), index), CHECK_PROCS);
+        return Behaviors.same();
+      }
       if (failure.cause().isPlanned()) {
         onStoppedOnRequest(index);
       }
@@ -224,6 +235,23 @@ public final class Job {
               () -> ask(index));
     }
     return advance();
+  }
+
+  /**
+   * After an outage, a link may be down for longer than the rank is unreachable. It refuses each
+   * request at once, which would use up the attempts, so it gets as much time as a silent link.
+   */
+  private boolean mayReconnect(FailureCause cause) {
+    Duration timeout = Connections.get(context.getSystem()).timeout();
+    return cause instanceof FailureCause.NodeUnreachable
+        && AwakeClock.since(attemptStartNanos).compareTo(timeout) < 0;
+  }
+
+  private Behavior<Command> onAskAgain(AskAgain again) {
+    if (state.awaits(again.attempt(), again.index())) {
+      ask(again.index());
+    }
+    return Behaviors.same();
   }
 
   private void onReport(int attempt, int index, Report report) {
@@ -266,6 +294,8 @@ public final class Job {
     int index = members.slice().rankOf(failure.rank());
     if (failure.proc().filter(ProcHealth.Superseded.class::isInstance).isPresent()) {
       state.onMemberSuperseded(index, fault);
+    } else if (failure.proc().filter(ProcHealth::isLostToSilence).isPresent()) {
+      state.onMemberSilent(index, fault);
     } else {
       state.onMemberLost(index, fault);
     }

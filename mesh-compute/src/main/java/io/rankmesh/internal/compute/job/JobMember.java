@@ -235,7 +235,7 @@ public final class JobMember {
   private void abort(Attempt attempt, Fault fault) {
     attempt.abort(fault);
     timers.startTimerWithFixedDelay(new Interrupt(), INTERRUPT_AFTER);
-    timers.startTimerWithFixedDelay(new Remind(), REMINDER);
+    timers.startSingleTimer(new Remind(), REMINDER);
   }
 
   /** A task that is cancelled before it has begun would never report its end. */

@@ -41,9 +41,10 @@ public final class JobState {
   private Optional<Long> checkpoint = Optional.empty();
   private boolean hasLostMember; // in this attempt
   private boolean hasStoppedMember; // on request, in this attempt
+  private boolean hasSilentMember; // that the mesh has given up, in this attempt
   private boolean isGraceOver;
   private boolean canResume;
-  private int attemptsWithoutCheckpoint = 1; // in a row, including this one even if planned
+  private int attemptsWithoutCheckpoint = 1; // in a row, always including this one
 
   /**
    * Creates the state of a job whose first attempt is running.
@@ -85,8 +86,12 @@ public final class JobState {
   /** Returns whether the job would recover from its fault, if it had made progress. */
   boolean isStuck() {
     return isRecoverable()
-        && !isPlanned()
+        && isCounted()
         && attemptsWithoutCheckpoint >= MAX_ATTEMPTS_WITHOUT_CHECKPOINT;
+  }
+
+  private boolean isCounted() {
+    return !isPlanned() && !hasSilentMember;
   }
 
   /**
@@ -150,6 +155,12 @@ public final class JobState {
     }
   }
 
+  /** Records a member that the mesh has given up for its silence. The attempt does not count. */
+  void onMemberSilent(int index, Fault loss) {
+    onMemberLost(index, loss);
+    hasSilentMember = true;
+  }
+
   /** Records a member that was replaced without a cause of its own, as in a joint restart. */
   void onMemberSuperseded(int index, Fault loss) {
     down.set(index);
@@ -207,11 +218,12 @@ public final class JobState {
     }
     phase = next;
     if (next == Phase.RUNNING) {
-      attemptsWithoutCheckpoint += isPlanned() && attemptsWithoutCheckpoint > 0 ? 0 : 1;
+      attemptsWithoutCheckpoint += isCounted() || attemptsWithoutCheckpoint == 0 ? 1 : 0;
       attempt++;
       fault = Optional.empty();
       hasLostMember = false;
       hasStoppedMember = false;
+      hasSilentMember = false;
       isGraceOver = false;
       canResume = false;
       ended.clear();

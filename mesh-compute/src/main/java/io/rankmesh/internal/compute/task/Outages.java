@@ -26,11 +26,17 @@ final class Outages {
 
   private final int workers;
   private final boolean areRanksRestarted;
+  private final Duration patience;
+  private final Map<Integer, Long> unreachableSinceNanos = new HashMap<>();
   private final Map<Integer, Outage> outages = new HashMap<>();
   private final Map<Integer, String> abandoned = new HashMap<>(); // why the rank can't return
   private int maxSpawns = MAX_FIRST_SPAWNS;
 
-  Outages(int workers, boolean areRanksRestarted) {
+  /**
+   * @param patience how long a worker may be unreachable
+   */
+  Outages(int workers, boolean areRanksRestarted, Duration patience) {
+    this.patience = patience;
     this.workers = workers;
     this.areRanksRestarted = areRanksRestarted;
   }
@@ -62,6 +68,7 @@ final class Outages {
   void onReply(int worker) {
     abandoned.remove(worker);
     outages.remove(worker);
+    unreachableSinceNanos.remove(worker);
     maxSpawns = MAX_SPAWNS;
   }
 
@@ -86,6 +93,14 @@ final class Outages {
     boolean isHopeless = !isRestarted || abandoned.containsKey(worker);
     String why = isRestarted ? abandoned.getOrDefault(worker, cause) : cause;
     outages.put(worker, new Outage(why, 0, isHopeless));
+    unreachableSinceNanos.remove(worker);
+    return PROBE_INTERVAL;
+  }
+
+  /** Returns the time until the worker is asked again. A spawn could not reach its rank either. */
+  Duration onUnreachable(int worker, String cause, long nowNanos) {
+    long sinceNanos = unreachableSinceNanos.computeIfAbsent(worker, first -> nowNanos);
+    outages.put(worker, new Outage(cause, 0, nowNanos - sinceNanos >= patience.toNanos()));
     return PROBE_INTERVAL;
   }
 

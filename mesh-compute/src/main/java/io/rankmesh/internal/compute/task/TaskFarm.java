@@ -18,6 +18,7 @@ import io.rankmesh.Reply;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.compute.Compute.TaskProgress;
+import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.UnfinishedWork;
 import io.rankmesh.internal.compute.code.Closure;
 import io.rankmesh.internal.compute.code.CodeServer;
@@ -25,8 +26,10 @@ import io.rankmesh.internal.compute.code.SessionLeases;
 import io.rankmesh.internal.compute.collective.Fault;
 import io.rankmesh.internal.compute.job.JobMember.Outcome;
 import io.rankmesh.internal.compute.task.TaskWorker.Report;
+import io.rankmesh.internal.compute.transport.Connections;
 import io.rankmesh.internal.compute.transport.LargeValues;
 import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.List;
@@ -89,7 +92,8 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
     private final ActorMesh<TaskWorker.Command> workers =
         ranks.actors(name, TaskWorker.Command.class);
     private final Closure closure = map.function().closure().offer(ranks.system());
-    private final Outages outages = new Outages(workers.size(), ranks.restartsLostRanks());
+    private final Outages outages =
+        new Outages(workers.size(), ranks.restartsLostRanks(), patience());
     private final TaskScheduler scheduler =
         new TaskScheduler(
             ranks.slice().baseRanks().mapToObj(ranks.id()::proc).toList(),
@@ -140,6 +144,15 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
                   + ": the mesh is closing before a map has finished; consume or close its stream");
       scheduleWithFixedDelay(new ProgressDue(), PROGRESS_INTERVAL, PROGRESS_INTERVAL);
       pull(in);
+    }
+
+    /**
+     * Returns the time within which the mesh reports a silent rank as lost, even without a quorum.
+     */
+    private Duration patience() {
+      return ClientSettings.from(ranks.system().settings().config())
+          .controlPlaneGrace()
+          .plus(Connections.get(ranks.system()).timeout());
     }
 
     private CompletableFuture<?> stopAtExit() {
@@ -338,6 +351,11 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
         tryAgain(
             new BackoffElapsed(worker, true),
             outages.onStoppedOnRequest(worker, failure.message()));
+      } else if (cause instanceof FailureCause.NodeUnreachable && outages.isDown(worker)) {
+        scheduler.onLost(worker, failure.message());
+        tryAgain(
+            new BackoffElapsed(worker, false),
+            outages.onUnreachable(worker, failure.message(), AwakeClock.nanos()));
       } else {
         onLost(worker, cause instanceof FailureCause.ProcLost, failure.message());
       }

@@ -195,6 +195,12 @@ public final class Connections implements Extension {
     return wire;
   }
 
+  /** Returns whether frames for an address go to this connection. */
+  boolean uses(DataAddress to, Outbound connection) {
+    // Unlike get, this waits for a computeIfAbsent that is adding the connection.
+    return connection.equals(outbound.computeIfPresent(to.text(), (same, current) -> current));
+  }
+
   void forget(DataAddress to, Outbound failed) {
     outbound.remove(to.text(), failed);
   }

@@ -3,12 +3,14 @@ package io.rankmesh.internal.compute.transport;
 import io.rankmesh.internal.time.AwakeClock;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -16,8 +18,11 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A connection that this node opens, with one thread that writes frames and one that reads replies.
@@ -25,11 +30,16 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class Outbound {
+  private static final Logger LOG = LoggerFactory.getLogger(Outbound.class);
+
   /** A listener may drop a connection before it has accepted it, such as during a flood. */
   private static final int OPENING_ATTEMPTS = 3;
 
   /** A new socket after this time avoids TCP's backoff, which would prolong a loss of packets. */
   private static final int CONNECT_MILLIS = 3000;
+
+  /** Without a route, an attempt to connect fails at once. */
+  private static final Duration RETRY = Duration.ofMillis(200);
 
   private static final String FIREWALLS =
       "; firewalls must allow the ports of mesh.port-range between the machines of a job and its"
@@ -109,23 +119,41 @@ final class Outbound {
   void run() {
     long startNanos = AwakeClock.nanos();
     int attempts = 0;
+    boolean hasWarned = false;
     while (true) {
       Socket socket = new Socket(Proxy.NO_PROXY); // unlike a channel, it ignores interrupts
       Wire wire = null;
       try {
         wire = node.watch(socket);
         open(socket, wire);
+        if (hasWarned) {
+          LOG.warn("{} has connected to {}", node.name(), address);
+        }
         exchange(wire);
         return;
       } catch (IOException | RuntimeException | Error e) {
         Wire.close(socket);
-        boolean isLate = AwakeClock.since(startNanos).compareTo(node.timeout()) >= 0;
-        if (isLate || (!(e instanceof SocketTimeoutException) && ++attempts == OPENING_ATTEMPTS)) {
+        Duration waited = AwakeClock.since(startNanos);
+        boolean isOver = waited.compareTo(node.timeout()) >= 0 || !node.uses(address, this);
+        // Only a peer can refuse or drop a connection. Any other error may be an outage.
+        boolean isOutage =
+            e instanceof IOException && !(e instanceof ConnectException) && !socket.isConnected();
+        if (isOver || (!isOutage && ++attempts == OPENING_ATTEMPTS)) {
           String advice = e instanceof SSLException ? "" : FIREWALLS;
           fail(
               "%s can't connect to %s: %s%s".formatted(node.name(), address, why(wire, e), advice));
           return;
         }
+        if (!hasWarned && waited.compareTo(node.pingInterval()) >= 0) {
+          hasWarned = true;
+          LOG.warn(
+              "{} can't connect to {} yet, and tries for {} s in all{}",
+              node.name(),
+              address,
+              node.timeout().toSeconds(),
+              FIREWALLS);
+        }
+        LockSupport.parkNanos(isOutage ? RETRY.toNanos() : 0);
       }
     }
   }

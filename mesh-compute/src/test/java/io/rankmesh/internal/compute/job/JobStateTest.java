@@ -172,6 +172,22 @@ class JobStateTest {
   }
 
   @Test
+  @DisplayName("an attempt is not counted if the mesh has given up a silent member")
+  void countsNoSilence() {
+    for (int i = 0; i < 9; i++) {
+      failByALink();
+      resume();
+      fails(0, LINK_FAILED);
+      job.onMemberSilent(1, KILLED);
+      resume();
+    }
+
+    loseAMember();
+
+    assertThat(phase()).isEqualTo(FAILED);
+  }
+
+  @Test
   @DisplayName("a stop of the world explains a planned change, but not a reported loss")
   void aStopExplainsNoReportedLoss() {
     job.onStoppedOnRequest(1, Fault.stoppedOnRequest(SECOND));

@@ -258,6 +258,19 @@ class ConnectionsTest {
   }
 
   @Test
+  @DisplayName("CO-13: a connection waits for a network that is down, as for one that is silent")
+  void waitsForARoute() {
+    Connections client = node(HASTY);
+    // The kernel has no TCP route to a multicast address, and sends nothing.
+    DataAddress address = new DataAddress(UUID.randomUUID(), "224.0.0.1", 20_000);
+    long startNanos = System.nanoTime();
+
+    assertThat(failure(client.send(address.text(), 1, 0, HELLO)))
+        .hasMessageContaining(address.toString());
+    assertThat(System.nanoTime() - startNanos).isGreaterThanOrEqualTo(client.timeout().toNanos());
+  }
+
+  @Test
   @DisplayName("CO-13: a write ends when the peer has stopped reading")
   void givesUpOnAPausedPeer() throws IOException {
     Connections client = node(HASTY);
