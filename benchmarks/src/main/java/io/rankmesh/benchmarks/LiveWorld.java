@@ -123,9 +123,10 @@ final class LiveWorld {
     require(procs == fleet.size(), "the snapshot lacks procs");
   }
 
-  /** Evicts the world. A proc stays unreachable, and no proc replies to the request to stop. */
+  /** Evicts the world. A proc is lost, and no proc replies to the request to stop. */
   void evict() {
-    loseSightOf(0);
+    worlds.hosts().removed(fleet.members().get(0).clusterNode(), NOW);
+    heed();
     passes(new Deadline.Eviction(fleet.world()));
     passes(new Deadline.StopTimeout(fleet.world()));
     require(worlds.snapshot(SnapshotFilter.all()).isEmpty(), "the evicted world is left");

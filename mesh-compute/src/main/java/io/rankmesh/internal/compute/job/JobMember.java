@@ -235,7 +235,7 @@ public final class JobMember {
   private void abort(Attempt attempt, Fault fault) {
     attempt.abort(fault);
     timers.startTimerWithFixedDelay(new Interrupt(), INTERRUPT_AFTER);
-    timers.startSingleTimer(new Remind(), REMINDER);
+    timers.startTimerWithFixedDelay(new Remind(), REMINDER);
   }
 
   /** A task that is cancelled before it has begun would never report its end. */
@@ -247,6 +247,7 @@ public final class JobMember {
   }
 
   private Behavior<Command> onRemind() {
+    timers.cancel(new Remind());
     context
         .getLog()
         .warn(
