@@ -181,6 +181,27 @@ class PartitionsIT {
     assertThat(writers(writes)).hasSize(1);
   }
 
+  @Test
+  @DisplayName(
+      "SY-8: a control plane and half of the hosts restart at their addresses, and join the other half")
+  void aRebootCostsTheOtherHostNothing() throws IOException {
+    lab.up(List.of("s1", "h1", "h2"));
+    Program s1 = system("s1");
+    awaitUp(s1);
+    awaitUp(host("h1", "s1"));
+    Path writes = startWriter("unleased", "evict");
+    List<String> fixedPort = List.of("host", "--port=25521");
+    Program h2 = start("h2", fixedPort, "s1");
+    awaitUp(h2);
+
+    crash(s1, h2);
+    awaitUp(system("s1"), start("h2", fixedPort, "s1"));
+
+    awaitLive("s1", "unleased");
+    awaitWrites(writes, SOME_WRITES);
+    assertThat(writers(writes)).hasSize(1);
+  }
+
   private static void crash(Program... nodes) {
     Stream.of(nodes).forEach(node -> node.send(Signal.KILL));
     Stream.of(nodes).forEach(Program::awaitExit);

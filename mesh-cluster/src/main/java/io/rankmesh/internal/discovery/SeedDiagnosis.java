@@ -153,8 +153,8 @@ public final class SeedDiagnosis {
         .exceptionally(
             noResponse ->
                 Optional.of(
-                    "which does not respond; a seed must be the address that its node prints when it"
-                        + " is up, and the node must be able to connect to "
+                    "which does not respond; a seed must be the address that its node prints at its"
+                        + " start, and the node must be able to connect to "
                         + system.address()));
   }
 

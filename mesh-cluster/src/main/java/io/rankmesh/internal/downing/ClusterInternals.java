@@ -34,8 +34,12 @@ final class ClusterInternals {
         .toList();
   }
 
+  /** Returns whether a member with this address was removed, and no other has taken its place. */
   static boolean hasRemoved(Cluster cluster, String address) {
-    return removed(cluster.state()).anyMatch(node -> node.address().toString().equals(address));
+    CurrentClusterState state = cluster.state();
+    return removed(state).anyMatch(node -> node.address().toString().equals(address))
+        && CollectionConverters.asJava(state.members()).stream()
+            .noneMatch(member -> member.address().toString().equals(address));
   }
 
   /** Returns the members that were removed. Akka remembers them for a day. */

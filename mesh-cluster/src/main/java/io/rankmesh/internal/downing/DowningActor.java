@@ -134,7 +134,10 @@ final class DowningActor extends AbstractActorWithTimers {
     DowningStrategy.Observation seen = observe(view);
     DowningStrategy.Verdict verdict = strategy.at(seen, AwakeClock.nanos());
     if (verdict.mustExit()) {
-      exit("it has been without a control plane for " + grace.toSeconds() + " s");
+      exit(
+          "it has been without a control plane, or cut off from other nodes, for "
+              + grace.toSeconds()
+              + " s");
     }
     downed.retainAll(view.members().keySet());
     verdict.down().stream()
@@ -157,7 +160,7 @@ final class DowningActor extends AbstractActorWithTimers {
             .map(Loss::subject)
             .collect(Collectors.toSet());
     Set<String> exited = new HashSet<>(exited(view));
-    exited.addAll(known.exitedVoters());
+    exited.addAll(known.exited());
     return new DowningStrategy.Observation(
         view.roster(), view.members().keySet(), losses, silent, exited, known.leastMajority());
   }
@@ -179,8 +182,9 @@ final class DowningActor extends AbstractActorWithTimers {
         "removing node {} from the cluster: {}",
         member.address(),
         hasExited ? "its process has exited" : "it is unreachable, or can't reach other nodes");
-    if (hasExited) {
-      Leases.reportExit(Adapter.toTyped(getContext().getSystem()), member);
+    String name = ClusterView.name(member);
+    if (hasExited && !leases.state().exited().contains(name)) {
+      leases.reportExit(name, List.of());
     }
     cluster.down(member.address());
   }
@@ -215,25 +219,28 @@ final class DowningActor extends AbstractActorWithTimers {
   }
 
   private void logWait(ClusterView view) {
+    List<String> unreachable =
+        view.unreachable().stream()
+            .filter(node -> !node.equals(self))
+            .map(ClusterView::address)
+            .sorted()
+            .toList();
     if (waitsFor == Wait.CONTROL_PLANE && hasMeshStopped) {
       PROGRESS.info("the mesh has stopped, and its control plane nodes are leaving");
     } else if (waitsFor == Wait.CONTROL_PLANE) {
       log.warning(
           "this node is waiting for the control plane {} for up to {} s, and then exits. Restart"
-              + " lost nodes with their stores, or declare them stopped with `{}`",
+              + " lost nodes with their stores. If the unreachable nodes {} have stopped, run `{}`",
           missingVoters.stream().map(ClusterView::address).toList(),
           grace.toSeconds(),
+          unreachable,
           downCommand());
     } else if (waitsFor == Wait.HOSTS) {
       log.warning(
           "the control plane is waiting for {} for up to {} s: it has lost most hosts, which may still be running"
               + " their ranks. Until then, ranks can't move and nodes can't join. If they have stopped, run"
               + " `{}`",
-          view.unreachable().stream()
-              .filter(node -> !node.equals(self))
-              .map(node -> view.member(node).address().toString())
-              .sorted()
-              .toList(),
+          unreachable,
           grace.toSeconds(),
           downCommand());
     } else {

@@ -96,13 +96,16 @@ final class DowningStrategy {
             && quorumSince.isEmpty()
             && !olderThan(stableAfterNs, lostSince, nowNs).isEmpty();
     waitingSince = since(waitingSince, lacksControlPlane || !side.contains(self), nowNs);
+    // A control plane that returns late may first have to remove the nodes that have not.
+    boolean isRemovalDue = quorumSince.isPresent() && side.contains(self) && !lostSince.isEmpty();
+    long limitNs = leases.grace().toNanos() + (isRemovalDue ? stableAfterNs : 0);
     Set<String> missing = new TreeSet<>(lastControlPlane);
     roster.voters().stream().filter(reached::contains).forEach(missing::remove);
     return new Verdict(
         down(seen, side, nowNs),
         lacksControlPlane ? Wait.CONTROL_PLANE : lacksHosts ? Wait.HOSTS : Wait.NOTHING,
         missing,
-        waitingSince.filter(since -> nowNs - since >= leases.grace().toNanos()).isPresent());
+        waitingSince.filter(since -> nowNs - since >= limitNs).isPresent());
   }
 
   private static boolean hasControlPlane(Observation seen, Set<String> reached) {
@@ -126,7 +129,7 @@ final class DowningStrategy {
     if (seen.roster().decider(side).equals(Optional.of(self))) {
       if (quorumSince.filter(since -> nowNs - since >= stableAfterNs).isPresent()) {
         down.addAll(olderThan(stableAfterNs, lostSince, nowNs));
-      } else if (seen.roster().hasMostVoters(side)) {
+      } else if (seen.roster().hasMostVoters(side) && hasControlPlane(seen, side)) {
         // Hosts extend a lease only for the grace period after every voter has confirmed it.
         down.addAll(olderThan(leases.grace().plus(leases.expiry()).toNanos(), silentSince, nowNs));
       }

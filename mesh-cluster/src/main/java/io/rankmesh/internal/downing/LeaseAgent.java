@@ -2,7 +2,6 @@ package io.rankmesh.internal.downing;
 
 import akka.Done;
 import akka.actor.ActorRef;
-import akka.actor.Address;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -17,7 +16,6 @@ import akka.cluster.Member;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
 import io.rankmesh.protocol.ProtocolMessage;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -52,16 +50,19 @@ final class LeaseAgent {
 
   private final Map<String, Integer> majorities = new HashMap<>();
   private final Map<String, List<String>> lostByVoters = new HashMap<>();
-  private final Map<ClusterNode, Long> releasedNs = new HashMap<>();
-  private final Set<String> exitedVoters = new HashSet<>();
+  private final Map<String, Long> releasedNs = new HashMap<>();
+  private final Set<String> exited = new HashSet<>();
   private ClusterView view;
   private int majority;
   private boolean isExiting;
 
   sealed interface Command {}
 
-  /** Asks for a {@link Confirmed}. A node that is down or unknown gets no reply. */
-  record Confirm(String node, long askedNs) implements Command, ProtocolMessage {}
+  /**
+   * Asks for a {@link Confirmed}. A node that is down or unknown gets no reply. A later process at
+   * the address of the recipient replies with {@link Exited}.
+   */
+  record Confirm(String node, String recipient, long askedNs) implements Command, ProtocolMessage {}
 
   /**
    * The reply to {@link Confirm}. Loss, repetition and delay only shorten the lease.
@@ -75,13 +76,13 @@ final class LeaseAgent {
    * The ranks of a host have stopped. If this message is lost, the voter waits for the lease to
    * expire.
    */
-  record Released(ClusterNode host) implements Command, ProtocolMessage {}
+  record Released(String host) implements Command, ProtocolMessage {}
 
   /**
-   * The process of a voter has exited. Sent by its successor until that is up, and once by a node
-   * that has seen the exit or by {@code mesh down}. Ignored while the voter is reachable.
+   * The process of a node has exited, with its ranks. Sent repeatedly by its successor, and once by
+   * a node that has seen the exit or by {@code mesh down}. Ignored while the node is reachable.
    */
-  record VoterExited(String voter) implements Command, ProtocolMessage {}
+  record Exited(String node) implements Command, ProtocolMessage {}
 
   private record NextRound() implements Command {}
 
@@ -123,7 +124,8 @@ final class LeaseAgent {
                 timers -> new LeaseAgent(context, settings, publish).running(timers)));
   }
 
-  static void send(ActorSystem<?> system, Address to, Command message) {
+  /** Sends a message to whichever process runs at an address. */
+  static void send(ActorSystem<?> system, String to, Command message) {
     system
         .classicSystem()
         .actorSelection(to + "/system/" + NAME)
@@ -139,7 +141,7 @@ final class LeaseAgent {
         .onMessage(Confirm.class, this::onConfirm)
         .onMessage(Confirmed.class, this::onConfirmed)
         .onMessage(Released.class, this::onReleased)
-        .onMessage(VoterExited.class, this::onVoterExited)
+        .onMessage(Exited.class, this::onExited)
         .build();
   }
 
@@ -157,9 +159,9 @@ final class LeaseAgent {
     missed.keySet().retainAll(asked);
     lostByVoters.keySet().retainAll(asked);
     asked.forEach(node -> missed.merge(node, 1, Integer::sum));
-    Set<String> voters = view.roster().names(Roster.Node::isVoter);
-    exitedVoters.retainAll(voters);
-    majorities.keySet().retainAll(voters);
+    Set<String> known = view.roster().names(node -> true);
+    exited.retainAll(known);
+    majorities.keySet().retainAll(known);
     releasedNs.values().removeIf(at -> System.nanoTime() - at > settings.grace().toNanos());
     return publish();
   }
@@ -199,19 +201,20 @@ final class LeaseAgent {
         view.roster().names(node -> node.isVoter() || (needsHosts && node.isHost()));
     if (isStandalone) {
       asked.addAll(view.unreachable());
+      asked.addAll(view.roster().names(node -> !view.members().containsKey(node.name())));
     }
-    asked.removeIf(node -> node.equals(self) || !view.members().containsKey(node));
-    asked.forEach(node -> send(system, view.member(node).address(), new Confirm(self, nowNs)));
+    asked.removeIf(node -> node.equals(self) || exited.contains(node));
+    asked.forEach(node -> send(system, ClusterView.address(node), new Confirm(self, node, nowNs)));
     return asked;
   }
 
   private Behavior<Command> onConfirm(Confirm request) {
-    if (isMember() && view.members().containsKey(request.node)) {
+    String sender = ClusterView.address(request.node);
+    if (!request.recipient.equals(self)) {
+      send(system, sender, new Exited(request.recipient));
+    } else if (isMember() && view.members().containsKey(request.node)) {
       List<String> lostVoters = view.roster().voters().stream().filter(this::isLost).toList();
-      send(
-          system,
-          view.member(request.node).address(),
-          new Confirmed(request, self, terms(), lostVoters));
+      send(system, sender, new Confirmed(request, self, terms(), lostVoters));
     }
     return Behaviors.same();
   }
@@ -235,9 +238,10 @@ final class LeaseAgent {
     return publish();
   }
 
-  private Behavior<Command> onVoterExited(VoterExited exited) {
-    if (view.unreachable().contains(exited.voter) || !view.members().containsKey(exited.voter)) {
-      exitedVoters.add(exited.voter);
+  private Behavior<Command> onExited(Exited exit) {
+    if (view.unreachable().contains(exit.node) || !view.members().containsKey(exit.node)) {
+      exited.add(exit.node);
+      releasedNs.put(exit.node, System.nanoTime());
     }
     return publish();
   }
@@ -280,7 +284,7 @@ final class LeaseAgent {
                 .orElse(settings.majority()),
             losses,
             Set.copyOf(releasedNs.keySet()),
-            Set.copyOf(exitedVoters)));
+            Set.copyOf(exited)));
     return Behaviors.same();
   }
 }

@@ -1,13 +1,11 @@
 package io.rankmesh.internal.downing;
 
-import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
-import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
 import io.rankmesh.internal.host.HostLease;
 import io.rankmesh.internal.proc.ProcSettings;
@@ -45,7 +43,7 @@ public final class Leases implements Extension, HostLease {
    * @param losses the members that do not reply to this node, and the voters that do not reply to
    *     other voters
    * @param released hosts whose ranks have stopped
-   * @param exitedVoters voters whose process is known to have exited
+   * @param exited nodes whose process is known to have exited
    */
   record State(
       boolean isUnlimited,
@@ -54,8 +52,8 @@ public final class Leases implements Extension, HostLease {
       int majority,
       int leastMajority,
       List<Loss> losses,
-      Set<ClusterNode> released,
-      Set<String> exitedVoters) {}
+      Set<String> released,
+      Set<String> exited) {}
 
   private Leases(ActorSystem<?> system) {
     this.system = system;
@@ -102,46 +100,30 @@ public final class Leases implements Extension, HostLease {
 
   @Override
   public void release() {
-    release(system, node(cluster.selfMember()));
-  }
-
-  /** Notifies the voters that they need not wait for the lease of a host to expire. */
-  public static void release(ActorSystem<?> system, ClusterNode host) {
-    members(system)
+    members()
         .filter(ClusterView::isVoter)
-        .forEach(voter -> LeaseAgent.send(system, voter.address(), new LeaseAgent.Released(host)));
-  }
-
-  /** Notifies the cluster that the process of a member has exited, with all its ranks. */
-  public static void reportExit(ActorSystem<?> system, Member member) {
-    if (member.hasRole(MeshRoles.HOST)) {
-      release(system, node(member));
-    }
-    if (ClusterView.isVoter(member)) {
-      reportVoterExit(system, node(member), List.of());
-    }
+        .forEach(
+            voter ->
+                LeaseAgent.send(system, voter.address().toString(), new LeaseAgent.Released(self)));
   }
 
   /**
-   * Notifies the cluster that the process of a control plane node has exited.
+   * Notifies the cluster that the process of a node has exited, with all its ranks.
    *
    * @param others addresses of further nodes to notify, whose cluster this node has not joined yet
    */
-  public static void reportVoterExit(
-      ActorSystem<?> system, ClusterNode voter, List<String> others) {
-    var exited = new LeaseAgent.VoterExited(ClusterView.name(voter));
-    Stream.concat(
-            members(system).map(Member::address), others.stream().map(AddressFromURIString::parse))
+  public void reportExit(ClusterNode node, List<String> others) {
+    reportExit(ClusterView.name(node), others);
+  }
+
+  void reportExit(String node, List<String> others) {
+    Stream.concat(members().map(member -> member.address().toString()), others.stream())
         .distinct()
-        .forEach(node -> LeaseAgent.send(system, node, exited));
+        .forEach(to -> LeaseAgent.send(system, to, new LeaseAgent.Exited(node)));
   }
 
-  private static Stream<Member> members(ActorSystem<?> system) {
-    return ClusterView.of(Cluster.get(system).state()).members().values().stream();
-  }
-
-  private static ClusterNode node(Member member) {
-    return new ClusterNode(member.address().toString(), member.uniqueAddress().longUid());
+  private Stream<Member> members() {
+    return ClusterView.of(cluster.state()).members().values().stream();
   }
 
   /** Returns whether a cluster has removed a node. Akka remembers that for a day. */
@@ -165,7 +147,7 @@ public final class Leases implements Extension, HostLease {
    * stopped.
    */
   public boolean isReleased(ClusterNode host) {
-    return state.released.contains(host);
+    return state.released.contains(ClusterView.name(host));
   }
 
   /** Returns how many control plane nodes this one needs, regardless of how many are members. */

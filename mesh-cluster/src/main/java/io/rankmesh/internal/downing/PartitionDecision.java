@@ -50,8 +50,7 @@ record PartitionDecision(Set<String> together, Set<String> lost) {
     Set<String> together =
         conflicts.largestSet(voters.stream().filter(nodes::contains).sorted(preference).toList());
     if (together.size() > Math.max(majority, voters.size() / 2 + 1)) {
-      together.removeIf(
-          voter -> conflicts.lostOnlyBy(voter, others) > Math.max(1, others.size() / 2));
+      together.removeIf(voter -> conflicts.lostOnlyBy(voter, others) > others.size() / 2);
     }
     others.removeIf(node -> conflicts.isAny(node, together));
     others.stream()

@@ -43,7 +43,8 @@ record Roster(List<Node> nodes) {
 
   /**
    * Returns whether these nodes are allowed to remove all others. They need most voters and half of
-   * the hosts. Most hosts suffice if too few voters are left outside to grant a lease.
+   * the hosts that may be running. Most of those suffice if too few voters are left outside to
+   * grant a lease.
    *
    * @param exited nodes whose process is known to have exited
    * @param majority how many voters must grant a lease
@@ -52,7 +53,11 @@ record Roster(List<Node> nodes) {
     Set<String> running = names(node -> node.isVoter && node.status != Status.GONE);
     running.removeAll(side);
     running.removeAll(exited);
-    return inside(side).outvote(outside(side), running.size(), majority);
+    Votes others =
+        new Votes(
+            outside(side).voters,
+            votes(node -> isOutside(node, side) && !exited.contains(node.name)).hosts);
+    return inside(side).outvote(others, running.size(), majority);
   }
 
   /** Returns whether the other nodes can't have a quorum without one of these. */
@@ -107,7 +112,11 @@ record Roster(List<Node> nodes) {
   }
 
   private Votes outside(Set<String> side) {
-    return votes(node -> !side.contains(node.name) && node.status != Status.GONE);
+    return votes(node -> isOutside(node, side));
+  }
+
+  private static boolean isOutside(Node node, Set<String> side) {
+    return !side.contains(node.name) && node.status != Status.GONE;
   }
 
   private Votes votes(Predicate<Node> counts) {

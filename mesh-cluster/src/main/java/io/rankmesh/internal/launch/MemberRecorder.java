@@ -120,7 +120,7 @@ final class MemberRecorder {
   private Behavior<Object> onCheck() {
     if (!former.predecessors().isEmpty()) {
       write(former);
-      former.predecessors().forEach(node -> Leases.reportVoterExit(system, node, former.members()));
+      former.predecessors().forEach(node -> Leases.get(system).reportExit(node, former.members()));
     }
     List<String> missing = missing();
     members.await(missing);

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The nodes of the control plane, as this node sees them. Logs when a wait for their majority
- * begins, changes and ends.
+ * begins, becomes abnormal, and ends.
  */
 public final class ControlPlaneMembers {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneMembers.class);
@@ -117,7 +117,9 @@ public final class ControlPlaneMembers {
    * @param obstacle why a majority of replies does not suffice
    */
   public void missed(Duration waited, Optional<String> obstacle) {
-    if (waited.compareTo(interval) < 0) {
+    if (waited.compareTo(interval) < 0
+        || cluster.isTerminated()
+        || cluster.selfMember().status().equals(MemberStatus.down())) {
       return;
     }
     Set<Member> unreachable = cluster.state().getUnreachable();
@@ -137,7 +139,7 @@ public final class ControlPlaneMembers {
         obstacle.isEmpty()
             && unreachable.isEmpty()
             && waited.compareTo(interval.multipliedBy(PATIENCE)) < 0;
-    String entry = isNormal + wait;
+    String entry = obstacle.orElse(isNormal ? "normal" : "abnormal");
     if (!entry.equals(logged)) {
       logged = entry;
       Consumer<String> log = isNormal ? LOG::info : LOG::warn;

@@ -92,7 +92,7 @@ public final class ManualDowning {
     Cluster cluster = Cluster.get(system);
     CurrentClusterState state = cluster.state();
     List<Member> stopped = new ArrayList<>();
-    List<ClusterNode> removed = new ArrayList<>();
+    List<ClusterNode> exited = new ArrayList<>();
     for (String node : nodes) {
       Optional<Member> member = member(state, node);
       List<ClusterNode> awaited =
@@ -103,12 +103,12 @@ public final class ManualDowning {
         return new Reply(Optional.of(refusal), unreachable(state, List.of()));
       }
       member.filter(state.getUnreachable()::contains).ifPresent(stopped::add);
-      removed.addAll(awaited);
+      exited.addAll(awaited);
     }
     context.setLoggerName(ManualDowning.class);
     context.getLog().warn("downing {} at the operator's request", String.join(", ", nodes));
-    removed.forEach(host -> Leases.release(system, host));
-    stopped.forEach(member -> Leases.reportExit(system, member));
+    stopped.forEach(member -> exited.add(ClusterMembership.node(member)));
+    exited.forEach(node -> Leases.get(system).reportExit(node, List.of()));
     stopped.forEach(member -> cluster.down(member.address()));
     return new Reply(Optional.empty(), unreachable(state, stopped));
   }

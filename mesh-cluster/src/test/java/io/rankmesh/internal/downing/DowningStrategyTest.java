@@ -8,6 +8,7 @@ import io.rankmesh.internal.downing.DowningStrategy.Observation;
 import io.rankmesh.internal.downing.DowningStrategy.Verdict;
 import io.rankmesh.internal.downing.DowningStrategy.Wait;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,7 +63,10 @@ class DowningStrategyTest {
     "two of three lost voters can't either, s1 s2 s3 s4 s5 h1, s1 s2 h1, s3, 7, s3 s4 s5",
     "three of four lost voters can, s1 s2 s3 s4 s5 h1, s1 h1, s2, 599, s2",
     "hosts decide if no voter is left, s1 s2 s3 h1 h2 h3, h1 h2, s1 s2, 7, s1 s2 s3 h3",
-    "but not a minority of them, s1 s2 s3 h1 h2 h3, h1, s1 s2, 599, s1 s2"
+    "but not a minority of them, s1 s2 s3 h1 h2 h3, h1, s1 s2, 599, s1 s2",
+    "an exited host does not count against the voters, s1 s2 s3 -h1, s2 s3, h1, 7, s1 h1",
+    "nor against the other hosts, s1 h1 h2 h3 h4, h1 h2, s1 h3, 7, s1 h3 h4",
+    "nor does it count for anyone, s1 h1 -h2, s1, h2, 7, h2"
   })
   void certainExits(
       String what, String nodes, String side, String exited, int seconds, String down) {
@@ -77,9 +81,38 @@ class DowningStrategyTest {
   @DisplayName(
       "SY-3: a voter gives up most hosts only if it has not heard from them for the grace period")
   void mostHostsThatOnlyOthersHaveLost() {
-    Observation seen = observed("s1 s2 s3 h1", "s2>h1");
+    Observation seen = observed("s1 s2 s3 h1", "s2>h1 s3>h1");
 
     assertThat(Rosters.after(9999, "s1", seen).down()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("SY-3: too few voters never give up most hosts, which may have found other voters")
+  void theLastVoterOfThree() {
+    Observation seen = Rosters.partition(Rosters.of("s1 h1 h2"), words("s1"), Set.of(), 2);
+
+    assertThat(Rosters.after(9999, "s1", seen).down()).isEmpty();
+  }
+
+  @Test
+  @DisplayName(
+      "SY-3: a host waits for a control plane that returns just before the end of the grace period")
+  void aLateReturn() {
+    Roster roster = Rosters.of("s1 s2 s3 h1");
+    DowningStrategy strategy = new DowningStrategy("h1", Rosters.STABLE, Rosters.LEASES);
+    strategy.at(Rosters.partition(roster, words("h1")), 0);
+    Observation returned = Rosters.partition(roster, words("h1"), words("s1 s2"), 2);
+
+    assertThat(strategy.at(returned, seconds(598)).mustExit()).isFalse();
+    assertThat(strategy.at(returned, seconds(605)).down()).contains("s3");
+    assertThat(strategy.at(returned, seconds(605)).mustExit()).isFalse();
+  }
+
+  @Test
+  @DisplayName("SY-3: a spare voter that can't reach the only host is removed instead of it")
+  void aBrokenLinkToTheOnlyHost() {
+    assertThat(Rosters.after(7, "s1", observed("s1 s2 s3 h1", "s3>h1 h1>s3")).down())
+        .containsExactly("s3");
   }
 
   @Test

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks the rules of docs/adr/0008 in every state of small clusters. All nodes are running, except
- * for voters whose exit is known. So each other loss is false, whether it stems from silence or
- * from a refused connection.
+ * for those whose exit is known. So each other loss is false, whether it stems from silence or from
+ * a refused connection.
  */
 class ExhaustiveSafetyTest {
   private static final int SECONDS = 60;
@@ -75,9 +75,8 @@ class ExhaustiveSafetyTest {
       List<String> nodes, List<Node> ours, List<Node> theirs, Set<String> side, int previous) {
     int next = ours.size();
     if (next == nodes.size()) {
-      List<String> voters = nodes.stream().filter(node -> node.contains("s")).toList();
-      List<String> lost = voters.stream().filter(node -> !side.contains(node)).toList();
-      int majority = voters.size() / 2 + 1;
+      List<String> lost = nodes.stream().filter(node -> !side.contains(node)).toList();
+      int majority = (int) nodes.stream().filter(node -> node.contains("s")).count() / 2 + 1;
       return (int)
           IntStream.range(0, 1 << lost.size())
               .mapToObj(bits -> Set.copyOf(subset(lost, bits)))
@@ -108,11 +107,10 @@ class ExhaustiveSafetyTest {
     }
     Set<String> others =
         theirs.names(node -> !side.contains(node.name()) && !exited.contains(node.name()));
-    // Too few voters to grant a lease are also too few to act. They may remove nodes, to no effect.
-    boolean canAct = others.stream().filter(node -> node.contains("s")).count() >= majority;
+
     assertThat(
             renews(theirs, others, majority)
-                || (canAct && !removed(theirs, others, exited, majority).isEmpty()))
+                || !removed(theirs, others, exited, majority).isEmpty())
         .as(
             "%s of %s removes %s; %s of %s; exited: %s",
             side, ours, removed, others, theirs, exited)
