@@ -10,6 +10,7 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
+import io.rankmesh.MeshRoles;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.MeshCommands;
@@ -91,7 +92,14 @@ public final class ControlPlaneClient {
     this.controlPlane = controlPlane;
     this.contact = contact;
     this.settings = ClientSettings.from(system.settings().config());
-    this.outage = new Outage(settings);
+    this.outage =
+        new Outage(
+            settings,
+            system
+                .settings()
+                .config()
+                .getStringList("akka.cluster.roles")
+                .contains(MeshRoles.SYSTEM));
     start(untilTermination(), "client");
   }
 

@@ -16,6 +16,7 @@ final class Outage {
 
   private final Duration grace;
   private final Duration requestTimeout;
+  private final Duration warnAfter;
 
   /** A control plane that returns at the end of the grace still has to take over. */
   private final Duration limit;
@@ -23,15 +24,17 @@ final class Outage {
   private boolean hasWarned;
   private Optional<String> verdict = Optional.empty();
 
-  Outage(ClientSettings settings) {
+  /** On a control plane node, which logs why it waits, a client warns only of a long outage. */
+  Outage(ClientSettings settings, boolean isOnControlPlaneNode) {
     this.grace = settings.controlPlaneGrace();
     this.requestTimeout = settings.controlPlaneTimeout();
+    this.warnAfter = requestTimeout.dividedBy(isOnControlPlaneNode ? 1 : 8);
     this.limit = grace.plus(requestTimeout);
   }
 
   /** Returns the silence that is worth a warning. A planned hand-over takes less time. */
   Duration warnAfter() {
-    return requestTimeout.dividedBy(8);
+    return warnAfter;
   }
 
   /** Returns whether a wait of this length may continue. */

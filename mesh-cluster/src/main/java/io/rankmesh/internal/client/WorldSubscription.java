@@ -135,9 +135,7 @@ public final class WorldSubscription {
     client.controlPlane().tell(new SystemMessage.Subscribe(filter, isRecorder, requests, self));
     if (!timers.isTimerActive(Silence.class)) {
       timeSilence(new Silence(WallClock.now(), Duration.ZERO));
-      if (!isRecorder) { // it runs on a control plane node, which logs why it waits
-        timers.startSingleTimer(new WarningDue(), client.outage().warnAfter());
-      }
+      timers.startSingleTimer(new WarningDue(), client.outage().warnAfter());
     }
     ClientSettings settings = client.settings();
     Duration retry =
