@@ -149,6 +149,7 @@ final class ReplicaActor implements Replica.Context {
         .apply(writer)
         .whenComplete(
             (stored, failure) -> {
+              members.reached();
               if (failure == null) {
                 reply.complete(writer.state().join());
               } else {
@@ -161,8 +162,6 @@ final class ReplicaActor implements Replica.Context {
     replica.onTick();
     if (!lastReply.isDone()) {
       members.missed(AwakeClock.since(waitingSinceNanos), leader.flatMap(Leader::obstacle));
-    } else {
-      members.reached();
     }
   }
 
