@@ -17,6 +17,7 @@ import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.admin.WorldTimeline;
 import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.internal.client.Attachment;
+import io.rankmesh.internal.client.BackupRequest;
 import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.RankSignal;
@@ -34,6 +35,7 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -73,7 +75,7 @@ public final class MeshAdmin {
   private boolean isCatchingUp() {
     return Mesh.hasCluster(client.system())
         && Cluster.get(client.system()).selfMember().hasRole(MeshRoles.SYSTEM)
-        && MeshNode.get(client.system()).isCatchingUp();
+        && !MeshNode.get(client.system()).whenCaughtUp().isDone();
   }
 
   /**
@@ -328,6 +330,19 @@ public final class MeshAdmin {
   /** Stops the matching worlds like {@link Mesh#stop(WorldId...)}. */
   public CompletableFuture<ShutdownReport> stop(SnapshotFilter worlds) {
     return client.stop(worlds, Optional.empty());
+  }
+
+  /**
+   * Saves the worlds and their shipped code into one file, for {@link MeshBackup#restore}. The mesh
+   * keeps running. The backup has every change that was accepted before this call.
+   *
+   * @param file is replaced as a whole. Only its owner can read it, because it has the worlds'
+   *     environment variables.
+   * @return the worlds in the backup; fails with {@link MeshException} if the control plane can't
+   *     write to its store, or the file can't be written
+   */
+  public CompletableFuture<List<WorldId>> backup(Path file) {
+    return BackupRequest.send(client, file);
   }
 
   /**

@@ -12,6 +12,7 @@ import com.typesafe.config.Config;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.ClusterEntry;
 import io.rankmesh.internal.launch.Halt;
+import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.launch.NodeTermination;
 import io.rankmesh.internal.process.ParentWatch;
 import io.rankmesh.internal.time.AwakeClock;
@@ -63,11 +64,12 @@ public final class MeshProgram {
    * cluster removed the node, or because this process received SIGTERM or SIGINT. A node that is
    * removed before it was up restarts.
    *
-   * <p>Prints the address of the node to stdout when the node is up, and the reason for an
-   * unexpected termination to stderr. A node without seeds creates a new cluster, unless it
-   * {@linkplain NodeConfig#withDiscovery finds} the other nodes. With seeds, the node takes the
-   * name of their ActorSystem, so it can join the cluster of an application. Halts the JVM if
-   * actors do not stop in time.
+   * <p>Prints the address of the node to stdout when the node is up: a member of the cluster and,
+   * on the control plane, with the mesh's state. Prints the reason for an unexpected termination to
+   * stderr. A node without seeds creates a new cluster, unless it {@linkplain
+   * NodeConfig#withDiscovery finds} the other nodes. With seeds, the node takes the name of their
+   * ActorSystem, so it can join the cluster of an application. Halts the JVM if actors do not stop
+   * in time.
    *
    * @param name name of the node in its output, such as {@code host}
    * @param config a complete configuration from {@link NodeConfig}
@@ -95,7 +97,7 @@ public final class MeshProgram {
     Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupted.set(true), name));
     OptionalInt code = runOnce(name, config, parts, interrupted, Duration.ZERO);
     while (code.isEmpty()) {
-      code = runOnce(name, ClusterEntry.forRestart(config), parts, interrupted, PORT_TIMEOUT);
+      code = runOnce(name, config, parts, interrupted, PORT_TIMEOUT);
     }
     return code.getAsInt();
   }
@@ -146,8 +148,8 @@ public final class MeshProgram {
       entry.forgetMembers();
     }
     if (!requested && !interrupted.get()) {
-      System.err.println(
-          name + " at " + mesh.address() + ": " + termination.why() + "; restart it");
+      String remedy = termination.isRefused() ? "" : "; restart it";
+      System.err.println(name + " at " + mesh.address() + ": " + termination.why() + remedy);
     }
     int code = requested ? 0 : FAILED;
     if (!interrupted.get() && !termination.isComplete()) {
@@ -230,7 +232,9 @@ public final class MeshProgram {
           wasUp.set(true);
           String address = Cluster.get(context.getSystem()).selfMember().address().toString();
           long pid = ProcessHandle.current().pid();
-          System.out.println(name + " is up at " + address + ", pid " + pid);
+          MeshNode.get(context.getSystem())
+              .whenCaughtUp()
+              .thenRun(() -> System.out.println(name + " is up at " + address + ", pid " + pid));
           return Behaviors.same();
         });
   }

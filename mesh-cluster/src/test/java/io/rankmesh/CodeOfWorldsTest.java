@@ -36,7 +36,8 @@ class CodeOfWorldsTest {
   void start() throws IOException {
     classes = Files.createDirectory(directory.resolve("classes"));
     Files.writeString(classes.resolve("code.txt"), "the code of the world");
-    nodes = new Nodes("mesh.code.cache-directory = " + directory.resolve("cache"));
+    nodes =
+        new Nodes(Nodes.NO_DOWNING + "mesh.code.cache-directory = " + directory.resolve("cache"));
     first = nodes.control();
     Nodes.join(first);
     outside = new Outside();

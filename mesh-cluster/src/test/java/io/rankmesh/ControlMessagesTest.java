@@ -27,6 +27,7 @@ import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.testing.Waiting;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
@@ -114,7 +115,8 @@ class ControlMessagesTest {
       ActorRef<Object> subscriber =
           client.systemActorOf(recorder(events), "subscriber", Props.empty());
       var subscribe =
-          new SystemMessage.Subscribe(SnapshotFilter.all(), false, 0, subscriber.narrow());
+          new SystemMessage.Subscribe(
+              SnapshotFilter.all(), false, 0, Optional.empty(), subscriber.narrow());
       controlPlane.tell(subscribe);
       controlPlane.tell(new SystemMessage.Snapshot(SnapshotFilter.all(), subscriber.narrow()));
       Waiting.until("the subscription", () -> events.contains(new ReplyInTransit()));

@@ -95,7 +95,7 @@ class EmbeddedMeshTest {
                   .filteredOn(member -> member.status() == MemberStatus.up())
                   .hasSameSizeAs(nodes));
     }
-    Waiting.until("the state on " + node.address(), () -> !MeshNode.get(node).isCatchingUp());
+    Waiting.get(MeshNode.get(node).whenCaughtUp());
     return node;
   }
 }

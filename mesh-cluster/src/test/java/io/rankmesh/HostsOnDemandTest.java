@@ -51,7 +51,9 @@ class HostsOnDemandTest {
       return;
     }
     if (message instanceof SystemMessage.Subscribe subscribe) {
-      subscribe.subscriber().tell(new WorldUpdate.State(new WorldUpdate.Version(1, 0), STATE));
+      subscribe
+          .subscriber()
+          .tell(new WorldUpdate.State(new WorldUpdate.Version(1, 0), STATE, false));
     } else if (message instanceof SystemMessage.Snapshot snapshot) {
       snapshot.replyTo().tell(STATE);
     }

@@ -30,7 +30,7 @@ class MovedControlPlaneTest {
 
   @BeforeAll
   static void start() {
-    nodes = new Nodes();
+    nodes = new Nodes("mesh.control-plane-nodes = 3");
     first = nodes.control();
     Nodes.join(
         first,

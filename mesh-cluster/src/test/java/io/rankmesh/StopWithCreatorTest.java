@@ -42,7 +42,8 @@ class StopWithCreatorTest {
   @DisplayName(
       "SA-3, SA-19: after a takeover, a world stops with its lost creator, others continue")
   void aWorldEndsWithItsLostCreatorAfterATakeover() {
-    try (Nodes nodes = new Nodes("mesh.system.subscription-lease = 25s")) {
+    try (Nodes nodes =
+        new Nodes("mesh.system.subscription-lease = 25s, mesh.control-plane-nodes = 3")) {
       ActorSystem<Void> first = nodes.control();
       ActorSystem<Void> host = nodes.node(MeshRoles.HOST);
       Nodes.join(first, nodes.control(), nodes.control(), host);

@@ -7,8 +7,10 @@ import io.rankmesh.cli.inspect.LogsCommand;
 import io.rankmesh.cli.inspect.PsCommand;
 import io.rankmesh.cli.inspect.StacksCommand;
 import io.rankmesh.cli.inspect.WatchCommand;
+import io.rankmesh.cli.node.BackupCommand;
 import io.rankmesh.cli.node.DownCommand;
 import io.rankmesh.cli.node.HostCommand;
+import io.rankmesh.cli.node.RestoreCommand;
 import io.rankmesh.cli.node.ShutdownCommand;
 import io.rankmesh.cli.node.SystemCommand;
 import io.rankmesh.cli.node.TlsCommand;
@@ -46,6 +48,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
       HostCommand.class,
       TlsCommand.class,
       DownCommand.class,
+      BackupCommand.class,
+      RestoreCommand.class,
       WorldCommand.class,
       RankCommand.class,
       PsCommand.class,
@@ -64,7 +68,7 @@ public final class Main extends RootCommand {
   private static final List<Group> GROUPS =
       List.of(
           new Group("Write and run a program", "new", "run", "demo"),
-          new Group("Manage nodes", "system", "host", "tls", "down"),
+          new Group("Manage nodes", "system", "host", "tls", "down", "backup", "restore"),
           new Group("Manage worlds and ranks", "world", "rank", "shutdown"),
           new Group("Inspect a mesh", "top", "ps", "stacks", "logs", "watch", "links"),
           new Group("Other commands", "completion", "version", "help"));

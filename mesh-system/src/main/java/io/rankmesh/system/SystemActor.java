@@ -38,6 +38,7 @@ import io.rankmesh.internal.controlplane.core.DurableCommits;
 import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.time.Timers;
+import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.system.SystemMessage;
 import java.util.List;
 import java.util.Optional;
@@ -128,7 +129,15 @@ public final class SystemActor {
     this.effects = new EffectRunner(context, timers, setup, previous.epoch(), subscriptions);
     this.commits = new DurableCommits(worlds, this::store, effects::run, effects::log);
     this.reports = new Reports(context, timers, setup, previous, worlds, effects);
-    this.requests = new Requests(setup, previous, worlds, commits, effects, subscriptions);
+    this.requests =
+        new Requests(
+            setup,
+            previous,
+            worlds,
+            commits,
+            effects,
+            subscriptions,
+            new PayloadCodec(context.getSystem()));
   }
 
   /** Creates the behaviour of the control plane. */

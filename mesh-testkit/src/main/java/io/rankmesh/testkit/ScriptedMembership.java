@@ -29,6 +29,11 @@ class ScriptedMembership implements Membership {
   }
 
   @Override
+  public boolean isMember(ClusterNode node) {
+    return true; // the test provides the agents of all hosts
+  }
+
+  @Override
   public Probe probe(ActorRef<?> creator) {
     return () -> CompletableFuture.completedFuture(creators);
   }

@@ -131,7 +131,8 @@ class SubscriptionTest {
   @DisplayName("SA-20: a subscription by a terminated actor has no effect")
   void anEndedSubscriberHasNoEffect() {
     KIT.stop(ref);
-    plane.system.tell(new SystemMessage.Subscribe(SnapshotFilter.all(), false, 0, ref));
+    plane.system.tell(
+        new SystemMessage.Subscribe(SnapshotFilter.all(), false, 0, Optional.empty(), ref));
 
     plane.create(TRAIN, 1);
     assertThat(plane.snapshot().worlds()).hasSize(1);
@@ -148,7 +149,8 @@ class SubscriptionTest {
     TestPlane next = new TestPlane(KIT, plane);
     next.present();
     next.timePasses(LEASE.minusMillis(1));
-    next.system.tell(new SystemMessage.Subscribe(SnapshotFilter.world(TRAIN), false, 0, ref));
+    next.system.tell(
+        new SystemMessage.Subscribe(SnapshotFilter.world(TRAIN), false, 0, Optional.empty(), ref));
     assertThat(next.snapshot().worlds()).hasSize(1);
     next.timePasses(LEASE.minusMillis(1));
     assertThat(next.snapshot().worlds()).hasSize(1);
@@ -256,12 +258,16 @@ class SubscriptionTest {
   @DisplayName("SA-18: each renewal gets a bookmark, after the changes that preceded it")
   void aRenewalGetsABookmark() {
     TestProbe<WorldUpdate> updates = KIT.createTestProbe();
-    plane.system.tell(new SystemMessage.Subscribe(SnapshotFilter.all(), false, 1, updates.ref()));
+    plane.system.tell(
+        new SystemMessage.Subscribe(
+            SnapshotFilter.all(), false, 1, Optional.empty(), updates.ref()));
     WorldUpdate.Version first = updates.expectMessageClass(WorldUpdate.State.class).version();
     updates.expectMessage(new WorldUpdate.Bookmark(first, 1));
 
     plane.create(TRAIN, 1);
-    plane.system.tell(new SystemMessage.Subscribe(SnapshotFilter.all(), false, 2, updates.ref()));
+    plane.system.tell(
+        new SystemMessage.Subscribe(
+            SnapshotFilter.all(), false, 2, Optional.empty(), updates.ref()));
 
     WorldUpdate.Next created = updates.expectMessageClass(WorldUpdate.Next.class);
     assertThat(created.previous()).isEqualTo(first);
@@ -289,7 +295,7 @@ class SubscriptionTest {
   }
 
   private void subscribe(SnapshotFilter filter) {
-    plane.system.tell(new SystemMessage.Subscribe(filter, false, 0, ref));
+    plane.system.tell(new SystemMessage.Subscribe(filter, false, 0, Optional.empty(), ref));
   }
 
   private WorldEvent.Current current() {

@@ -270,7 +270,11 @@ class SystemActorTest {
     TestProbe<WorldEvent> subscriber = KIT.createTestProbe(WorldEvent.class);
     plane.system.tell(
         new SystemMessage.Subscribe(
-            SnapshotFilter.all(), false, 0, TestPlane.subscriber(KIT, subscriber)));
+            SnapshotFilter.all(),
+            false,
+            0,
+            Optional.empty(),
+            TestPlane.subscriber(KIT, subscriber)));
     subscriber.expectMessageClass(WorldEvent.Current.class);
     spawn.replyTo().tell(new SpawnProcReply.Refused(TRAIN, why));
 

@@ -189,7 +189,8 @@ class SystemStopTest {
   void ignoresResultsDuringTheStop() {
     TestProbe<Object> recorder = KIT.createTestProbe();
     plane.system.tell(
-        new SystemMessage.Subscribe(SnapshotFilter.all(), true, 0, recorder.ref().narrow()));
+        new SystemMessage.Subscribe(
+            SnapshotFilter.all(), true, 0, Optional.empty(), recorder.ref().narrow()));
     recorder.expectMessageClass(WorldUpdate.State.class);
     recorder.expectMessageClass(WorldUpdate.Bookmark.class);
     SystemMessage result =

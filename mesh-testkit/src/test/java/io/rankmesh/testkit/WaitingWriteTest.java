@@ -92,7 +92,8 @@ class WaitingWriteTest {
     TestProbe<ProcMessage> asker = KIT.createTestProbe();
 
     plane.system.tell(
-        new SystemMessage.Subscribe(SnapshotFilter.world(TRAIN), false, 0, subscriber.ref()));
+        new SystemMessage.Subscribe(
+            SnapshotFilter.world(TRAIN), false, 0, Optional.empty(), subscriber.ref()));
     plane.system.tell(
         new SystemMessage.Resolve(
             new ProcIncarnation(EVAL.proc(0), 1), TRAIN.proc(0), asker.ref()));
@@ -111,7 +112,9 @@ class WaitingWriteTest {
     requestEval();
 
     for (int i = 0; i < 50; i++) {
-      plane.system.tell(new SystemMessage.Subscribe(SnapshotFilter.all(), false, 0, owner.ref()));
+      plane.system.tell(
+          new SystemMessage.Subscribe(
+              SnapshotFilter.all(), false, 0, Optional.empty(), owner.ref()));
       plane.timePasses(TestPlane.LEASE.dividedBy(2));
     }
     saved.complete(null);
@@ -154,6 +157,64 @@ class WaitingWriteTest {
     assertThat(plane.snapshot().worlds()).extracting(WorldSnapshot::world).contains(TRAIN);
     plane.timePasses(TestPlane.EVICTION);
     assertThat(plane.snapshot().worlds()).extracting(WorldSnapshot::world).containsExactly(EVAL);
+  }
+
+  @Test
+  @DisplayName("SA-18, SA-19: a subscriber learns that its copy is stale while its changes wait")
+  void aStaleSubscriberIsTold() {
+    plane.create(TRAIN, 1);
+    TestProbe<Object> affected = KIT.createTestProbe();
+    TestProbe<Object> other = KIT.createTestProbe();
+    Runnable renewals =
+        () -> {
+          subscribe(EVAL, Optional.empty(), affected);
+          subscribe(TRAIN, Optional.empty(), other);
+        };
+    renewals.run();
+    List.of(affected, other).forEach(probe -> probe.receiveSeveralMessages(2));
+    plane.store.hold();
+    requestEval();
+    plane.timePasses(TestPlane.LEASE.minusSeconds(1));
+
+ renewals.run();
+
+    affected.expectMessageClass(Unavailable.class);
+    other.expectMessageClass(WorldUpdate.Bookmark.class);
+  }
+
+  @Test
+  @DisplayName("SA-18: a copy of a later epoch is replaced, but only after a write has succeeded")
+  void aCopyThatIsAheadIsReplaced() {
+    plane.snapshot();
+    CompletableFuture<Void> saved = plane.store.hold();
+    TestProbe<Object> subscriber = KIT.createTestProbe();
+
+    subscribe(TRAIN, Optional.of(new WorldUpdate.Version(Long.MAX_VALUE, 0)), subscriber);
+
+    plane.expectNoMessage(subscriber);
+    saved.complete(null);
+    assertThat(subscriber.expectMessageClass(WorldUpdate.State.class).isConfirmed()).isTrue();
+  }
+
+  @Test
+  @DisplayName("SA-27: a backup follows a write, so a replaced control plane gives none")
+  void aBackupWaitsForAWrite() {
+    plane.create(TRAIN, 1);
+    CompletableFuture<Void> saved = plane.store.hold();
+    TestProbe<SystemMessage.Records> caller = KIT.createTestProbe();
+
+    plane.system.tell(new SystemMessage.Backup(caller.ref()));
+
+    plane.expectNoMessage(caller);
+    saved.complete(null);
+    assertThat(caller.receiveMessage().worlds()).hasSize(1);
+  }
+
+  private void subscribe(
+      WorldId world, Optional<WorldUpdate.Version> known, TestProbe<Object> probe) {
+    plane.system.tell(
+        new SystemMessage.Subscribe(
+            SnapshotFilter.world(world), false, 0, known, probe.ref().narrow()));
   }
 
   private TestProbe<UpsertWorldReply> requestEval() {

@@ -21,10 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Control plane nodes restart while the other nodes refuse connections. They can't tell whether
- * those have exited, or run behind a firewall.
- */
+/** A mesh loses control plane nodes for good, and changes their number. */
 @Tag("faults")
 class LostMajorityIT {
   private static final int HOST = 3;
@@ -42,69 +39,90 @@ class LostMajorityIT {
   }
 
   @Test
-  @DisplayName("SY-8: all three nodes bring a mesh back, and fewer only if one is forced to")
+  @DisplayName("SY-8, SA-27: two of three nodes bring a mesh back, and one does after a restore")
   void recoversFromTheLossOfAMajority() {
     seeds = List.of(0, 1, 2);
-    start(0).stderr().awaitLine("all control plane nodes (3) to create one; no reply from");
-    start(1);
-    start(2);
+    seeds.forEach(this::start);
     seeds.forEach(node -> RunningMesh.addressOf("system", running.get(node)));
     createWorld();
     crash();
 
-    assertThat(start(0).stderr().awaitLine("all control plane nodes (3)"))
-        .contains("--force-new-cluster");
+    assertThat(start(2).stderr().awaitLine("a majority of the control plane nodes (3)"))
+        .contains("mesh restore");
     start(1);
-    start(2);
     assertHasWorld(2);
     crash();
 
-    start(1);
-    start(2, "--force-new-cluster");
+    seeds = List.of(2);
+    assertIsRefused(start(2), "--nodes 3");
+    restore("store-2", "restored", 1);
+    startWithStore(2, "restored");
     assertHasWorld(2);
-    crash();
 
-    start(2, "--force-new-cluster", "--nodes=1");
+    seeds = List.of(0, 1, 2);
+    assertIsRefused(start(0), "belongs to mesh");
     assertHasWorld(2);
-    startWithStore(0, "replacement");
-    assertHasWorld(0);
   }
 
   @Test
-  @DisplayName("SY-8: the first node of a mesh that has grown waits for the others and their state")
-  void aGrownMeshNeedsItsMajority() throws IOException {
+  @DisplayName("SY-8, SA-27: a mesh grows through a backup, and its old host is told to exit")
+  void growsThroughABackup() {
     seeds = List.of(0);
     start(0);
-    start(1);
-    RunningMesh.addressOf("system", running.get(1));
     createWorld();
-    for (int node : List.of(0, 1)) {
-      Waiting.untilAsserted(() -> assertThat(members(node)).content().contains(address(1 - node)));
-    }
-    crash();
-    Files.copy(members(0), Files.createDirectory(directory.resolve("stale")).resolve("members"));
+    RunningMesh.runAt(address(0), "backup", directory.resolve("backup").toString()).succeeds();
+    running.get(0).send(Signal.TERM);
+    running.get(0).awaitExit();
 
-    startWithStore(0, "stale").stderr().awaitLine("waiting for a majority of its former control");
+    restore("backup", "restored", 2);
+    seeds = List.of(0, 1);
+    startWithStore(0, "restored");
     start(1);
-    assertHasWorld(0);
+
+    assertThat(running.get(HOST).awaitExit()).isEqualTo(1);
+    assertThat(running.get(HOST).stderr().text()).contains("restored mesh");
+    startHost();
+    Waiting.untilAsserted(
+        () ->
+            assertThat(RunningMesh.runAt(address(1), "world", "show", "w").stdout())
+                .contains("world w is LIVE"));
   }
 
-  private Program start(int node, String... options) {
-    return startWithStore(node, "store-" + node, options);
+  private void restore(String source, String store, int nodes) {
+    try (Program restore =
+        Program.mesh(
+            "restore",
+            directory.resolve(source).toString(),
+            "--store=" + directory.resolve(store),
+            "--nodes=" + nodes)) {
+      assertThat(restore.awaitExit()).isZero();
+    }
   }
 
-  private Program startWithStore(int node, String store, String... options) {
+  private static void assertIsRefused(Program node, String reason) {
+    assertThat(node.awaitExit()).isEqualTo(1);
+    assertThat(node.stderr().text()).contains(reason);
+    assertThat(node.stdout().text()).doesNotContain("is up");
+  }
+
+  private Program start(int node) { return startWithStore(node, "store-" + node);
+  }
+
+  private Program startWithStore(int node, String store) {
     List<String> arguments = new ArrayList<>(List.of("system", "--port=" + ports[node]));
     arguments.add("--store=" + directory.resolve(store));
     seeds.forEach(seed -> arguments.add("--seed=" + address(seed)));
-    arguments.addAll(List.of(options));
+    
     running.put(node, Program.mesh(arguments.toArray(String[]::new)));
     return running.get(node);
   }
 
-  private void createWorld() {
-    running.put(HOST, Program.mesh("host", "--port=" + ports[HOST], "--seed", address(0)));
+  private void startHost() { running.put(HOST, Program.mesh("host", "--port=" + ports[HOST], "--seed", address(0)));
     RunningMesh.addressOf("host", running.get(HOST));
+  }
+
+  private void createWorld() {
+    startHost();
     RunningMesh.runAt(address(0), "world", "create", "w", "--shape=slot=1", "--recovery=respawn")
         .succeeds();
   }
@@ -123,9 +141,7 @@ class LostMajorityIT {
         .anyMatch(line -> line.startsWith("w "));
   }
 
-  private Path members(int node) {
-    return directory.resolve("store-" + node).resolve("members");
-  }
+  
 
   private String address(int node) {
     return "akka://mesh@127.0.0.1:" + ports[node];

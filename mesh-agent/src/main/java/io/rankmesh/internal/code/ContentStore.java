@@ -115,19 +115,39 @@ public final class ContentStore implements AutoCloseable {
    * @throws IOException if there is no room for the jar; the message states the reason
    */
   public boolean share(CodeJar jar, Set<String> inUse) throws IOException {
-    for (Path store : PrivateDirectory.list(requireNonNull(directory.getParent()), "*")) {
-      Path file = store.resolve(jar.sha256() + JAR);
-      if (Files.isRegularFile(file)) {
-        makeRoom(jar, inUse);
-        try {
-          Files.createLink(file(jar, JAR), file);
-        } catch (IOException | UnsupportedOperationException e) {
-          return false; // deleted in the meantime, or a file system without links
-        }
-        return find(jar).isPresent();
-      }
+    Optional<Path> file = findIn(requireNonNull(directory.getParent()), jar);
+    if (file.isEmpty()) {
+      return false;
     }
-    return false;
+    makeRoom(jar, inUse);
+    try {
+      Files.createLink(file(jar, JAR), file.get());
+    } catch (IOException | UnsupportedOperationException e) {
+      return false; // deleted in the meantime, or a file system without links
+    }
+    return find(jar).isPresent();
+  }
+
+  /** Returns the unchecked file of a jar in any store below {@code parent}, without opening one. */
+  public static Optional<Path> findIn(Path parent, CodeJar jar) throws IOException {
+    List<Path> stores = Files.isDirectory(parent) ? PrivateDirectory.list(parent, "*") : List.of();
+    return stores.stream()
+        .map(store -> store.resolve(jar.sha256() + JAR))
+        .filter(Files::isRegularFile)
+        .findFirst();
+  }
+
+  /**
+   * Copies a jar from any file system to the disk of this store.
+   *
+   * @param inUse hashes of the jars that must not be deleted
+   * @throws IOException also if there is no room for the jar, or the file has another content
+   */
+  public void add(CodeJar jar, Path file, Set<String> inUse) throws IOException {
+    makeRoom(jar, inUse);
+    Files.copy(file, file(jar, JAR), StandardCopyOption.REPLACE_EXISTING);
+    checked.remove(jar.sha256());
+    force(List.of(find(jar).orElseThrow(() -> new IOException(file + " is damaged"))));
   }
 
   /**

@@ -33,16 +33,14 @@ public final class ManagementBootstrapper implements Bootstrapper {
   private static final String BOOTSTRAP = "akka.management.cluster.bootstrap";
 
   @Override
-  public Config configure(Config config, boolean isReturning) {
+  public Config configure(Config config) {
     Map<String, Object> settings = new HashMap<>();
     settings.put(BOOTSTRAP + ".new-cluster-enabled", isContactPoint(config));
     if (isContactPoint(config)) {
       int port = DiscoverySettings.from(config).managementPort(config.getInt(ARTERY_PORT));
       settings.put("akka.management.http.port", port);
     }
-    if (isReturning) {
-      settings.put(BOOTSTRAP + ".join-decider.class", ReturningJoinDecider.class.getName());
-    }
+
     // Any library on the class path can register routes, such as those that down members. Akka
     // Management skips a route without a class.
     config.getObject(ROUTES).keySet().stream()
@@ -52,7 +50,7 @@ public final class ManagementBootstrapper implements Bootstrapper {
   }
 
   @Override
-  public void start(ActorSystem<?> system) {
+  public void start(ActorSystem<?> system, boolean joins) {
     Config config = system.settings().config();
     Function<ManagementRouteProviderSettings, ManagementRouteProviderSettings> transport =
         config.getString("akka.remote.artery.transport").equals("tls-tcp")
@@ -64,7 +62,9 @@ public final class ManagementBootstrapper implements Bootstrapper {
     } else {
       management.getRoutes(transport); // initializes Cluster Bootstrap without a server
     }
-    ClusterBootstrap.get(system).start();
+    if (joins) {
+      ClusterBootstrap.get(system).start();
+    }
   }
 
   /** A node on a random port can't be listed. */

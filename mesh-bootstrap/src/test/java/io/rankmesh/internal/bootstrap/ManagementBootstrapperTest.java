@@ -9,10 +9,6 @@ import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.http.javadsl.server.Directives;
 import akka.http.javadsl.server.Route;
-import akka.management.cluster.bootstrap.ClusterBootstrapSettings;
-import akka.management.cluster.bootstrap.JoinDecider;
-import akka.management.cluster.bootstrap.JoinSelf;
-import akka.management.cluster.bootstrap.SeedNodesInformation;
 import akka.management.javadsl.ManagementRouteProvider;
 import akka.management.javadsl.ManagementRouteProviderSettings;
 import akka.remote.artery.tcp.ConfigSSLEngineProvider;
@@ -34,7 +30,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,8 +43,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import scala.collection.immutable.Set$;
-import scala.jdk.javaapi.FutureConverters;
 
 /** A control plane node and a host that find each other with Cluster Bootstrap, over TLS. */
 @Tag("ecosystem")
@@ -113,22 +106,6 @@ class ManagementBootstrapperTest {
   }
 
   @Test
-  @DisplayName("SY-8: Cluster Bootstrap stops probing on a node that has joined by other means")
-  void aMemberStopsProbing() {
-    akka.actor.ActorSystem member = controlPlane.classicSystem();
-    JoinDecider decider =
-        new ReturningJoinDecider(
-            member, ClusterBootstrapSettings.apply(member.settings().config(), member.log()));
-    LocalDateTime now = LocalDateTime.now();
-    SeedNodesInformation noReplies =
-        new SeedNodesInformation(now, now, Set$.MODULE$.empty(), Set$.MODULE$.empty());
-
-    assertThat(
-            Waiting.get(FutureConverters.asJava(decider.decide(noReplies)).toCompletableFuture()))
-        .isSameAs(JoinSelf.getInstance());
-  }
-
-  @Test
   @DisplayName("SY-9: the management port refuses clients without the keys of the mesh")
   void refusesStrangers() throws Exception {
     for (SocketFactory stranger : List.of(tls(false), SocketFactory.getDefault())) {
@@ -161,7 +138,7 @@ class ManagementBootstrapperTest {
     Config node =
         NodeConfig.withRoles(role).withAddress("127.0.0.1", 25520).withDiscovery("dns:mesh").load();
     return new ManagementBootstrapper()
-        .configure(node, false)
+        .configure(node)
         .getConfig("akka.management.cluster.bootstrap");
   }
 

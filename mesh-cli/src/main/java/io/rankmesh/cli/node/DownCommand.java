@@ -11,6 +11,7 @@ import picocli.CommandLine.Parameters;
     name = "down",
     description = {
       "Removes unreachable nodes that you know have stopped.",
+      "That also ends the wait for the lease of a host that is no longer a member.",
       "Make sure that the nodes and their ranks have really stopped; otherwise a control"
           + " plane or a rank may run twice. Pass any surviving member as --seed; no control"
           + " plane is needed. If a NODE is unknown or reachable, no node is downed."

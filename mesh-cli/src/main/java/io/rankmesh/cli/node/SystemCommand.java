@@ -50,20 +50,12 @@ public final class SystemCommand extends NodeCommand {
       names = "--nodes",
       paramLabel = "N",
       description = {
-        "Number of control plane nodes. A new cluster needs all of them, a running one a majority."
+        "Number of control plane nodes. A new mesh needs all of them, and then a majority. Only"
+            + " `mesh restore` can change the number."
             + " Default: 3 with --discover, the number of seeds if this node is one of them, else 1."
       },
       converter = Arguments.Count.class)
   private Optional<Integer> nodes = Optional.empty();
-
-  @Option(
-      names = "--force-new-cluster",
-      description = {
-        "Create a cluster from this node's store without waiting for other nodes. Add --nodes 1 to"
-            + " recover from the loss of a majority. Stop all other nodes first, or ranks may run"
-            + " twice. Use it for one start only."
-      })
-  private boolean forceNewCluster;
 
   @Option(
       names = "--store",
@@ -82,9 +74,7 @@ public final class SystemCommand extends NodeCommand {
   public Integer call() {
     Map<String, Object> options = new HashMap<>();
     nodes.ifPresent(number -> options.put("mesh.control-plane-nodes", number));
-    if (forceNewCluster) {
-      options.put("mesh.force-new-cluster", true);
-    }
+
     store.ifPresent(directory -> options.put(STORE, directory));
     Map<String, Object> defaults = new HashMap<>(NodeOptions.defaults(Arguments.DEFAULT_PORT));
     defaults.put(STORE, DEFAULT);

@@ -44,6 +44,12 @@ final class Run {
   /** How long a run that must exit waits for the exits and the output of killed ranks. */
   private static final Duration AFTER_KILL = Duration.ofSeconds(5);
 
+  /**
+   * How long a run leaves it to the hosts to enforce the grace period of ranks. They do so only if
+   * the control plane has stored the stop, which it can't on a full disk.
+   */
+  private static final Duration HOSTS_KILL_WITHIN = Duration.ofSeconds(3);
+
   /** {@code timeout} signals both a process and its group, which is not a second Ctrl-C. */
   private static final Duration DUPLICATE_SIGNAL = Duration.ofMillis(100);
 
@@ -208,10 +214,9 @@ final class Run {
       String hint = request.isSignal() ? " (Ctrl-C kills it)" : "";
       request.reason().ifPresent(reason -> messages.say(reason + stopping + hint));
       job.terminate(mesh);
-      if (job.driver().isPresent()) { // hosts enforce the grace period of ranks
-        String overdue = "the grace period of " + grace + " is over (see --grace)";
-        after(worlds.gracePeriod(), () -> kill(overdue));
-      }
+      String overdue = "the grace period of " + grace + " is over (see --grace)";
+      Duration margin = job.driver().isPresent() ? Duration.ZERO : HOSTS_KILL_WITHIN;
+      after(worlds.gracePeriod().plus(margin), () -> kill(overdue));
     }
     if (request.isSignal() && !isSignaled) {
       isSignaled = true;

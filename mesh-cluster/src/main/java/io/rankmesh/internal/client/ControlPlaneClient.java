@@ -445,7 +445,7 @@ public final class ControlPlaneClient {
     return result;
   }
 
-  private <T> CompletableFuture<T> request(Request<T> request) {
+  <T> CompletableFuture<T> request(Request<T> request) {
     return request(request, settings.retryInterval());
   }
 
@@ -460,7 +460,7 @@ public final class ControlPlaneClient {
    * failover. This client knows its own stops.
    */
   TerminationCause whyMissing(WorldRef world) {
-    return stops.include(world) ? TerminationCause.STOPPED : new TerminationCause.Forgotten();
+    return stops.include(world) ? TerminationCause.STOPPED : new TerminationCause.Forgotten(false);
   }
 
   /** Returns the worlds that stop with this client. */

@@ -2,7 +2,9 @@ package io.rankmesh.internal.client;
 
 import io.rankmesh.MeshException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,14 +20,17 @@ final class Outage {
   private final Duration requestTimeout;
   private final Duration warnAfter;
 
-  /** A control plane that returns at the end of the grace still has to take over. */
+  /** Longer than the grace period, because a takeover can begin at its very end. */
   private final Duration limit;
 
+  private final Set<Object> stale = new HashSet<>();
+  private final boolean isOnControlPlaneNode;
   private boolean hasWarned;
   private Optional<String> verdict = Optional.empty();
 
   /** On a control plane node, which logs why it waits, a client warns only of a long outage. */
   Outage(ClientSettings settings, boolean isOnControlPlaneNode) {
+    this.isOnControlPlaneNode = isOnControlPlaneNode;
     this.grace = settings.controlPlaneGrace();
     this.requestTimeout = settings.controlPlaneTimeout();
     this.warnAfter = requestTimeout.dividedBy(isOnControlPlaneNode ? 1 : 8);
@@ -81,6 +86,26 @@ final class Outage {
     }
     hasWarned = false;
     verdict = Optional.empty();
+  }
+
+  /** Records that the control plane responds, but can't bring a subscriber's copy up to date. */
+  synchronized void onStale(Object subscriber, String reason) {
+    onContact();
+    if (stale.isEmpty() && !isOnControlPlaneNode) {
+      LOG.warn("system: the control plane can't report what happens to the ranks: {}", reason);
+    }
+    stale.add(subscriber);
+  }
+
+  /** Records that a subscriber's copy is up to date. */
+  synchronized void onCurrent(Object subscriber) {
+    if (stale.remove(subscriber) && stale.isEmpty() && !isOnControlPlaneNode) {
+      LOG.warn("system: the control plane reports what happens to the ranks again");
+    }
+  }
+
+  synchronized void onClosed(Object subscriber) {
+    stale.remove(subscriber);
   }
 
   /** Records that no control plane will return. */

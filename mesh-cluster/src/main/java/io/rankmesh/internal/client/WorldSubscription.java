@@ -24,6 +24,8 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The actor that keeps a {@link WorldCache} current. It subscribes to the control plane, renews the
@@ -35,6 +37,8 @@ import java.util.concurrent.CompletableFuture;
  * over.
  */
 public final class WorldSubscription {
+  private static final Logger LOG = LoggerFactory.getLogger(WorldSubscription.class);
+
   private final ActorRef<WorldUpdate> self;
   private final Timers<Object> timers;
   private final ControlPlaneClient client;
@@ -132,7 +136,9 @@ public final class WorldSubscription {
 
   private Behavior<Object> renew() {
     boolean isRecorder = listener.recorder().isPresent();
-    client.controlPlane().tell(new SystemMessage.Subscribe(filter, isRecorder, requests, self));
+    client
+        .controlPlane()
+        .tell(new SystemMessage.Subscribe(filter, isRecorder, requests, cache.version(), self));
     if (!timers.isTimerActive(Silence.class)) {
       timeSilence(new Silence(WallClock.now(), Duration.ZERO));
       timers.startSingleTimer(new WarningDue(), client.outage().warnAfter());
@@ -149,10 +155,16 @@ public final class WorldSubscription {
     return renew();
   }
 
-  /** An ignored update is no sign of life, so the renewals go on until one brings the state. */
+  /**
+   * An ignored update is no sign of life, so the renewals go on until one brings the state. If a
+   * bookmark does not match the copy, the next renewal starts a new subscription for that purpose.
+   */
   private Behavior<Object> onUpdate(WorldUpdate update) {
-    Optional<WorldCache.Applied> applied = cache.apply(update);
+    Optional<WorldCache.Applied> applied = apply(update);
     if (applied.isEmpty()) {
+      if (update instanceof WorldUpdate.Bookmark) {
+        client.controlPlane().tell(new SystemMessage.Unsubscribe(self));
+      }
       return Behaviors.same();
     }
     if (update instanceof WorldUpdate.Bookmark bookmark) {
@@ -162,6 +174,16 @@ public final class WorldSubscription {
       listener.onUpdate(applied.get());
     }
     return onContact();
+  }
+
+  /** An update that fails leaves the copy at its version, so that the next bookmark replaces it. */
+  private Optional<WorldCache.Applied> apply(WorldUpdate update) {
+    try {
+      return cache.apply(update);
+    } catch (RuntimeException e) {
+      LOG.error("system: an update of the worlds has failed; report this defect with the log", e);
+      return Optional.empty();
+    }
   }
 
   private List<CompletableFuture<Done>> takeSyncs(long upTo) {
@@ -185,12 +207,13 @@ public final class WorldSubscription {
   private Behavior<Object> onUnavailable(Unavailable notice) {
     unavailable = Optional.of(notice.reason());
     timers.cancel(new WarningDue());
-    client.outage().onContact();
+    client.outage().onStale(self, notice.reason());
     return Behaviors.same();
   }
 
   private Behavior<Object> onContact() {
     unavailable = Optional.empty();
+    client.outage().onCurrent(self);
     if (timers.isTimerActive(Silence.class)) {
       timers.cancel(Silence.class);
       timers.cancel(new WarningDue());
@@ -255,6 +278,7 @@ public final class WorldSubscription {
 
   private Behavior<Object> onStopped() {
     client.controlPlane().tell(new SystemMessage.Unsubscribe(self));
+    client.outage().onClosed(self);
     listener.onClosed();
     return Behaviors.same();
   }

@@ -24,17 +24,15 @@ public interface Bootstrapper {
   /**
    * Returns the configuration of the node with the settings of Cluster Bootstrap.
    *
-   * @param isReturning whether the node joins by other means, as a restarted node does. Cluster
-   *     Bootstrap then publishes its decisions as {@link SeedJoiner.Seeds} instead of carrying them
-   *     out.
    * @throws IllegalArgumentException if a setting is invalid; names its path
    */
-  Config configure(Config config, boolean isReturning);
+  Config configure(Config config);
 
   /**
    * Starts Cluster Bootstrap. On a control plane node, blocks until its port is bound.
    *
+   * @param joins false if the node joins by other means, and only serves as a contact point
    * @throws IllegalStateException if the port can't be bound
    */
-  void start(ActorSystem<?> system);
+  void start(ActorSystem<?> system, boolean joins);
 }

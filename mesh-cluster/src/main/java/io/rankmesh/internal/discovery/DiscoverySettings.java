@@ -83,13 +83,23 @@ public record DiscoverySettings(
     return config.getStringList(SEEDS).stream()
         .map(seed -> seed.substring(seed.indexOf('@') + 1))
         .toList()
-        .indexOf(config.getString(HOSTNAME) + ":" + config.getInt(PORT));
+        .indexOf(hostAndPort(config));
+  }
+
+  /** Returns the configured address of the node, such as {@code 10.0.0.1:25520}. */
+  public static String hostAndPort(Config config) {
+    return config.getString(HOSTNAME) + ":" + config.getInt(PORT);
+  }
+
+  /** Returns whether the mesh decides which nodes to remove, as it does in its own programs. */
+  public static boolean hasOwnDowning(Config config) {
+    return config.getString(DOWNING).equals(MeshDowning.class.getName());
   }
 
   /** The cluster of an application has another downing provider, or another name. */
   public static boolean isStandalone(Config config) {
     if (config.hasPath(DOWNING) && !config.getString(DOWNING).isEmpty()) {
-      return config.getString(DOWNING).equals(MeshDowning.class.getName());
+      return hasOwnDowning(config);
     }
     return !config.hasPath(SEEDS)
         || config.getStringList(SEEDS).stream()

@@ -1,52 +1,35 @@
 package io.rankmesh.internal.discovery;
 
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The other members of the cluster that a control plane node was in before its restart.
+ * The cluster that a control plane node was in before its restart.
  *
- * @param controlPlane addresses of the other control plane nodes
- * @param others addresses of the remaining members
- * @param predecessors the earlier processes that ran with this store, which may still be members
+ * @param members addresses of the other members
+ * @param predecessors the earlier processes that ran with this store, which may still be members.
+ *     The first one has recorded the members.
  */
-public record FormerCluster(
-    List<String> controlPlane, List<String> others, List<ClusterNode> predecessors) {
-  /** That of a node that was in no cluster. */
-  public static final FormerCluster NONE = new FormerCluster(List.of(), List.of(), List.of());
+public record FormerCluster(List<String> members, List<ClusterNode> predecessors) {
+  /** What a node knows that has never been a member. */
+  public static final FormerCluster NONE = new FormerCluster(List.of(), List.of());
 
-  public List<String> members() {
-    return Stream.concat(controlPlane.stream(), others.stream()).toList();
-  }
-
-  /** Returns this cluster with additional members that are not control plane nodes. */
-  public FormerCluster with(List<String> more) {
-    return new FormerCluster(
-        controlPlane,
-        Stream.concat(others.stream(), more.stream()).distinct().toList(),
-        predecessors);
+  /**
+   * Returns the members that a node may contact: none unless it has the address at which they were
+   * recorded. A store at another address may be a copy, which must not reach its original's mesh.
+   *
+   * @param self host and port of the node, such as {@code 10.0.0.1:25520}
+   */
+  public List<String> contacts(String self) {
+    boolean isAtHome =
+        predecessors.stream().limit(1).anyMatch(node -> node.address().endsWith("@" + self));
+    return isAtHome ? members : List.of();
   }
 
   /** Returns this cluster as the successor of a node must find it. */
   public FormerCluster after(ClusterNode node) {
     return new FormerCluster(
-        controlPlane,
-        others,
-        Stream.concat(predecessors.stream(), Stream.of(node)).distinct().toList());
-  }
-
-  /**
-   * Returns the control plane nodes of which more are needed for a majority of this cluster. Empty
-   * unless the cluster had grown beyond the configured number, whose majority is needed anyway.
-   *
-   * @param present the nodes that count in addition to this node
-   * @param nodes the configured number of control plane nodes
-   */
-  public List<String> missing(Collection<String> present, int nodes) {
-    int size = controlPlane.size() + 1;
-    List<String> absent = controlPlane.stream().filter(node -> !present.contains(node)).toList();
-    return size > nodes && 2 * absent.size() >= size ? absent : List.of();
+        members, Stream.concat(predecessors.stream(), Stream.of(node)).distinct().toList());
   }
 }

@@ -62,7 +62,7 @@ public final class JoinReporter {
    * Starts the actor, which stops when the node is up.
    *
    * @param name name of the node in its log, such as {@code host}
-   * @param isRestarted whether the node was a member of a cluster before
+   * @param isRestarted whether the node's store has the state of a mesh
    */
   public static void start(
       ActorSystem<?> system, String name, DiscoverySettings settings, boolean isRestarted) {

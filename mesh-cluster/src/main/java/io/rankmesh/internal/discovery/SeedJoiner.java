@@ -2,13 +2,14 @@ package io.rankmesh.internal.discovery;
 
 import akka.actor.Address;
 import akka.actor.AddressFromURIString;
+import akka.actor.DeadLetterSuppression;
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.eventstream.EventStream;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.JoinSeedNodes;
@@ -16,7 +17,9 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.internal.downing.ProcessProbe;
 import io.rankmesh.internal.downing.ProcessProbe.Result;
+import io.rankmesh.internal.downing.WaitingNode;
 import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.internal.time.Timers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -27,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs Akka's seed node process on a control plane node, with its seeds and its surviving former
- * members. The node joins the first of them that is in a cluster. A node that may create a cluster
- * lists itself first, so Akka creates one when all others have replied that they are in none.
+ * Runs Akka's seed node process on a control plane node, as its {@link Formation} decides. The node
+ * joins the first of the listed nodes that is in a cluster. A node that may create a cluster lists
+ * itself first, so Akka creates one when all others have replied that they are in none.
  */
 public final class SeedJoiner {
   /**
@@ -45,83 +48,126 @@ public final class SeedJoiner {
   /** Akka does not ask a node again once it has replied, but it may have joined a cluster since. */
   private static final Duration ROUND = Duration.ofSeconds(5);
 
+  private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(1);
+
+  private final ActorContext<Command> context;
+  private final Timers<Command> timers;
   private final String name;
   private final Cluster cluster;
-  private final ClusterReturn clusterReturn;
+  private final DiscoverySettings settings;
+  private final List<String> former;
+  private final Formation formation;
   private final boolean hasTcpPorts;
   private final Map<String, ProcessProbe> probes = new HashMap<>();
-  private Seeds seeds;
+  private List<String> listed;
   private List<Address> joining = List.of();
   private Optional<String> reported = Optional.empty();
 
-  sealed interface Command {}
+  private sealed interface Command {}
 
-  /**
-   * The nodes to contact in addition to the former members. Publishing this on the event stream
-   * replaces them.
-   *
-   * @param mayCreate whether this node is the one that creates the cluster if there is none
-   */
-  public record Seeds(List<String> nodes, boolean mayCreate) implements Command {}
+  private record Listed(List<String> nodes) implements Command, DeadLetterSuppression {}
+
+  private record Called(String node) implements Command {}
 
   private enum Tick implements Command {
     PROBE,
+    LOOK_UP,
     NEXT_ROUND
   }
 
-  private SeedJoiner(ActorSystem<?> system, String name, Seeds seeds, ClusterReturn clusterReturn) {
+  private SeedJoiner(
+      ActorContext<Command> context,
+      Timers<Command> timers,
+      String name,
+      DiscoverySettings settings,
+      boolean isReturning,
+      FormerCluster former) {
+    this.context = context;
+    this.timers = timers;
     this.name = name;
-    this.cluster = Cluster.get(system);
-    this.seeds = seeds;
-    this.clusterReturn = clusterReturn;
-    this.hasTcpPorts =
-        !system.settings().config().getString("akka.remote.artery.transport").equals("aeron-udp");
-    clusterReturn
-        .members()
-        .forEach(
-            node -> probes.put(node, ProcessProbe.ofMovable(AddressFromURIString.parse(node))));
+    this.cluster = Cluster.get(context.getSystem());
+    this.settings = settings;
+    this.former = former.members();
+    this.listed = settings.seeds();
+    this.formation = new Formation(self(), isReturning, former.members(), settings);
+    Config config = context.getSystem().settings().config();
+    this.hasTcpPorts = !config.getString("akka.remote.artery.transport").equals("aeron-udp");
+    former.contacts(DiscoverySettings.hostAndPort(config)).forEach(this::contact);
   }
 
   /**
    * Starts the actor, which stops when the node is a member.
    *
    * @param name name of the node in its log, such as {@code system}
+   * @param isReturning whether the node's store has the state of a mesh
    */
-  public static void start(ActorSystem<?> system, String name, Seeds seeds, FormerCluster former) {
-    DiscoverySettings settings = DiscoverySettings.from(system.settings().config());
-    SeedJoiner joiner = new SeedJoiner(system, name, seeds, new ClusterReturn(former, settings));
+  public static void start(
+      ActorSystem<?> system,
+      String name,
+      DiscoverySettings settings,
+      boolean isReturning,
+      FormerCluster former) {
     Behavior<Command> behavior =
-        Behaviors.setup(context -> Behaviors.withTimers(timers -> joiner.running(context, timers)));
+        Behaviors.setup(
+            context ->
+                Timers.withTimers(
+                    timers ->
+                        new SeedJoiner(context, timers, name, settings, isReturning, former)
+                            .running()));
     system.systemActorOf(behavior, "mesh-seed-joiner", Props.empty());
   }
 
-  private Behavior<Command> running(ActorContext<Command> context, TimerScheduler<Command> timers) {
+  private Behavior<Command> running() {
+    ActorRef<WaitingNode.Call> calls =
+        context.messageAdapter(WaitingNode.Call.class, call -> new Called(call.node().address()));
     context
         .getSystem()
         .eventStream()
-        .tell(new EventStream.Subscribe<>(Seeds.class, context.getSelf().narrow()));
-    timers.startTimerWithFixedDelay(Tick.PROBE, Duration.ZERO, PROBE_INTERVAL);
+        .tell(new EventStream.Subscribe<>(WaitingNode.Call.class, calls));
+    timers.startTimerWithFixedDelay(Tick.PROBE, PROBE_INTERVAL);
     timers.startTimerWithFixedDelay(Tick.NEXT_ROUND, ROUND);
+    context.getSelf().tell(settings.source().isPresent() ? Tick.LOOK_UP : Tick.PROBE);
     return Behaviors.receive(Command.class)
-        .onMessage(Seeds.class, this::onSeeds)
+        .onMessage(Command.class, command -> isMember(), command -> Behaviors.stopped())
+        .onMessage(Listed.class, this::onListed)
+        .onMessage(Called.class, this::onCalled)
+        .onMessageEquals(Tick.LOOK_UP, this::onLookUp)
         .onMessageEquals(Tick.PROBE, this::onProbe)
         .onMessageEquals(Tick.NEXT_ROUND, this::onNextRound)
         .build();
   }
 
-  private Behavior<Command> onSeeds(Seeds latest) {
-    if (!latest.equals(seeds)) {
-      seeds = latest;
-      join(seedNodes(survivors())); // even the same nodes: one may have created a cluster
+  /** The {@link JoinReporter} reports a lookup that fails. */
+  private Behavior<Command> onLookUp() {
+    List<String> last = listed;
+    context.pipeToSelf(
+        settings.source().orElseThrow().addresses(context.getSystem()),
+        (nodes, failure) -> new Listed(failure == null ? nodes : last));
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onListed(Listed latest) {
+    listed = latest.nodes();
+    timers.startSingleTimer(Tick.LOOK_UP, LOOKUP_INTERVAL);
+    return onProbe();
+  }
+
+  /** A former member calls only the addresses at which it expects its own control plane. */
+  private Behavior<Command> onCalled(Called call) {
+    if (former.contains(call.node())) {
+      contact(call.node());
     }
     return Behaviors.same();
   }
 
-  private Behavior<Command> onProbe() {
-    if (!cluster.selfMember().status().equals(MemberStatus.removed())) {
-      return Behaviors.stopped();
+  private void contact(String node) {
+    if (!node.equals(self())) {
+      probes.computeIfAbsent(node, it -> ProcessProbe.ofMovable(AddressFromURIString.parse(it)));
     }
-    List<Address> nodes = seedNodes(survivors());
+  }
+
+  private Behavior<Command> onProbe() {
+    List<Address> nodes = seedNodes(plan());
     if (!nodes.equals(joining)) {
       join(nodes);
     }
@@ -129,29 +175,34 @@ public final class SeedJoiner {
   }
 
   private Behavior<Command> onNextRound() {
-    ClusterReturn.Survivors survivors = survivors();
-    join(seedNodes(survivors));
-    if (!survivors.waitingReason().equals(reported)) {
-      reported = survivors.waitingReason();
+    Formation.Plan plan = plan();
+    join(seedNodes(plan));
+    if (!plan.waitingReason().equals(reported)) {
+      reported = plan.waitingReason();
       reported.ifPresent(reason -> PROGRESS.info("{}: {}", name, reason));
     }
     return Behaviors.same();
   }
 
-  private ClusterReturn.Survivors survivors() {
+  private Formation.Plan plan() {
+    listed.forEach(this::contact);
     Map<String, Result> ports = new HashMap<>();
     probes.forEach((node, probe) -> ports.put(node, hasTcpPorts ? probe.ask() : Result.OPEN));
-    return clusterReturn.survivors(ports, AwakeClock.nanos());
+    return formation.at(listed, ports, AwakeClock.nanos());
   }
 
-  private List<Address> seedNodes(ClusterReturn.Survivors survivors) {
-    Address self = cluster.selfMember().address();
-    Stream<Address> others =
-        Stream.concat(seeds.nodes().stream(), survivors.nodes().stream())
-            .distinct()
-            .map(AddressFromURIString::parse)
-            .filter(node -> !node.equals(self));
-    return (seeds.mayCreate() ? Stream.concat(Stream.of(self), others) : others).toList();
+  private List<Address> seedNodes(Formation.Plan plan) {
+    return Stream.concat(Stream.of(self()).filter(self -> plan.mayCreate()), plan.nodes().stream())
+        .map(AddressFromURIString::parse)
+        .toList();
+  }
+
+  private String self() {
+    return cluster.selfMember().address().toString();
+  }
+
+  private boolean isMember() {
+    return !cluster.selfMember().status().equals(MemberStatus.removed());
   }
 
   private void join(List<Address> nodes) {

@@ -8,12 +8,10 @@ import java.util.Optional;
  *
  * @param self address of the node
  * @param isControlPlane whether it is a control plane node of a standalone mesh
- * @param isRestarted whether the node was a member of a cluster before
+ * @param isRestarted whether the node's store has the state of a mesh
  */
 record WaitingReason(
     String self, boolean isControlPlane, boolean isRestarted, DiscoverySettings settings) {
-  static final String RECOVERY =
-      "If a node is lost for good, see --force-new-cluster in `mesh system --help`";
 
   /** Returns whether a single listed node that does not reply can keep this node waiting. */
   boolean needsAllNodes() {
@@ -49,17 +47,21 @@ record WaitingReason(
     if (silence.isPresent()) {
       return Optional.of(lists + silence.get() + remedy());
     }
-    return isControlPlane && listed.size() < settings.nodes()
-        ? Optional.of(
-            "%sonly %s. If the mesh has no other control plane nodes, start them with --nodes %d"
-                .formatted(lists, all, listed.size()))
-        : Optional.empty();
+    if (!isControlPlane || listed.size() >= settings.nodes()) {
+      return Optional.empty();
+    }
+    String only = lists + "only " + all;
+    return Optional.of(
+        isRestarted
+            ? only + remedy()
+            : "%s. If the mesh has no other control plane nodes, start them with --nodes %d"
+                .formatted(only, listed.size()));
   }
 
   /** Returns the reason if the node is not a member, although other nodes reply. */
   String noCluster() {
     String reason =
-        "waiting for a cluster that admits it; a new cluster needs all control plane nodes, and an"
+        "waiting for a cluster that admits it; a new mesh needs all control plane nodes, and an"
             + " existing one a majority of them";
     if (settings.source().isPresent()) {
       return "%s. This node must also reach their management ports (their ports plus %d)"
@@ -85,12 +87,12 @@ record WaitingReason(
 
   private String goal() {
     return isControlPlane
-        ? "waiting for a cluster, or for all control plane nodes (%d) to create one"
-            .formatted(settings.nodes())
+        ? "waiting for a cluster, or for %s control plane nodes (%d) to create one"
+            .formatted(isRestarted ? "a majority of the" : "all", settings.nodes())
         : "waiting for the control plane";
   }
 
   private String remedy() {
-    return isRestarted ? ". " + RECOVERY : "";
+    return isRestarted ? ". If most of them are lost for good, see `mesh restore --help`" : "";
   }
 }

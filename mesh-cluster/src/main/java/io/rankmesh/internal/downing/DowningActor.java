@@ -65,7 +65,7 @@ final class DowningActor extends AbstractActorWithTimers {
     CALL
   }
 
-  /** Reply to {@link WaitingNode}: this control plane node has removed it, or has other hosts. */
+  /** Reply to {@link WaitingNode}: the mesh of this control plane node runs without the caller. */
   record OtherMesh(String address) implements ProtocolMessage {}
 
   private DowningActor(
@@ -202,10 +202,13 @@ final class DowningActor extends AbstractActorWithTimers {
     }
   }
 
-  /** Leaves the node to the user, who must know that it has stopped. */
-  private String downCommand() {
+  /** Names no node in the command, because the user must know which ones have stopped. */
+  private String advice(List<String> unreachable) {
     Config config = getContext().getSystem().settings().config();
-    return MeshCommands.of(config, cluster.selfAddress().toString()).line("down", "NODE");
+    String command = MeshCommands.of(config, cluster.selfAddress().toString()).line("down", "NODE");
+    return unreachable.isEmpty()
+        ? ""
+        : " If the unreachable nodes %s have stopped, run `%s`".formatted(unreachable, command);
   }
 
   private void onWaiting() {
@@ -230,19 +233,16 @@ final class DowningActor extends AbstractActorWithTimers {
     } else if (waitsFor == Wait.CONTROL_PLANE) {
       log.warning(
           "this node is waiting for the control plane {} for up to {} s, and then exits. Restart"
-              + " lost nodes with their stores. If the unreachable nodes {} have stopped, run `{}`",
+              + " lost nodes with their stores.{}",
           missingVoters.stream().map(ClusterView::address).toList(),
           grace.toSeconds(),
-          unreachable,
-          downCommand());
+          advice(unreachable));
     } else if (waitsFor == Wait.HOSTS) {
       log.warning(
-          "the control plane is waiting for {} for up to {} s: it has lost most hosts, which may still be running"
-              + " their ranks. Until then, ranks can't move and nodes can't join. If they have stopped, run"
-              + " `{}`",
-          unreachable,
+          "the control plane is waiting for up to {} s: it has lost most hosts, which may still be running"
+              + " their ranks. Until then, ranks can't move and nodes can't join.{}",
           grace.toSeconds(),
-          downCommand());
+          advice(unreachable));
     } else {
       PROGRESS.info("this node is no longer waiting");
     }
@@ -252,9 +252,9 @@ final class DowningActor extends AbstractActorWithTimers {
   private void callControlPlane() {
     var system = getContext().getSystem();
     ActorRef caller = getSelf();
-    var call =
-        new WaitingNode(
-            cluster.selfAddress().toString(), ClusterView.isVoter(cluster.selfMember()));
+    Set<String> voters = ClusterView.of(cluster.state()).roster().voters();
+    boolean hadSoleNode = missingVoters.size() == 1 && missingVoters.containsAll(voters);
+    var call = new WaitingNode(cluster.selfAddress().toString(), hadSoleNode);
     Consumer<String> send =
         node ->
             system.actorSelection(node + caller.path().toStringWithoutAddress()).tell(call, caller);
@@ -262,26 +262,29 @@ final class DowningActor extends AbstractActorWithTimers {
     var unused = discovery.get().thenAccept(nodes -> nodes.forEach(send)); // the next call retries
   }
 
-  /**
-   * This node can join the cluster of a waiting host as long as it has no hosts, and has not
-   * removed the sender. Otherwise there would be two meshes, and the sender exits.
-   */
+  /** Dismisses a caller if the mesh of this node works, and has other hosts or has removed it. */
   private void onWaitingNode(WaitingNode node) {
     Collection<Member> members = ClusterView.of(cluster.state()).members().values();
     if (members.stream().anyMatch(member -> member.address().toString().equals(node.address()))) {
       return;
     }
-    if (!members.stream().allMatch(ClusterView::isVoter)
-        || ClusterInternals.hasRemoved(cluster, node.address())) {
-      getSender().tell(new OtherMesh(cluster.selfAddress().toString()), getSelf());
-    } else if (!node.isControlPlane()) {
-      getContext().getSystem().eventStream().publish(node);
+    ActorRef caller = getSender();
+    Runnable dismissal =
+        () -> caller.tell(new OtherMesh(cluster.selfAddress().toString()), ActorRef.noSender());
+    if (members.stream().allMatch(ClusterView::isVoter)
+        && !ClusterInternals.hasRemoved(cluster, node.address())) {
+      getContext().getSystem().eventStream().publish(new WaitingNode.Call(node, dismissal));
+    } else if (leases.isServing()) {
+      dismissal.run();
     }
   }
 
   private void onOtherMesh(OtherMesh mesh) {
     if (waitsFor == Wait.CONTROL_PLANE) {
-      exit("the control plane at " + mesh.address() + " has continued without it");
+      exit(
+          "the control plane at "
+              + mesh.address()
+              + " has continued without it, or belongs to a new or restored mesh");
     }
   }
 

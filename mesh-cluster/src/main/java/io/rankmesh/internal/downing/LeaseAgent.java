@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -39,6 +40,7 @@ final class LeaseAgent {
   private final ActorSystem<?> system;
   private final Cluster cluster;
   private final LeaseSettings settings;
+  private final BooleanSupplier isServing;
   private final Consumer<Leases.State> publish;
   private final String self;
   private final boolean isStandalone;
@@ -53,7 +55,7 @@ final class LeaseAgent {
   private final Map<String, Long> releasedNs = new HashMap<>();
   private final Set<String> exited = new HashSet<>();
   private ClusterView view;
-  private int majority;
+
   private boolean isExiting;
 
   sealed interface Command {}
@@ -67,9 +69,15 @@ final class LeaseAgent {
   /**
    * The reply to {@link Confirm}. Loss, repetition and delay only shorten the lease.
    *
+   * @param renews false if the reply only shows that the sender is reachable
    * @param lostVoters the voters that do not reply to the sender
    */
-  record Confirmed(Confirm request, String sender, LeaseSettings settings, List<String> lostVoters)
+  record Confirmed(
+      Confirm request,
+      String sender,
+      LeaseSettings settings,
+      boolean renews,
+      List<String> lostVoters)
       implements Command, ProtocolMessage {}
 
   /**
@@ -92,11 +100,14 @@ final class LeaseAgent {
   private record ClusterChanged(Object event) implements Command {}
 
   private LeaseAgent(
-      ActorContext<Command> context, LeaseSettings settings, Consumer<Leases.State> publish) {
+      ActorContext<Command> context,
+      LeaseSettings settings,
+      BooleanSupplier isServing,
+      Consumer<Leases.State> publish) {
     this.system = context.getSystem();
     this.cluster = Cluster.get(system);
     this.settings = settings;
-    this.majority = settings.majority();
+    this.isServing = isServing;
     this.publish = publish;
     this.self = ClusterView.name(cluster.selfUniqueAddress());
     this.isStandalone = cluster.downingProvider() instanceof MeshDowning;
@@ -117,11 +128,12 @@ final class LeaseAgent {
             });
   }
 
-  static Behavior<Command> create(LeaseSettings settings, Consumer<Leases.State> publish) {
+  static Behavior<Command> create(
+      LeaseSettings settings, BooleanSupplier isServing, Consumer<Leases.State> publish) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new LeaseAgent(context, settings, publish).running(timers)));
+                timers -> new LeaseAgent(context, settings, isServing, publish).running(timers)));
   }
 
   /** Sends a message to whichever process runs at an address. */
@@ -177,11 +189,7 @@ final class LeaseAgent {
       return Behaviors.same();
     }
     view = ClusterView.of(state);
-    if (isStandalone && settings.majority() == 1 && view.roster().voters().contains(self)) {
-      // The control plane has grown without --nodes. A majority of its nodes could leave and form
-      // another cluster.
-      majority = Math.max(majority, (view.roster().voters().size() + 1) / 2);
-    }
+
     if (!lease.isHeld(System.nanoTime())) {
       ask(); // a new host need not wait for the next round
     }
@@ -195,7 +203,9 @@ final class LeaseAgent {
     if (!isMember() || (!isHost && !isStandalone)) {
       return Set.of();
     }
-    lease.confirmed(self, nowNs, terms(), view.roster(), nowNs);
+    if (renews()) {
+      lease.confirmed(self, nowNs, settings, view.roster(), nowNs);
+    }
     boolean needsHosts = isHost && lease.needsHosts(nowNs);
     Set<String> asked =
         view.roster().names(node -> node.isVoter() || (needsHosts && node.isHost()));
@@ -214,7 +224,7 @@ final class LeaseAgent {
       send(system, sender, new Exited(request.recipient));
     } else if (isMember() && view.members().containsKey(request.node)) {
       List<String> lostVoters = view.roster().voters().stream().filter(this::isLost).toList();
-      send(system, sender, new Confirmed(request, self, terms(), lostVoters));
+      send(system, sender, new Confirmed(request, self, settings, renews(), lostVoters));
     }
     return Behaviors.same();
   }
@@ -227,8 +237,10 @@ final class LeaseAgent {
         lostByVoters.put(reply.sender, reply.lostVoters);
         majorities.put(reply.sender, reply.settings.majority());
       }
-      lease.confirmed(
-          reply.sender, reply.request.askedNs, reply.settings, view.roster(), System.nanoTime());
+      if (reply.renews) {
+        lease.confirmed(
+            reply.sender, reply.request.askedNs, reply.settings, view.roster(), System.nanoTime());
+      }
     }
     return publish();
   }
@@ -246,8 +258,9 @@ final class LeaseAgent {
     return publish();
   }
 
-  private LeaseSettings terms() {
-    return settings.requiring(majority);
+  /** The nodes of an application never form a second cluster, so they need not have caught up. */
+  private boolean renews() {
+    return isServing.getAsBoolean() || !isStandalone;
   }
 
   private boolean isMember() {
@@ -269,7 +282,7 @@ final class LeaseAgent {
     lostByVoters.forEach((voter, lost) -> lost.forEach(node -> losses.add(new Loss(voter, node))));
     boolean isUnlimited =
         isMember()
-            && majority == 1
+            && settings.majority() == 1
             && view.roster().voters().contains(self)
             && view.roster().names(node -> node.isVoter() || !isStandalone).size() == 1;
     publish.accept(
@@ -277,7 +290,6 @@ final class LeaseAgent {
             isUnlimited,
             Set.copyOf(view.members().keySet()),
             lease.expiryNs(),
-            majority,
             view.roster().voters().stream()
                 .mapToInt(voter -> majorities.getOrDefault(voter, settings.majority()))
                 .min()

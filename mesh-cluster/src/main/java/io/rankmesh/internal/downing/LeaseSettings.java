@@ -37,6 +37,16 @@ public record LeaseSettings(Duration duration, Duration grace, int majority) {
     return duration.plus(duration.dividedBy(RENEWALS));
   }
 
+  /**
+   * Returns how long a host that is no longer a member may still hold its lease.
+   *
+   * @param isRemoved whether this cluster has removed the host. Otherwise the host belongs to a
+   *     former cluster, where the hosts may be extending their leases.
+   */
+  public Duration afterLoss(boolean isRemoved) {
+    return isRemoved ? expiry() : expiry().plus(grace);
+  }
+
   /** Returns the interval between renewals. */
   Duration interval() {
     return min(duration.dividedBy(RENEWALS), LONGEST_INTERVAL);
@@ -46,11 +56,6 @@ public record LeaseSettings(Duration duration, Duration grace, int majority) {
   LeaseSettings atMost(LeaseSettings other) {
     return new LeaseSettings(
         min(duration, other.duration), min(grace, other.grace), Math.max(majority, other.majority));
-  }
-
-  /** Returns the terms for a control plane that needs at least this many nodes. */
-  LeaseSettings requiring(int nodes) {
-    return new LeaseSettings(duration, grace, Math.max(majority, nodes));
   }
 
   private static Duration min(Duration a, Duration b) {

@@ -13,6 +13,7 @@ import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
@@ -27,9 +28,11 @@ public final class Leases implements Extension, HostLease {
   private final LeaseSettings settings;
   private final String self;
   private volatile State state =
-      new State(false, Set.of(), System.nanoTime(), 1, 1, List.of(), Set.of(), Set.of());
+      new State(false, Set.of(), System.nanoTime(), 1, List.of(), Set.of(), Set.of());
 
   private volatile Set<ClusterNode> awaited = Set.of();
+
+  private volatile boolean isServing = true;
 
   /** The node that decides whether the lease is unlimited: this one, or another in this JVM. */
   private volatile Leases grantor = this;
@@ -49,7 +52,6 @@ public final class Leases implements Extension, HostLease {
       boolean isUnlimited,
       Set<String> members,
       long expiryNs,
-      int majority,
       int leastMajority,
       List<Loss> losses,
       Set<String> released,
@@ -61,7 +63,7 @@ public final class Leases implements Extension, HostLease {
     this.self = ClusterView.name(cluster.selfUniqueAddress());
     this.settings = LeaseSettings.from(system.settings().config());
     system.systemActorOf(
-        LeaseAgent.create(settings, next -> state = next),
+        LeaseAgent.create(settings, this::isServing, next -> state = next),
         LeaseAgent.NAME,
         ProcSettings.AGENT_DISPATCHER);
   }
@@ -150,9 +152,17 @@ public final class Leases implements Extension, HostLease {
     return state.released.contains(ClusterView.name(host));
   }
 
-  /** Returns how many control plane nodes this one needs, regardless of how many are members. */
-  public int majority() {
-    return state.majority;
+  /**
+   * Keeps this control plane node from granting leases until it has the state of its mesh. Nodes
+   * with empty or foreign stores could otherwise keep ranks running that another cluster replaces.
+   */
+  public void serveAfter(CompletionStage<?> caughtUp) {
+    isServing = false;
+    caughtUp.thenRun(() -> isServing = true);
+  }
+
+  boolean isServing() {
+    return isServing;
   }
 
   State state() {

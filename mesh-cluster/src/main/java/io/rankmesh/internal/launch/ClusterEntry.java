@@ -20,7 +20,6 @@ import io.rankmesh.internal.store.StoreSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,8 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * How one of the mesh's own programs enters a cluster (docs/adr/0023): with Cluster Bootstrap if it
- * has a discovery source, and otherwise with Akka's seed node process. A control plane node runs
- * that process through the {@link SeedJoiner}, so that it creates no cluster during a partition.
+ * has a discovery source, and otherwise with Akka's seed node process. A control plane node with
+ * seeds or a store runs that process through the {@link SeedJoiner}.
  */
 public final class ClusterEntry {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterEntry.class);
@@ -39,7 +38,7 @@ public final class ClusterEntry {
   private final Config config;
   private final DiscoverySettings settings;
   private final boolean isControlPlane;
-  private final boolean isForced;
+
   private final Optional<Path> store;
   private final Optional<LastMembers> file;
   private final FormerCluster former;
@@ -58,36 +57,29 @@ public final class ClusterEntry {
     this.isControlPlane = config.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM);
     this.config = config;
     this.settings = DiscoverySettings.from(config);
-    this.isForced = isControlPlane && StoreSettings.from(config).isForced();
+
     this.store = StoreSettings.from(config).directory().filter(path -> isControlPlane);
     this.file = store.map(LastMembers::in);
-    this.former =
-        file.filter(members -> !isForced).map(LastMembers::read).orElse(FormerCluster.NONE);
+    this.former = file.map(LastMembers::read).orElse(FormerCluster.NONE);
     this.isNew = store.filter(StoreDirectory::exists).isEmpty();
-    this.isGuarded = isControlPlane && !isForced && DiscoverySettings.isStandalone(config);
+    this.isGuarded = isControlPlane && DiscoverySettings.isStandalone(config);
     this.bootstrapper = settings.source().map(source -> Bootstrapper.load());
-  }
-
-  /** Returns the configuration for a restart in this JVM, which must not force another cluster. */
-  public static Config forRestart(Config config) {
-    return config.withValue(StoreSettings.FORCE, ConfigValueFactory.fromAnyRef(false));
   }
 
   /** Returns the configuration to start the node with. */
   public Config config() {
     List<String> seeds = isGuarded || discovers() ? List.of() : seeds();
     Config node = config.withValue(DiscoverySettings.SEEDS, ConfigValueFactory.fromIterable(seeds));
-    if (usesSeedJoiner() && (discovers() || isCreator())) {
+    if (usesSeedJoiner()) {
       node = SeedJoiner.WITHOUT_TIMEOUT.withFallback(node);
     }
-    return discovers() ? bootstrapper.get().configure(node, usesSeedJoiner() || isForced) : node;
+    return discovers() ? bootstrapper.get().configure(node) : node;
   }
 
   /** Returns the nodes that this node tries to join: its seeds, and the members that it knew. */
   public List<String> seeds() {
-    return isForced
-        ? List.of()
-        : Stream.concat(settings.seeds().stream(), former.members().stream()).distinct().toList();
+    List<String> known = former.contacts(DiscoverySettings.hostAndPort(config));
+    return Stream.concat(settings.seeds().stream(), known.stream()).distinct().toList();
   }
 
   /** Returns whether the node uses Cluster Bootstrap instead of seeds. */
@@ -145,11 +137,11 @@ public final class ClusterEntry {
    * @param name name of the node in its log, such as {@code host}
    */
   public void start(ActorSystem<?> system, String name) {
-    file.ifPresent(members -> MemberRecorder.start(system, members, former, restart));
+    file.ifPresent(members -> MemberRecorder.start(system, members, former, isNew, restart));
     if (akka.cluster.Cluster.get(system).downingProvider() instanceof MeshDowning downing) {
       settings.source().ifPresent(source -> downing.discoverWith(() -> source.addresses(system)));
     }
-    JoinReporter.start(system, name, settings, !former.members().isEmpty());
+    JoinReporter.start(system, name, settings, !isNew);
     boolean mayBeAbandoned =
         isControlPlane
             ? isGuarded && settings.nodes() > 1
@@ -157,35 +149,18 @@ public final class ClusterEntry {
     if (mayBeAbandoned && (discovers() || !seeds().isEmpty())) {
       NewClusterWatch.start(system, name, settings);
     }
-    if (isForced) {
-      LOG.warn(
-          "{}: creating a new cluster, which works when a majority of the control plane has joined it"
-              + " ({} of --nodes {}). Remove --force-new-cluster before the next start",
-          name,
-          DiscoverySettings.majority(settings.nodes()),
-          settings.nodes());
-    }
     if (usesSeedJoiner()) {
-
-      SeedJoiner.Seeds seeds = new SeedJoiner.Seeds(settings.seeds(), !discovers() && isCreator());
-      SeedJoiner.start(system, name, seeds, former);
-    } else if (isForced || (!discovers() && seeds().isEmpty())) {
+      SeedJoiner.start(system, name, settings, !isNew, former);
+    } else if (!discovers() && seeds().isEmpty()) {
       Cluster cluster = Cluster.get(system);
       cluster.manager().tell(Join.create(cluster.selfMember().address()));
     }
-    bootstrapper.ifPresent(bootstrap -> bootstrap.start(system));
+    bootstrapper.ifPresent(bootstrap -> bootstrap.start(system, !usesSeedJoiner()));
   }
 
   /** Cluster Bootstrap needs no help on a node that has never been a member. */
   private boolean usesSeedJoiner() {
     boolean isReturning = !isNew || !former.members().isEmpty();
     return isGuarded && (isReturning || !discovers());
-  }
-
-  /** As in Cluster Bootstrap, the lowest address creates the cluster, whatever the seeds' order. */
-  private boolean isCreator() {
-    List<String> seeds = settings.seeds();
-    return seeds.isEmpty()
-        || DiscoverySettings.seedIndex(config) == seeds.indexOf(Collections.min(seeds));
   }
 }

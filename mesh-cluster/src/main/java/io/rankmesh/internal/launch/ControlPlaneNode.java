@@ -15,6 +15,7 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.controlplane.ControlPlaneSetup;
 import io.rankmesh.internal.controlplane.SystemSettings;
+import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.downing.MeshStopped;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.membership.ClusterMembership;
@@ -57,6 +58,7 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
     this.system = system;
     StoreSettings settings = StoreSettings.from(system.settings().config());
     this.members = new ControlPlaneMembers(system, settings.warningInterval());
+    Leases.get(system).serveAfter(members.whenCaughtUp());
     this.code = new WorldCode(codeAgent);
     this.store = new DistributedWorldStore(system, settings, members, this);
   }

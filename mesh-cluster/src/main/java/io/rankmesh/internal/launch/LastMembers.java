@@ -2,7 +2,6 @@ package io.rankmesh.internal.launch;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.FormerCluster;
 import io.rankmesh.internal.os.PrivateDirectory;
 import io.rankmesh.internal.store.StoreDirectory;
@@ -19,13 +18,12 @@ import java.util.regex.Pattern;
 
 /**
  * The addresses of the other members of a control plane node's cluster, in a file beside its store.
- * A restarted node finds its cluster there. Each line has an address, followed by the role if it is
- * that of a control plane node, or by {@code #} and a uid if the node ran with this store.
+ * A restarted node finds its cluster there. Each line has an address, followed by {@code #} and a
+ * uid if that node ran with this store.
  */
 record LastMembers(Path file) {
-  private static final String ROLE = " " + MeshRoles.SYSTEM;
-  private static final Pattern LINE =
-      Pattern.compile("(akka://\\S+@\\S+:\\d+)(?:(" + ROLE + ")|#(-?\\d{1,19}))?");
+
+  private static final Pattern LINE = Pattern.compile("(akka://\\S+@\\S+:\\d+)(?:#(-?\\d{1,19}))?");
 
   static LastMembers in(Path directory) {
     return new LastMembers(directory.resolve("members"));
@@ -37,7 +35,7 @@ record LastMembers(Path file) {
    * @throws io.rankmesh.MeshException if the file can't be read or is corrupt
    */
   FormerCluster read() {
-    List<String> controlPlane = new ArrayList<>();
+
     List<String> others = new ArrayList<>();
     List<ClusterNode> predecessors = new ArrayList<>();
     try {
@@ -46,26 +44,26 @@ record LastMembers(Path file) {
         if (!member.matches()) {
           throw new IOException("the file is corrupt");
         }
-        if (member.group(3) != null) {
+        if (member.group(2) != null) {
           predecessors.add(
-              new ClusterNode(member.group(1), new BigInteger(member.group(3)).longValue()));
+              new ClusterNode(member.group(1), new BigInteger(member.group(2)).longValue()));
         } else {
-          (member.group(2) == null ? others : controlPlane).add(member.group(1));
+          others.add(member.group(1));
         }
       }
     } catch (IOException e) {
       throw StoreDirectory.refusal(
           file,
           "can't be read: " + StoreDirectory.reason(e),
-          "repair it, or stop all nodes and start this one with --force-new-cluster");
+          "delete it, and give the node a running member as --seed if there is one");
     }
-    return new FormerCluster(controlPlane, others, predecessors);
+    return new FormerCluster(others, predecessors);
   }
 
   /** Replaces the members. A failure or a crash leaves the old ones or the new ones. */
   void write(FormerCluster members) throws IOException {
-    List<String> lines = new ArrayList<>(members.others());
-    members.controlPlane().forEach(node -> lines.add(node + ROLE));
+    List<String> lines = new ArrayList<>(members.members());
+
     members.predecessors().forEach(node -> lines.add(node.address() + "#" + node.uid()));
     Path directory = requireNonNull(file.toAbsolutePath().getParent());
     PrivateDirectory.create(directory);

@@ -1,7 +1,5 @@
 package io.rankmesh.internal.launch;
 
-import static java.util.Objects.requireNonNull;
-
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -15,21 +13,20 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
-import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.discovery.FormerCluster;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.downing.WaitingNode;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
 import io.rankmesh.internal.store.StoreDirectory;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
@@ -37,8 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the {@link LastMembers} of a control plane node up to date. After a restart, the former
- * members remain valid until a majority of their control plane nodes is back. Until then, this node
- * does not take over, because its own state may be out of date.
+ * members remain valid until the node has caught up. Also answers the waiting nodes of another
+ * cluster.
  *
  * <p>A store is used by one process at a time. So this node reports the exit of its predecessors,
  * which would otherwise keep it from being admitted at another address.
@@ -55,7 +52,10 @@ final class MemberRecorder {
   private final Cluster cluster;
   private final LastMembers file;
   private final ControlPlaneMembers members;
-  private final int nodes;
+  private final boolean isNew;
+  private final List<String> formerMembers;
+  private final List<ClusterNode> formerPredecessors;
+  private final Set<String> ignored = new HashSet<>();
   private final CompletableFuture<Done> restart;
   private FormerCluster former;
   private Optional<FormerCluster> written = Optional.empty();
@@ -69,12 +69,15 @@ final class MemberRecorder {
       ActorSystem<?> system,
       LastMembers file,
       FormerCluster former,
+      boolean isNew,
       CompletableFuture<Done> restart) {
     this.system = system;
     this.cluster = Cluster.get(system);
     this.file = file;
     this.members = MeshNode.get(system).controlPlaneNode().orElseThrow().members();
-    this.nodes = DiscoverySettings.nodes(system.settings().config());
+    this.isNew = isNew;
+    this.formerMembers = former.members();
+    this.formerPredecessors = former.predecessors();
     this.former = former;
     this.restart = restart;
   }
@@ -82,75 +85,81 @@ final class MemberRecorder {
   /**
    * Starts the recorder. Call this method before the node can create a cluster.
    *
+   * @param isNew whether the node has started with an empty store
    * @param restart completed if the node must restart, to join hosts that wait for it
    */
   static void start(
       ActorSystem<?> system,
       LastMembers file,
       FormerCluster former,
+      boolean isNew,
       CompletableFuture<Done> restart) {
-    MemberRecorder recorder = new MemberRecorder(system, file, former, restart);
-    recorder.members.await(recorder.missing());
+    MemberRecorder recorder = new MemberRecorder(system, file, former, isNew, restart);
     ActorRef<Object> actor =
         system.systemActorOf(
             Behaviors.withTimers(recorder::running),
             "mesh-member-recorder",
             DispatcherSelector.blocking());
     recorder.cluster.subscriptions().tell(Subscribe.create(actor.narrow(), MemberEvent.class));
-    system.eventStream().tell(new EventStream.Subscribe<>(WaitingNode.class, actor.narrow()));
+    system.eventStream().tell(new EventStream.Subscribe<>(WaitingNode.Call.class, actor.narrow()));
   }
 
   private Behavior<Object> running(TimerScheduler<Object> timers) {
     timers.startTimerWithFixedDelay(Check.NOW, INTERVAL);
     return Behaviors.receive(Object.class)
-        .onMessage(WaitingNode.class, this::onWaitingNode)
+        .onMessage(WaitingNode.Call.class, this::onCall)
         .onAnyMessage(change -> onCheck())
         .build();
   }
 
-  private Behavior<Object> onWaitingNode(WaitingNode node) {
-    if (!isPresent() || !write(written.orElse(former).with(List.of(node.address())))) {
+  /**
+   * A sole node without hosts joins its waiting hosts, also if it has lost its store. Other meshes
+   * that have started empty dismiss nobody, because their nodes may have been started by mistake.
+   */
+  private Behavior<Object> onCall(WaitingNode.Call call) {
+    String caller = call.node().address();
+    if (!isPresent() || !members.isCaughtUp()) {
       return Behaviors.same();
     }
-    LOG.warn("system: restarting to join {}, which is waiting for this node", node.address());
+    boolean isSole = DiscoverySettings.nodes(system.settings().config()) == 1;
+    if (isSole && call.node().hadSoleNode() && (isNew || formerMembers.contains(caller))) {
+      return write(new FormerCluster(List.of(caller), predecessors()))
+          ? restart(caller)
+          : Behaviors.same();
+    }
+    if (!isNew) {
+      call.dismissal().run();
+    } else if (ignored.add(caller)) {
+      LOG.warn(
+          "system: {} is waiting for the control plane of an earlier mesh. It exits when a host joins"
+              + " this one. To continue that mesh instead, restart its nodes with their stores",
+          caller);
+    }
+    return Behaviors.same();
+  }
+
+  /** This node comes first, so that its successor at the same address contacts the members. */
+  private List<ClusterNode> predecessors() {
+    return Stream.concat(Stream.of(members.self()), formerPredecessors.stream()).toList();
+  }
+
+  private Behavior<Object> restart(String caller) {
+    LOG.warn("system: restarting to join {}, which is waiting for this node", caller);
     restart.complete(Done.getInstance());
     return Behaviors.stopped();
   }
 
   private Behavior<Object> onCheck() {
-    if (!former.predecessors().isEmpty()) {
-      write(former);
-      former.predecessors().forEach(node -> Leases.get(system).reportExit(node, former.members()));
-    }
-    List<String> missing = missing();
-    members.await(missing);
-    Map<Boolean, List<String>> byRole =
-        others()
-            .collect(
-                Collectors.partitioningBy(
-                    member -> member.hasRole(MeshRoles.SYSTEM),
-                    Collectors.mapping(MemberRecorder::address, Collectors.toList())));
-    boolean hasMajority =
-        requireNonNull(byRole.get(true)).size() + 1 >= DiscoverySettings.majority(nodes);
-    if (missing.isEmpty() && isPresent() && hasMajority && members.isCaughtUp()) {
+    if (isPresent() && members.isCaughtUp()) {
       former = FormerCluster.NONE;
-      write(
-          new FormerCluster(
-              requireNonNull(byRole.get(true)), requireNonNull(byRole.get(false)), List.of()));
+      write(new FormerCluster(others().map(MemberRecorder::address).toList(), List.of()));
+    } else if (!former.predecessors().isEmpty()) {
+      write(former);
+      List<String> contacts =
+          former.contacts(DiscoverySettings.hostAndPort(system.settings().config()));
+      former.predecessors().forEach(node -> Leases.get(system).reportExit(node, contacts));
     }
     return Behaviors.same();
-  }
-
-  /** If an older control plane node is up, that one takes over, or has done so. */
-  private List<String> missing() {
-    List<Member> up =
-        others()
-            .filter(member -> member.hasRole(MeshRoles.SYSTEM))
-            .filter(member -> member.status().equals(MemberStatus.up()))
-            .toList();
-    return up.stream().anyMatch(member -> member.isOlderThan(cluster.selfMember()))
-        ? List.of()
-        : former.missing(up.stream().map(MemberRecorder::address).toList(), nodes);
   }
 
   private boolean write(FormerCluster others) {

@@ -71,7 +71,7 @@ public final class MeshNode implements Extension {
     this.self = Cluster.get(system).selfMember();
     CodeSettings cached = CodeSettings.from(system.settings().config());
     Optional<CodeSettings> stored =
-        store(system, self).map(store -> cached.withCache(store.resolve("code")));
+        store(system, self).map(store -> cached.withCache(StoreSettings.code(store)));
     ActorRef<Object> codeAgent =
         startCodeAgent(system, stored.orElse(cached), NodeActors.CODE_AGENT);
     this.controlPlaneNode =
@@ -200,9 +200,11 @@ public final class MeshNode implements Extension {
     return self.hasRole(MeshRoles.SYSTEM);
   }
 
-  /** Returns whether this is a control plane node that has not yet received the mesh's state. */
-  public boolean isCatchingUp() {
-    return controlPlaneNode.filter(node -> !node.members().isCaughtUp()).isPresent();
+  /** Completes when a control plane node has received the mesh's state; at once on other nodes. */
+  public CompletableFuture<Done> whenCaughtUp() {
+    return controlPlaneNode
+        .map(node -> node.members().whenCaughtUp().toCompletableFuture())
+        .orElseGet(() -> CompletableFuture.completedFuture(Done.getInstance()));
   }
 
   /** Returns the address of this node, {@code akka://mesh@127.0.0.1:25520}. */

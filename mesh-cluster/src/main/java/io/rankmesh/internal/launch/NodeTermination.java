@@ -141,6 +141,11 @@ public final class NodeTermination {
             .equals(Optional.of(CoordinatedShutdown.clusterJoinUnsuccessfulReason()));
   }
 
+  /** Returns whether the mesh has refused the node, so that a restart alone will not help. */
+  public boolean isRefused() {
+    return shutdown.getShutdownReason().filter(Refused.class::isInstance).isPresent();
+  }
+
   /** Returns why a node is terminating although the mesh did not request it. */
   public String why() {
     Optional<CoordinatedShutdown.Reason> reason = shutdown.getShutdownReason();

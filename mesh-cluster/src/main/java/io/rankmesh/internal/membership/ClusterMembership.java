@@ -49,6 +49,12 @@ public record ClusterMembership(ActorSystem<?> system, Cluster cluster) implemen
   }
 
   @Override
+  public boolean isMember(ClusterNode node) {
+    return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
+        .anyMatch(member -> member.uniqueAddress().longUid() == node.uid());
+  }
+
+  @Override
   public Probe probe(ActorRef<?> creator) {
     return new CreatorProbe(system, creator);
   }

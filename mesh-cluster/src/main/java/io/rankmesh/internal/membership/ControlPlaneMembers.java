@@ -1,5 +1,6 @@
 package io.rankmesh.internal.membership;
 
+import akka.Done;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
@@ -7,12 +8,13 @@ import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.DiscoverySettings;
-import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
@@ -33,8 +35,7 @@ public final class ControlPlaneMembers {
   private final Cluster cluster;
   private final Duration interval;
   private final int nodes;
-  private volatile List<String> awaited = List.of();
-  private volatile boolean isCaughtUp;
+  private final CompletableFuture<Done> caughtUp = new CompletableFuture<>();
   private volatile String logged = "";
 
   public ControlPlaneMembers(ActorSystem<?> system, Duration interval) {
@@ -50,20 +51,7 @@ public final class ControlPlaneMembers {
         controlPlane().stream().filter(member -> member.status().equals(MemberStatus.up())).count();
   }
 
-  /** Returns the number of nodes of the complete mesh. */
-  public int configured() {
-    return nodes;
-  }
-
-  /**
-   * Returns how many nodes a write needs: a majority of these members, and of the configured number
-   * of nodes. So a minority gains nothing by removing the others.
-   */
-  public int majority(List<ClusterNode> admitted) {
-    return Math.max(Math.max(nodes, admitted.size()) / 2 + 1, Leases.get(system).majority());
-  }
-
-  /** Returns the members that count for a majority. */
+  /** Returns the members that may take part in the store. */
   public List<ClusterNode> admitted() {
     return controlPlane().stream()
         .filter(member -> !member.status().equals(MemberStatus.joining()))
@@ -74,11 +62,16 @@ public final class ControlPlaneMembers {
 
   /** Notes that this node has received the state of the mesh since it was started. */
   public void caughtUp() {
-    isCaughtUp = true;
+    caughtUp.complete(Done.getInstance());
+  }
+
+  /** Completes when this node has received the state of the mesh. Callbacks must not block. */
+  public CompletionStage<Done> whenCaughtUp() {
+    return caughtUp.minimalCompletionStage();
   }
 
   public boolean isCaughtUp() {
-    return isCaughtUp;
+    return caughtUp.isDone();
   }
 
   public ClusterNode self() {
@@ -87,16 +80,6 @@ public final class ControlPlaneMembers {
 
   private static ClusterNode node(Member member) {
     return new ClusterNode(member.address().toString(), member.uniqueAddress().longUid());
-  }
-
-  /** Sets the former members for whose state a takeover has to wait. */
-  public void await(List<String> formerMembers) {
-    awaited = formerMembers;
-  }
-
-  /** Returns whether a takeover may begin. */
-  public boolean isComplete() {
-    return awaited.isEmpty();
   }
 
   /** Returns whether another node of the control plane exists and is reachable. */
@@ -129,7 +112,7 @@ public final class ControlPlaneMembers {
             () ->
                 "waiting until a majority of the control plane nodes is up and can write to disk; needed: %s; members: %s; unreachable: %s"
                     .formatted(
-                        awaited.isEmpty() ? majority(admitted()) : "more of " + awaited,
+                        DiscoverySettings.majority(nodes),
                         all.stream().map(ControlPlaneMembers::text).toList(),
                         all.stream()
                             .filter(unreachable::contains)

@@ -45,8 +45,10 @@ final class MembershipFeed {
   private final Timers<Object> timers;
   private final ActorRef<MembershipEvent> subscriber;
   private final Leases leases;
-  private final Duration expiry;
-  private final Duration grace;
+  private final LeaseSettings settings;
+
+  /** The time for which Akka's resolver lets the losing side run, and so renew its leases. */
+  private final Duration margin;
 
   /** Hosts that are down or removed, and may still be running ranks. */
   private final Map<ClusterNode, ProcessProbe> lost = new HashMap<>();
@@ -62,13 +64,10 @@ final class MembershipFeed {
     this.timers = timers;
     this.subscriber = subscriber;
     this.leases = Leases.get(context.getSystem());
-    // Akka's resolver lets the losing side run, and so renew leases, for its removal margin.
-    Duration margin =
+    this.margin =
         DurationConverters.toJava(
             Cluster.get(context.getSystem()).downingProvider().downRemovalMargin());
-    LeaseSettings settings = LeaseSettings.from(context.getSystem().settings().config());
-    this.expiry = settings.expiry().plus(margin);
-    this.grace = settings.grace();
+    this.settings = LeaseSettings.from(context.getSystem().settings().config());
   }
 
   /**
@@ -98,20 +97,13 @@ final class MembershipFeed {
         .build();
   }
 
-  /**
-   * Reports lost nodes first, so that nothing starts on them. A stored host that this cluster has
-   * never removed belongs to a former cluster, where the hosts may be extending their leases.
-   */
+  /** Reports lost nodes first, so that nothing starts on them. */
   private Behavior<Object> onState(CurrentClusterState state, Set<ClusterNode> stored) {
     Set<ClusterNode> nodes = new HashSet<>();
     state.getMembers().forEach(member -> nodes.add(node(member)));
     stored.stream()
         .filter(nodes::add)
-        .forEach(
-            host ->
-                lose(
-                    host,
-                    Optional.of(Leases.isRemoved(host, state) ? expiry : expiry.plus(grace))));
+        .forEach(host -> lose(host, Optional.of(leaseLeft(Leases.isRemoved(host, state)))));
     state.getUnreachable().forEach(member -> report(new NodeUnreachable(node(member))));
     state.getMembers().forEach(this::onMember);
     return report(new MembershipEvent.Members(nodes));
@@ -123,7 +115,9 @@ final class MembershipFeed {
     boolean isHost = member.hasRole(MeshRoles.HOST);
     if (status.equals(MemberStatus.down()) || status.equals(MemberStatus.removed())) {
       return isHost
-          ? lose(node, Optional.of(expiry).filter(any -> status.equals(MemberStatus.removed())))
+          ? lose(
+              node,
+              Optional.of(leaseLeft(true)).filter(any -> status.equals(MemberStatus.removed())))
           : report(new NodeRemoved(node));
     }
     if (isHost
@@ -160,6 +154,10 @@ final class MembershipFeed {
       report(new NodeUnreachable(host));
     }
     return Behaviors.same();
+  }
+
+  private Duration leaseLeft(boolean isRemoved) {
+    return settings.afterLoss(isRemoved).plus(margin);
   }
 
   private void logWait(ClusterNode host, Duration left) {

@@ -34,12 +34,14 @@ import scala.util.Try;
  * when the disk works again.
  */
 public final class DiskStore {
+  private static final String ID = "store-id";
   private static final String TERM = "mesh-term";
   private static final String BUCKET = "mesh-worlds-";
 
   /** The names of the files with values. */
   public static final List<String> FILES =
-      Stream.concat(IntStream.range(0, Replica.BUCKETS).mapToObj(i -> BUCKET + i), Stream.of(TERM))
+      Stream.concat(
+              IntStream.range(0, Replica.BUCKETS).mapToObj(i -> BUCKET + i), Stream.of(ID, TERM))
           .toList();
 
   private static final Logger LOG = LoggerFactory.getLogger(DiskStore.class);
@@ -84,7 +86,10 @@ public final class DiskStore {
   }
 
   static String fileOf(StoredData data) {
-    return data instanceof Bucket bucket ? BUCKET + bucket.index() : TERM;
+    if (data instanceof Bucket bucket) {
+      return BUCKET + bucket.index();
+    }
+    return data instanceof StoredData.Term ? TERM : ID;
   }
 
   /**
@@ -105,25 +110,29 @@ public final class DiskStore {
    *
    * @throws MeshException if one of them can't be read, or they are of several meshes
    */
-  static List<StoredData> load(ActorSystem<?> system, StoreDirectory directory) {
+  static List<StoredData> load(ActorSystem<?> system, Path directory, Map<String, byte[]> values) {
     Serialization serialization = SerializationExtension.get(system);
     List<StoredData> loaded = new ArrayList<>();
-    directory
-        .values()
-        .forEach(
-            (name, bytes) ->
-                loaded.add(read(serialization, directory.path().resolve(name), bytes)));
+    values.forEach(
+        (name, bytes) -> loaded.add(read(serialization, directory.resolve(name), bytes)));
     List<String> meshes =
-        loaded.stream().filter(Bucket.class::isInstance).map(StoredData::mesh).distinct().toList();
+        loaded.stream()
+            .filter(Bucket.class::isInstance)
+            .map(data -> ((Bucket) data).mesh())
+            .distinct()
+            .toList();
     if (meshes.size() > 1) {
       throw StoreDirectory.refusal(
-          directory.path(), "has files of the meshes " + meshes, "move the directory away");
+          directory, "has files of the meshes " + meshes, "move the directory away");
     }
     return loaded;
   }
 
   private static StoredData read(Serialization serialization, Path file, byte[] bytes) {
-    Class<? extends StoredData> type = file.endsWith(TERM) ? StoredData.Term.class : Bucket.class;
+    Class<? extends StoredData> type =
+        file.endsWith(ID)
+            ? StoredData.StoreId.class
+            : file.endsWith(TERM) ? StoredData.Term.class : Bucket.class;
     Try<? extends StoredData> read = serialization.deserialize(bytes, type);
     if (read.isFailure()) {
       String reason =

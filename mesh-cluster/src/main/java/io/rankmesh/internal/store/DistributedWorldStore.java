@@ -3,6 +3,7 @@ package io.rankmesh.internal.store;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import io.rankmesh.MeshException;
 import io.rankmesh.internal.controlplane.WorldStore;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
 import io.rankmesh.internal.proc.ProcSettings;
@@ -10,6 +11,7 @@ import io.rankmesh.internal.protocol.StoredData;
 import io.rankmesh.internal.protocol.StoredData.Bucket;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.store.core.Leader;
+import io.rankmesh.internal.store.core.Replica;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.Epoch;
 import java.time.Instant;
@@ -42,14 +44,14 @@ public final class DistributedWorldStore implements WorldStore {
 
     void onMeshStopped();
 
-    /** The node must exit, because its store belongs to another mesh. */
+    /** The node must exit, because it does not belong to the mesh of its cluster. */
     void onRefused(String reason);
   }
 
   /**
    * Starts the replica. Blocks until the directory is read, if this node has one.
    *
-   * @throws io.rankmesh.MeshException if the data on the disk can't be used
+   * @throws MeshException if the data on the disk can't be used
    */
   public DistributedWorldStore(
       ActorSystem<?> system,
@@ -62,7 +64,15 @@ public final class DistributedWorldStore implements WorldStore {
     Optional<StoreDirectory> directory =
         settings.directory().map(path -> DiskStore.open(system, path));
     List<StoredData> stored =
-        directory.map(knownDirectory -> DiskStore.load(system, knownDirectory)).orElse(List.of());
+        directory
+            .map(files -> DiskStore.load(system, files.path(), files.values()))
+            .orElse(List.of());
+    Replica.refusal(stored, settings.nodes())
+        .ifPresent(
+            reason -> {
+              throw new MeshException(
+                  "store %s %s".formatted(directory.orElseThrow().path(), reason));
+            });
     stored.stream()
         .filter(Bucket.class::isInstance)
         .map(Bucket.class::cast)

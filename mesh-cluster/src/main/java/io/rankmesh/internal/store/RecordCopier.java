@@ -7,13 +7,17 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.Cluster;
+import io.rankmesh.internal.controlplane.Membership;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.membership.ClusterMembership;
 import io.rankmesh.internal.protocol.ControlTransport;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.RecordCopy;
+import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -30,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
  * that time. The last record of a stopped world goes to the hosts that have the previous one.
  */
 final class RecordCopier {
+  private final Membership membership;
   private final ActorRefResolver resolver;
   private final PayloadCodec codec;
   private final ControlTransport transport;
@@ -52,6 +57,7 @@ final class RecordCopier {
 
   private RecordCopier(ActorContext<Command> context, StoreSettings settings) {
     this.resolver = ActorRefResolver.get(context.getSystem());
+    this.membership = new ClusterMembership(context.getSystem(), Cluster.get(context.getSystem()));
     this.codec = new PayloadCodec(context.getSystem());
     this.transport = LinkTransport.get(context.getSystem());
     this.frameBytes = Links.get(context.getSystem()).settings().frameBytes();
@@ -94,7 +100,12 @@ final class RecordCopier {
         sent.containsKey(record.world()) ? sent.get(record.world()).hosts() : List.of();
     if (record instanceof WorldRecord.Created created) {
       List<ProcAddress> now =
-          created.hosts().stream().limit(copies).map(host -> host.host().agent()).toList();
+          created.hosts().stream()
+              .map(WorldRecord.Host::host)
+              .filter(host -> membership.isMember(host.clusterNode()))
+              .limit(copies)
+              .map(HostNode::agent)
+              .toList();
       Sent next = new Sent(copyOf(mesh, record), now.isEmpty() ? before : now);
       sent.put(record.world(), next);
       send(next);

@@ -15,7 +15,6 @@ import io.rankmesh.internal.protocol.ReplicaMessage;
 import io.rankmesh.internal.protocol.StoredData;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.store.core.Leader;
-import io.rankmesh.internal.store.core.Quorum;
 import io.rankmesh.internal.store.core.Replica;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.Epoch;
@@ -41,6 +40,7 @@ final class ReplicaActor implements Replica.Context {
       DispatcherSelector.fromConfig("mesh.store-dispatcher");
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaActor.class);
+  private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
 
   private final ActorContext<Object> context;
   private final ControlPlaneMembers members;
@@ -85,7 +85,7 @@ final class ReplicaActor implements Replica.Context {
     this.place =
         directory.map(knownDirectory -> knownDirectory.path().toString()).orElse("in memory");
     this.transport = LinkTransport.get(context.getSystem());
-    this.replica = new Replica(members.self(), stored, settings.isForced(), this);
+    this.replica = new Replica(members.self(), stored, settings.replica(), this);
   }
 
   static Behavior<Object> create(
@@ -166,10 +166,8 @@ final class ReplicaActor implements Replica.Context {
   }
 
   @Override
-  public Quorum quorum() {
-    List<ClusterNode> admitted = members.admitted();
-    return new Quorum(
-        admitted, members.configured(), members.majority(admitted), !members.isComplete());
+  public List<ClusterNode> members() {
+    return members.admitted();
   }
 
   /** Drops a probe while a large message is in transit, so that probes do not pile up. */
@@ -203,6 +201,12 @@ final class ReplicaActor implements Replica.Context {
             .resolveActorRef(node.address() + "/system/" + NAME);
   }
 
+  /** A store in memory is usually part of a test or an application, whose log stays quiet. */
+  @Override
+  public void log(String text) {
+    (disk.isPresent() ? PROGRESS : LOG).info("store: {}", text);
+  }
+
   @Override
   public void warn(String text) {
     LOG.warn("store {}: {}", place, text);
@@ -219,10 +223,7 @@ final class ReplicaActor implements Replica.Context {
   }
 
   @Override
-  public void onRefused(String ownMesh, String otherMesh) {
-    listener.onRefused(
-        ("its store %s belongs to mesh %s, but the cluster that it has joined runs mesh %s; if that"
-                + " is the right cluster, move the directory away, and otherwise stop that cluster")
-            .formatted(place, ownMesh, otherMesh));
+  public void onRefused(String reason) {
+    listener.onRefused("its store %s %s".formatted(place, reason));
   }
 }

@@ -10,6 +10,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -51,7 +52,7 @@ public final class StoreDirectory implements AutoCloseable {
   private static final String RELEASE = "release";
 
   private static final String START_EMPTY =
-      "restore it from a backup, or delete the directory to start without it";
+      "move the directory away, so that the node gets the state from the others. If no other has it, see `mesh restore --help`";
 
   private final Path directory;
   private final List<String> names;
@@ -151,25 +152,49 @@ public final class StoreDirectory implements AutoCloseable {
     for (Path left : PrivateDirectory.list(directory, "*" + TEMPORARY)) {
       Files.delete(left);
     }
-    boolean isComplete = Files.exists(directory.resolve(COMPLETE));
+    values.putAll(read(directory, names, version));
+  }
+
+  /**
+   * Returns the values in a directory of any file system, without locking or changing it.
+   *
+   * @throws MeshException if a file is corrupt, missing or from a later protocol
+   */
+  static Map<String, byte[]> read(Path directory, List<String> names, MeshVersion version)
+      throws IOException {
+    Map<String, byte[]> values = new LinkedHashMap<>();
+    boolean isComplete = exists(directory);
     for (String name : names) {
       Path file = directory.resolve(name);
       if (Files.exists(file)) {
-        values.put(name, content(file, Files.readAllBytes(file)));
+        values.put(name, content(file, Files.readAllBytes(file), version));
       } else if (isComplete) {
         throw refusal(file, "the file is missing", START_EMPTY);
       }
     }
+    return values;
   }
 
-  private byte[] content(Path file, byte[] all) throws IOException {
+  /**
+   * Returns the content of each file of a directory with these values. If they are written in this
+   * order, an interrupted write leaves a directory that is refused.
+   */
+  static Map<String, byte[]> files(Map<String, byte[]> values, MeshVersion version) {
+    Map<String, byte[]> files = new LinkedHashMap<>();
+    files.put(COMPLETE, new byte[0]);
+    files.put(RELEASE, version.release().getBytes(StandardCharsets.UTF_8));
+    values.forEach((name, value) -> files.put(name, withHeader(value, version).array()));
+    return files;
+  }
+
+  private static byte[] content(Path file, byte[] all, MeshVersion version) throws IOException {
     ByteBuffer header = ByteBuffer.wrap(all);
     if (all.length < HEADER || header.getLong() != MAGIC) {
       throw refusal(file, "the file is corrupt, or is not a control plane file", START_EMPTY);
     }
     int protocol = header.getInt();
     if (protocol > version.protocol()) {
-      Path release = directory.resolve(RELEASE);
+      Path release = file.resolveSibling(RELEASE);
       String writer = Files.exists(release) ? Files.readString(release) : "of a later version";
       throw refusal(
           file,
@@ -234,7 +259,7 @@ public final class StoreDirectory implements AutoCloseable {
       isReleaseWritten = true;
     }
     for (String name : unwritten) {
-      write(name, requireNonNull(values.get(name)));
+      disk.replace(directory.resolve(name), withHeader(requireNonNull(values.get(name)), version));
     }
     disk.force(directory);
     if (values.keySet().containsAll(names) && Files.notExists(directory.resolve(COMPLETE))) {
@@ -244,11 +269,10 @@ public final class StoreDirectory implements AutoCloseable {
     unwritten.clear();
   }
 
-  private void write(String name, byte[] content) throws IOException {
+  private static ByteBuffer withHeader(byte[] content, MeshVersion version) {
     ByteBuffer all = ByteBuffer.allocate(HEADER + content.length);
     all.putLong(MAGIC).putInt(version.protocol()).putInt(content.length).putInt(checksum(content));
-    all.put(content).flip();
-    disk.replace(directory.resolve(name), all);
+    return all.put(content).flip();
   }
 
   /** Replaces the content of a file atomically. */

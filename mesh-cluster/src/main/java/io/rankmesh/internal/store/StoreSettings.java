@@ -1,7 +1,9 @@
 package io.rankmesh.internal.store;
 
 import com.typesafe.config.Config;
+import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.settings.Settings;
+import io.rankmesh.internal.store.core.Replica;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -14,7 +16,9 @@ import java.util.Optional;
  * @param warningInterval interval between warnings while there is no majority
  * @param endedKept how long the record of a stopped world is kept
  * @param hostCopies how many hosts of a world keep a copy of its record
- * @param isForced whether the first takeover goes on with any majority
+ * @param nodes the number of control plane nodes
+ * @param admitsStandbys whether the cluster may have more of them, as that of an application has
+ *     during a rolling update
  */
 public record StoreSettings(
     Optional<Path> directory,
@@ -22,10 +26,19 @@ public record StoreSettings(
     Duration warningInterval,
     Duration endedKept,
     int hostCopies,
-    boolean isForced) {
-  public static final String FORCE = "mesh.force-new-cluster";
+    int nodes,
+    boolean admitsStandbys) {
 
   private static final String OFF = "off";
+
+  /** Returns the parent of the store of jars in the directory of a control plane node. */
+  public static Path code(Path directory) {
+    return directory.resolve("code");
+  }
+
+  Replica.Settings replica() {
+    return new Replica.Settings(nodes, directory.isPresent(), admitsStandbys);
+  }
 
   /** Returns the interval at which unanswered requests are checked. */
   Duration retryInterval() {
@@ -46,6 +59,7 @@ public record StoreSettings(
         in.positiveDuration("advanced.warning-interval"),
         in.positiveDuration("advanced.tombstone-retention"),
         in.integer("advanced.host-copies", 0, 100),
-        root.getBoolean(FORCE));
+        DiscoverySettings.nodes(root),
+        !DiscoverySettings.hasOwnDowning(root));
   }
 }

@@ -48,11 +48,14 @@ class OutageTest {
   private final WorldClient world = new WorldClient(client.watch(TRAIN.ref()));
   private final List<WorldEvent> events = new ArrayList<>();
   private boolean isSilent;
+  private boolean isStale;
 
   private void answer(SystemMessage message) {
-    if (!isSilent && message instanceof SystemMessage.Subscribe subscribe) {
+    if (isStale && message instanceof SystemMessage.Subscribe subscribe) {
+      subscribe.subscriber().unsafeUpcast().tell(new Unavailable("its disk is full"));
+    } else if (!isSilent && message instanceof SystemMessage.Subscribe subscribe) {
       WorldUpdate.Version version = new WorldUpdate.Version(1, 0);
-      subscribe.subscriber().tell(new WorldUpdate.State(version, STATE));
+      subscribe.subscriber().tell(new WorldUpdate.State(version, STATE, false));
       subscribe.subscriber().tell(new WorldUpdate.Bookmark(version, subscribe.request()));
     } else if (!isSilent && message instanceof SystemMessage.Snapshot snapshot) {
       snapshot.replyTo().tell(STATE);
@@ -118,6 +121,24 @@ class OutageTest {
     passes(client.settings().controlPlaneTimeout().multipliedBy(2));
 
     assertThatThrownBy(() -> stop.getNow(null)).hasMessageContaining("its disk is full");
+  }
+
+  @Test
+  @DisplayName("SA-18: a client warns once that its copies are stale, with the reason, and waits")
+  void aStaleCopyIsReported() {
+    CompletableFuture<Done> subscription = new CompletableFuture<>();
+    new EventStream(SnapshotFilter.all(), events::add, subscription).start(client);
+    isStale = true;
+
+    LoggingTestKit.warn("its disk is full")
+        .expect(
+            kit.system(),
+            () -> {
+              passes(GRACE.multipliedBy(2));
+              return null;
+            });
+
+    assertThat(subscription).isNotDone();
   }
 
   @Test

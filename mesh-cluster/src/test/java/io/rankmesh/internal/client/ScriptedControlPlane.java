@@ -81,6 +81,16 @@ public final class ScriptedControlPlane {
     }
   }
 
+  /** Changes the world with an update that no subscriber can apply. */
+  void publishDamaged(WorldEvent.Change event) {
+    script.orElseThrow().apply(event);
+    version = new Version(version.epoch(), version.revision() + 1);
+    for (ActorRef<WorldUpdate> subscriber : List.copyOf(subscribers.keySet())) {
+      WorldUpdate.Delta damaged = new WorldUpdate.Removed(null);
+      subscriber.tell(new WorldUpdate.Next(subscribers.put(subscriber, version), version, damaged));
+    }
+  }
+
   SystemSnapshot snapshot() {
     return script
         .map(world -> world.snapshot(version.epoch()))
@@ -105,9 +115,11 @@ public final class ScriptedControlPlane {
     if (!isSilent && request instanceof SystemMessage.Subscribe subscribe) {
       ActorRef<WorldUpdate> subscriber = subscribe.subscriber();
       if (subscribers.putIfAbsent(subscriber, version) == null) {
-        subscriber.tell(new WorldUpdate.State(version, snapshot()));
+        subscriber.tell(new WorldUpdate.State(version, snapshot(), false));
       }
       subscriber.tell(new WorldUpdate.Bookmark(subscribers.get(subscriber), subscribe.request()));
+    } else if (request instanceof SystemMessage.Unsubscribe unsubscribe) {
+      subscribers.remove(unsubscribe.subscriber());
     } else if (!isSilent && request instanceof SystemMessage.Snapshot query) {
       query.replyTo().tell(snapshot());
     }

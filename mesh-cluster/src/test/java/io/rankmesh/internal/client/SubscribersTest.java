@@ -137,7 +137,7 @@ class SubscribersTest {
   }
 
   private static WorldUpdate listed(String... worlds) {
-    return new WorldUpdate.State(FIRST, state(worlds).snapshot());
+    return new WorldUpdate.State(FIRST, state(worlds).snapshot(), false);
   }
 
   private static void passRetryInterval() {

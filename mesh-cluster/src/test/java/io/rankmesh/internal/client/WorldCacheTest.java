@@ -20,6 +20,7 @@ import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.cache.CachedRank;
+import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
@@ -205,10 +206,24 @@ class WorldCacheTest {
     SystemSnapshot another = new SystemSnapshot(List.of(), List.of(), "another mesh", 0);
 
     WorldCache.Applied update =
-        known.apply(new WorldUpdate.State(new Version(0, 0), another)).orElseThrow();
+        known.apply(new WorldUpdate.State(new Version(0, 0), another, false)).orElseThrow();
 
     assertThat(update.events()).singleElement().isEqualTo(new WorldEvent.Current(another));
-    assertThat(update.diffs()).singleElement().matches(diff -> diff.after().end().isPresent());
+    assertThat(update.diffs())
+        .singleElement()
+        .matches(
+            diff -> diff.after().end().equals(Optional.of(new TerminationCause.Forgotten(true))));
+  }
+
+  @Test
+  @DisplayName("SA-18: a confirmed state replaces a copy of a later epoch")
+  void aConfirmedStateReplacesALaterCopy() {
+    SystemSnapshot old = state(LIVE, proc(0, 1, ALIVE), proc(1, 1, ALIVE));
+    known.apply(new WorldUpdate.State(new Version(9, 0), old, false));
+
+    known.apply(new WorldUpdate.State(new Version(2, 0), old, true));
+
+    assertThat(known.version()).hasValue(new Version(2, 0));
   }
 
   @Test
@@ -221,10 +236,10 @@ class WorldCacheTest {
     assertThat(known.apply(new WorldUpdate.Next(new Version(1, 1), new Version(1, 2), loss)))
         .isEmpty();
     assertThat(known.apply(new WorldUpdate.Bookmark(new Version(1, 2), 1))).isEmpty();
-    assertThat(known.apply(new WorldUpdate.State(new Version(2, 0), old))).isPresent();
+    assertThat(known.apply(new WorldUpdate.State(new Version(2, 0), old, false))).isPresent();
     assertThat(known.apply(new WorldUpdate.Next(new Version(1, 0), new Version(1, 1), loss)))
         .isEmpty();
-    assertThat(known.apply(new WorldUpdate.State(new Version(1, 5), old))).isEmpty();
+    assertThat(known.apply(new WorldUpdate.State(new Version(1, 5), old, false))).isEmpty();
     assertThat(
             known
                 .apply(new WorldUpdate.Next(new Version(2, 0), new Version(2, 1), loss))
@@ -327,7 +342,7 @@ class WorldCacheTest {
 
   private List<WorldEvent.Change> list(SystemSnapshot state) {
     return known
-        .apply(new WorldUpdate.State(new Version(state.epoch(), 0), state))
+        .apply(new WorldUpdate.State(new Version(state.epoch(), 0), state, false))
         .orElseThrow()
         .changes();
   }

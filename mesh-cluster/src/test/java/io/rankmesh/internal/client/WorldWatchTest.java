@@ -175,9 +175,21 @@ class WorldWatchTest {
 
     time.timePasses(RENEWAL);
 
-    assertThat(watch.state().end()).contains(new TerminationCause.Forgotten());
+    assertThat(watch.state().end()).contains(new TerminationCause.Forgotten(false));
     assertThat(get(controlPlane.client.watch(world.ref()).sync()).end())
-        .contains(new TerminationCause.Forgotten());
+        .contains(new TerminationCause.Forgotten(false));
+  }
+
+  @Test
+  @DisplayName("SA-18: a copy that an update has damaged is replaced by the whole state")
+  void aDamagedCopyIsReplaced() {
+    List<WorldEvent.ProcLost> ends = ends();
+    controlPlane.publishDamaged(Events.lost(1, Events.KILLED));
+
+    time.timePasses(RENEWAL);
+    time.timePasses(RENEWAL);
+
+    assertThat(ends).extracting(WorldEvent.ProcLost::proc).containsExactly(TRAIN.proc(1));
   }
 
   @Test

@@ -36,7 +36,7 @@ class WaitingReasonTest {
   @DisplayName("SY-8: a restarted node also names the recovery from a lost node")
   void namesTheRecovery() {
     assertThat(new WaitingReason("a", true, true, SEEDS).fault(ALL, SILENT).orElseThrow())
-        .contains("--force-new-cluster");
+        .contains("a majority", "mesh restore");
   }
 
   @Test

@@ -183,7 +183,7 @@ class ExhaustiveSafetyTest {
     LeaseExpiry lease = new LeaseExpiry(Rosters.LEASES, 0);
     lease.confirmed("s0", 0, Rosters.LEASES, Rosters.of("s0"), 0);
     long before = lease.expiryNs();
-    side.forEach(node -> lease.confirmed(node, 1, Rosters.LEASES.requiring(majority), roster, 1));
+    side.forEach(node -> lease.confirmed(node, 1, Rosters.leases(majority), roster, 1));
     return lease.expiryNs() > before;
   }
 

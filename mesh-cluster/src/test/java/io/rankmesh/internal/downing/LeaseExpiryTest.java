@@ -53,7 +53,7 @@ class LeaseExpiryTest {
   @DisplayName(
       "SY-3: the last of three voters grants no lease, because the others may create a cluster")
   void notByTheRemainder() {
-    LeaseSettings ofThree = Rosters.LEASES.requiring(2);
+    LeaseSettings ofThree = Rosters.leases(2);
     lease.confirmed("s1", 0, ofThree, Rosters.of("s1 s2 h1"), 0);
     lease.confirmed("s2", 0, ofThree, Rosters.of("s1 s2 h1"), 0);
 

@@ -20,6 +20,10 @@ final class Rosters {
 
   private Rosters() {}
 
+  static LeaseSettings leases(int majority) {
+    return new LeaseSettings(LEASES.duration(), LEASES.grace(), majority);
+  }
+
   /** Parses {@code s1 +h1 -h2}: up, joining and leaving. */
   static Roster of(String nodes) {
     return new Roster(

@@ -74,10 +74,12 @@ class ControlPlaneNodeTest {
   @DisplayName(
       "SA-1, SA-19: when the active control-plane node leaves, another one continues the same run")
   void aNodeThatLeavesHandsOver() {
-    node(1);
-    MeshNode second = node(1);
+    node(3);
+    MeshNode second = node(3);
+    MeshNode third = node(3);
     SystemSnapshot before = snapshot(second);
-    Waiting.until("the state on the second node", () -> !second.isCatchingUp());
+    get(second.whenCaughtUp());
+    get(third.whenCaughtUp());
 
     leave(0);
 

@@ -16,8 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LastMembersTest {
   private static final FormerCluster MEMBERS =
       new FormerCluster(
-          List.of("akka://mesh@10.0.0.1:25520"),
-          List.of("akka://mesh@10.0.0.2:41234"),
+          List.of("akka://mesh@10.0.0.1:25520", "akka://mesh@10.0.0.2:41234"),
           List.of(new ClusterNode("akka://mesh@10.0.0.3:25520", Long.MIN_VALUE)));
 
   @TempDir private Path directory;
@@ -32,6 +31,15 @@ class LastMembersTest {
     assertThat(LastMembers.in(directory.resolve("new")).read()).isEqualTo(MEMBERS);
     members.write(FormerCluster.NONE);
     assertThat(members.read()).isEqualTo(FormerCluster.NONE);
+  }
+
+  @Test
+  @DisplayName("SY-8: a store at another address does not use the members, in any later start")
+  void aCopyContactsNobody() {
+    FormerCluster afterATrial = MEMBERS.after(new ClusterNode("akka://mesh@10.0.0.7:25520", 1));
+
+    assertThat(afterATrial.contacts("10.0.0.7:25520")).isEmpty();
+    assertThat(afterATrial.contacts("10.0.0.3:25520")).isEqualTo(MEMBERS.members());
   }
 
   @Test
@@ -50,7 +58,7 @@ class LastMembersTest {
   void refusesAnUnreadableFile() throws IOException {
     LastMembers members = LastMembers.in(directory);
     Files.writeString(members.file(), "akka://mesh@10.0");
-    assertThatThrownBy(members::read).hasMessageContainingAll("corrupt", "--force-new-cluster");
+    assertThatThrownBy(members::read).hasMessageContainingAll("corrupt", "--seed");
 
     Files.delete(members.file());
     Files.createDirectory(members.file());

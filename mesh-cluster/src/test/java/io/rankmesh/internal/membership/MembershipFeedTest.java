@@ -159,21 +159,6 @@ class MembershipFeedTest {
     }
   }
 
-  @Test
-  @DisplayName(
-      "SY-3: a control plane that has grown to three nodes needs two, even after two have left")
-  void aGrownControlPlane() {
-    ActorSystem<Void> first = node(MeshRoles.SYSTEM, "");
-    List<ActorSystem<Void>> others =
-        List.of(node(MeshRoles.SYSTEM, ""), node(MeshRoles.SYSTEM, ""));
-    Waiting.until("the majority", () -> Leases.get(first).majority() == 2);
-
-    others.forEach(node -> Cluster.get(node).leave(Cluster.get(node).selfAddress()));
-    Waiting.until("the removal", () -> Cluster.get(first).state().members().size() == 1);
-
-    assertThat(new ControlPlaneMembers(first, Duration.ofDays(1)).majority(List.of())).isEqualTo(2);
-  }
-
   @ParameterizedTest
   @CsvSource({"1, INFO", "6, WARN"})
   void onlyALongWaitForAMajorityIsLogged(int intervals, Level level) {

@@ -48,7 +48,8 @@ class DiskStoreTest {
       store(directory, bucket("id", 0));
 
       assertThat(hasFailed).isTrue();
-      assertThat(DiskStore.load(KIT.system(), directory)).containsExactly(bucket("id", 0));
+      assertThat(DiskStore.load(KIT.system(), path, directory.values()))
+          .containsExactly(bucket("id", 0));
     }
   }
 
@@ -58,7 +59,7 @@ class DiskStoreTest {
     try (StoreDirectory directory = StoreDirectory.open(path, DiskStore.FILES, VERSION)) {
       store(directory, bucket("one", 0), bucket("other", 1));
 
-      assertThatThrownBy(() -> DiskStore.load(KIT.system(), directory))
+      assertThatThrownBy(() -> DiskStore.load(KIT.system(), path, directory.values()))
           .isInstanceOf(MeshException.class)
           .hasMessageContainingAll(path.toString(), "one", "other");
     }
@@ -70,7 +71,7 @@ class DiskStoreTest {
     try (StoreDirectory directory = StoreDirectory.open(path, DiskStore.FILES, VERSION)) {
       directory.put("mesh-term", new byte[] {1, 2, 3});
 
-      assertThatThrownBy(() -> DiskStore.load(KIT.system(), directory))
+      assertThatThrownBy(() -> DiskStore.load(KIT.system(), path, directory.values()))
           .isInstanceOf(MeshException.class)
           .hasMessageStartingWith("store " + path.resolve("mesh-term") + ": this version can't");
     }

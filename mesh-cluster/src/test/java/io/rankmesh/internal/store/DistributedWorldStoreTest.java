@@ -109,7 +109,7 @@ class DistributedWorldStoreTest {
   @DisplayName(
       "SA-19: a node of another mesh that joins a sole node is refused, and names its store")
   void aSoleNodeKeepsItsMesh() {
-    try (StoreNodes other = new StoreNodes(1, node -> onDisk(1))) {
+    try (StoreNodes other = new StoreNodes(1, node -> onDisk(1, 1))) {
       get(other.store(0).takeOver());
     }
     try (StoreNodes nodes = start(1)) {
@@ -160,13 +160,13 @@ class DistributedWorldStoreTest {
                 IntStream.range(0, 200).mapToObj(i -> Records.withJars("job-" + i, 300)))
             .map(WorldRecord.class::cast)
             .toList();
-    try (StoreNodes nodes = start(2)) {
+    try (StoreNodes nodes = start(1)) {
       Epoch epoch = get(nodes.store(0).takeOver()).epoch();
       get(nodes.store(0).save(epoch, large));
 
       awaitFirstWrite(nodes.add());
     }
-    try (StoreNodes nodes = new StoreNodes(3, node -> node == 2 ? onDisk(node) : Map.of())) {
+    try (StoreNodes nodes = new StoreNodes(2, node -> onDisk(1 - node, 1))) {
       assertThat(get(nodes.store(0).takeOver()).worlds()).hasSameElementsAs(large);
     }
   }
@@ -188,11 +188,11 @@ class DistributedWorldStoreTest {
   }
 
   private StoreNodes start(int count) {
-    return new StoreNodes(count, this::onDisk);
+    return new StoreNodes(count, node -> onDisk(node, count));
   }
 
-  private Map<String, ?> onDisk(int node) {
-    return Map.of("mesh.store.directory", store(node).toString());
+  private Map<String, ?> onDisk(int node, int size) {
+    return Map.of("mesh.store.directory", store(node).toString(), "mesh.control-plane-nodes", size);
   }
 
   private Path store(int node) {

@@ -134,9 +134,9 @@ class StoreDirectoryTest {
     byte[] good = Files.readAllBytes(path.resolve("one"));
 
     truncate(good.length - 1);
-    refuses("one: the file is corrupt (checksum mismatch); restore it from a backup");
+    refuses("one: the file is corrupt (checksum mismatch); move the directory away");
     truncate(7);
-    refuses("one: the file is corrupt, or is not a control plane file; restore it");
+    refuses("one: the file is corrupt, or is not a control plane file; move");
     truncate(0);
     refuses("one: the file is corrupt, or is not a control plane file");
     Files.writeString(path.resolve("one"), "#!/bin/sh\necho this is a long enough script");

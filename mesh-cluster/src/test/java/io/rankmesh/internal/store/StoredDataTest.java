@@ -53,7 +53,10 @@ class StoredDataTest {
   void everyRecordIsReadAsItWasWritten() {
     verify(bucket(Records.world("train", 2), ENDED, ENDING));
     verify(bucket(Records.world("large", 1000)));
-    verify(new StoredData.Term("id", EPOCH, NODE, List.of(NODE)));
+    StoredData.StoreId store = new StoredData.StoreId(-1, true);
+    verify(store);
+    List<StoredData.Voter> voters = List.of(new StoredData.Voter(store, EPOCH, NODE.address()));
+    verify(new StoredData.Term("id", EPOCH, NODE, List.of(NODE), 3, voters));
   }
 
   @Test

@@ -27,11 +27,17 @@ public sealed interface TerminationCause {
     }
   }
 
-  /** The world no longer exists, and the control plane has forgotten why. */
-  record Forgotten() implements TerminationCause {
+  /**
+   * The world no longer exists, and the control plane does not know why.
+   *
+   * @param isMeshReplaced whether that control plane belongs to another mesh than the world did
+   */
+  record Forgotten(boolean isMeshReplaced) implements TerminationCause {
     @Override
     public String how() {
-      return "no longer exists";
+      return isMeshReplaced
+          ? "no longer exists, because a new or restored mesh has replaced its mesh"
+          : "no longer exists";
     }
   }
 

@@ -71,25 +71,41 @@ public final class WorldCache {
    */
   public Optional<Applied> apply(WorldUpdate update) {
     if (update instanceof WorldUpdate.State state) {
-      boolean isFirst = !mesh.equals(Optional.of(state.snapshot().executionId()));
-      if (!isFirst && state.version().epoch() < version.orElseThrow().epoch()) {
-        return Optional.empty();
-      }
-      mesh = Optional.of(state.snapshot().executionId());
-      version = Optional.of(state.version());
-      List<WorldDiff> diffs = apply(state.snapshot());
-      return Optional.of(
-          new Applied(Optional.of(state.snapshot()), isFirst, diffs, Optional.empty()));
+      return apply(state);
     }
     Version previous = update instanceof WorldUpdate.Next next ? next.previous() : update.version();
     if (!version.equals(Optional.of(previous))) {
       return Optional.empty();
     }
-    version = Optional.of(update.version());
-    return Optional.of(
+    Applied applied =
         update instanceof WorldUpdate.Next next
             ? apply(next.delta())
-            : new Applied(Optional.empty(), false, List.of(), Optional.empty()));
+            : new Applied(Optional.empty(), false, List.of(), Optional.empty());
+    version = Optional.of(update.version());
+    return Optional.of(applied);
+  }
+
+  private Optional<Applied> apply(WorldUpdate.State state) {
+    boolean isFirst = !mesh.equals(Optional.of(state.snapshot().executionId()));
+    if (!isFirst
+        && !state.isConfirmed()
+        && state.version().epoch() < version.orElseThrow().epoch()) {
+      return Optional.empty();
+    }
+    List<WorldDiff> diffs = new ArrayList<>();
+    if (isFirst) {
+      worlds().forEach(world -> diffs.add(forget(world, true)));
+    }
+    diffs.addAll(apply(state.snapshot()));
+    mesh = Optional.of(state.snapshot().executionId());
+    version = Optional.of(state.version());
+    return Optional.of(
+        new Applied(Optional.of(state.snapshot()), isFirst, diffs, Optional.empty()));
+  }
+
+  /** Returns the version of the last update that was applied completely. */
+  public Optional<Version> version() {
+    return version;
   }
 
   /** Applies a delta without checking its version. */
@@ -118,7 +134,7 @@ public final class WorldCache {
       missing.remove(world.world());
       diffs.add(store(diff(known(world.ref(), diffs), world)));
     }
-    missing.forEach(world -> diffs.add(forget(requireNonNull(worlds.get(world)))));
+    missing.forEach(world -> diffs.add(forget(requireNonNull(worlds.get(world)), false)));
     return diffs;
   }
 
@@ -131,7 +147,7 @@ public final class WorldCache {
   private CachedWorld known(WorldRef world, List<WorldDiff> diffs) {
     CachedWorld known = worlds.get(world.name());
     if (known != null && known.isCreated() && !known.summary().uid().equals(world.uid())) {
-      diffs.add(forget(known));
+      diffs.add(forget(known, false));
     }
     return worlds.computeIfAbsent(world.name(), name -> CachedWorld.unknown(world));
   }
@@ -142,8 +158,8 @@ public final class WorldCache {
     diffs.add(store(new WorldDiff(last.before(), after, last.ranks())));
   }
 
-  private WorldDiff forget(CachedWorld world) {
-    CachedWorld after = world.terminated(new TerminationCause.Forgotten());
+  private WorldDiff forget(CachedWorld world, boolean isMeshReplaced) {
+    CachedWorld after = world.terminated(new TerminationCause.Forgotten(isMeshReplaced));
     return store(new WorldDiff(world, after, RankSet.none()));
   }
 

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.protocol;
 
 import io.rankmesh.internal.protocol.StoredData.Bucket;
+import io.rankmesh.internal.protocol.StoredData.StoreId;
 import io.rankmesh.internal.protocol.StoredData.Term;
 import io.rankmesh.protocol.Epoch.RecordVersion;
 import io.rankmesh.protocol.ProtocolMessage;
@@ -40,21 +41,21 @@ public sealed interface ReplicaMessage extends ProtocolMessage {
    * What a node has stored. It is sent when all of that is on the disk.
    *
    * @param number increases with each status of this incarnation
+   * @param size the number of control plane nodes that it is configured for
    * @param mesh the id in its buckets; empty if it has none
    * @param versions by the index of their bucket
    * @param isCaughtUp whether it has received the state from a leader since it was started
-   * @param isForced whether its operator has declared that any majority suffices, until it has
-   *     caught up
    * @param buckets those that a {@link Prepare} has asked for
    */
   record Status(
       ClusterNode from,
       long number,
+      StoreId store,
+      int size,
       Optional<String> mesh,
       Optional<Term> promised,
       Map<Integer, RecordVersion> versions,
       boolean isCaughtUp,
-      boolean isForced,
       List<Bucket> buckets)
       implements ReplicaMessage {}
 }

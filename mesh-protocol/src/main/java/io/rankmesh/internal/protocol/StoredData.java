@@ -9,17 +9,39 @@ import java.util.List;
  * What a control plane node stores, one file each. Serialized with the binding {@code mesh-store}.
  */
 public sealed interface StoredData {
-  /** Returns the unique id of the mesh that this belongs to. */
-  String mesh();
+  /**
+   * The identity of a store, which it keeps across restarts and addresses. An empty store gets a
+   * new one.
+   *
+   * @param isDurable whether the store is on a disk, so that it can return after its node has
+   *     exited
+   */
+  record StoreId(long value, boolean isDurable) implements StoredData {}
+
+  /**
+   * A store that counts towards the majority.
+   *
+   * @param since the term in which the store took this place. It counts once it has caught up with
+   *     that term.
+   * @param address where its node was last seen, for messages to the operator
+   */
+  record Voter(StoreId store, Epoch since, String address) {}
 
   /**
    * One attempt of a node to lead the others: a ballot in Paxos, or a view in Viewstamped
    * Replication. A node that has promised a term accepts nothing of a lower epoch.
    *
    * @param nodes the incarnations that were running when the term began. Only they take part in it.
-   *     Lost nodes stay in the list until others have taken their places.
+   * @param size the number of control plane nodes, which is fixed for a mesh
+   * @param voters at most {@code size}. A lost voter keeps its index until another store takes it.
    */
-  record Term(String mesh, Epoch epoch, ClusterNode leader, List<ClusterNode> nodes)
+  record Term(
+      String mesh,
+      Epoch epoch,
+      ClusterNode leader,
+      List<ClusterNode> nodes,
+      int size,
+      List<Voter> voters)
       implements StoredData {}
 
   /**

@@ -27,6 +27,7 @@ import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
+import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.system.Change.ChangeReply;
 import io.rankmesh.protocol.system.Change.Generation;
 import io.rankmesh.protocol.system.Change.Progress;
@@ -45,8 +46,8 @@ import java.util.Optional;
 
 /**
  * All messages that SystemActor, {@code system[0].root}, handles. A repeated {@link Snapshot},
- * {@link Stop}, {@link ReadHistory} or {@link QuerySupervision} may get a {@link ReplyInTransit} or
- * a {@link ReplyReturned}.
+ * {@link Stop}, {@link Backup}, {@link ReadHistory} or {@link QuerySupervision} may get a {@link
+ * ReplyInTransit} or a {@link ReplyReturned}.
  */
 public sealed interface SystemMessage extends ProtocolMessage
     permits SystemMessage.Request,
@@ -204,10 +205,30 @@ public sealed interface SystemMessage extends ProtocolMessage
    *     each {@link LastState} and {@link ReportResult} and, on the node of the control plane, each
    *     {@link ReadHistory}.
    * @param request any number, which the bookmark repeats
+   * @param known the version of the subscriber's copy, if it has one. A state replaces a copy of a
+   *     later epoch only after a write has shown that its control plane is still in charge.
    */
   record Subscribe(
-      SnapshotFilter filter, boolean isRecorder, long request, ActorRef<WorldUpdate> subscriber)
+      SnapshotFilter filter,
+      boolean isRecorder,
+      long request,
+      Optional<WorldUpdate.Version> known,
+      ActorRef<WorldUpdate> subscriber)
       implements Request {}
+
+  /**
+   * Reads the records of all worlds for a backup. A client sends this message and repeats it until
+   * it receives {@link Records}. The reply follows a write, so it has every accepted change.
+   */
+  record Backup(ActorRef<Records> replyTo) implements Call {}
+
+  /**
+   * The reply to {@link Backup}.
+   *
+   * @param mesh the id of the mesh
+   * @param worlds the serialized record of each world
+   */
+  record Records(String mesh, Epoch epoch, List<Payload> worlds) implements ProtocolMessage {}
 
   /**
    * Reads the history of worlds. A client sends this message and repeats it until it receives a
@@ -406,8 +427,13 @@ public sealed interface SystemMessage extends ProtocolMessage
      */
     record Version(long epoch, long revision) {}
 
-    /** The whole state of the matching worlds. */
-    record State(Version version, SystemSnapshot snapshot) implements WorldUpdate {}
+    /**
+     * The whole state of the matching worlds.
+     *
+     * @param isConfirmed whether it replaces even a copy of a later epoch: see {@link Subscribe}
+     */
+    record State(Version version, SystemSnapshot snapshot, boolean isConfirmed)
+        implements WorldUpdate {}
 
     /** A change, which applies only to a copy that has the version {@code previous}. */
     record Next(Version previous, Version version, Delta delta) implements WorldUpdate {}

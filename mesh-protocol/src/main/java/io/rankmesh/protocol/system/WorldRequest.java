@@ -65,6 +65,22 @@ public record WorldRequest(
     Timeouts.check(gracePeriod);
   }
 
+  /** Returns the same request for another world of this name. */
+  public WorldRequest withUid(WorldUid other) {
+    return new WorldRequest(
+        other,
+        world,
+        shape,
+        procsPerHost,
+        environment,
+        labels,
+        procLabels,
+        recovery,
+        lifecycle,
+        gracePeriod,
+        owner);
+  }
+
   /** Returns the same request for programs with an empty standard input. */
   public WorldRequest withoutInput() {
     return environment instanceof Environment.Exec program && program.hasInput()

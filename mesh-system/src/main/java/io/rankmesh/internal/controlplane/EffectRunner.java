@@ -16,6 +16,7 @@ import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.FindPortReply;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;
 import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
+import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
 import io.rankmesh.topology.ProcId.ProcAddress;
@@ -65,6 +66,13 @@ public final class EffectRunner {
     return resolver.resolveActorRef(agent.reference());
   }
 
+  /** A stored host that is no member may serve another mesh, from which this one was copied. */
+  private ActorRef<HostMessage> host(HostNode host) {
+    return setup.membership().isMember(host.clusterNode())
+        ? host(host.agent())
+        : context.getSystem().ignoreRef();
+  }
+
   private ActorRef<ProcMessage> proc(ProcAddress agent) {
     return resolver.resolveActorRef(agent.reference());
   }
@@ -92,17 +100,17 @@ public final class EffectRunner {
       this.<FindPortReply>ask(find, reply -> new HostMessage.FindPort(epoch, find.world(), reply));
     } else if (effect instanceof Effect.RefuseHost refuse) {
       context.getLog().error("{}", refuse.refusal());
-      host(refuse.host().agent()).tell(new HostMessage.Refused(epoch, refuse.refusal()));
+      host(refuse.host()).tell(new HostMessage.Refused(epoch, refuse.refusal()));
     } else if (effect instanceof Effect.TerminateProcs end) {
       // The reply is only an acknowledgement. The host reports each exit separately.
       this.<Ack>ask(end, reply -> new HostMessage.TerminateProcs(epoch, end.procs(), reply));
     } else if (effect instanceof Effect.StopProc stop) {
       stopProc(stop);
     } else if (effect instanceof Effect.StopLocalProcs stop) {
-      host(stop.host().agent())
+      host(stop.host())
           .tell(new HostMessage.StopProcs(epoch, stop.procs(), stop.timeout(), REASON));
     } else if (effect instanceof Effect.AbandonOutput output) {
-      host(output.host().agent())
+      host(output.host())
           .tell(new HostMessage.AbandonOutput(epoch, output.world(), output.reader()));
     } else if (effect instanceof Effect.StopWorldOnHost stop) {
       this.<HostStopResult>ask(
@@ -168,7 +176,7 @@ public final class EffectRunner {
   private void stopProc(Effect.StopProc stop) {
     ActorRef<ProcMessage> proc = proc(stop.address());
     if (stop.host().isPresent()) {
-      host(stop.host().get().agent())
+      host(stop.host().get())
           .tell(new HostMessage.StopProc(epoch, proc, stop.incarnation(), stop.timeout(), REASON));
     } else {
       proc.tell(
@@ -190,7 +198,7 @@ public final class EffectRunner {
   private <R extends ProtocolMessage> void ask(
       Effect.HostRequest request, Function<ActorRef<R>, HostMessage> message) {
     ActorRef<ControlPlaneCommand> self = context.getSelf();
-    new AskPattern.Askable<>(host(request.host().agent()))
+    new AskPattern.Askable<>(host(request.host()))
         .<R>ask(message::apply, Timeout.create(timeout(request)), context.getSystem().scheduler())
         .onComplete(
             reply -> {

@@ -19,6 +19,9 @@ public interface Membership {
   /** Returns the addresses of the control plane nodes and the hosts, in order. */
   List<String> nodes();
 
+  /** Returns whether a node has joined this cluster, and has not been removed. */
+  boolean isMember(ClusterNode node);
+
   /** Returns a probe for the subscriber of a world's creator, whose node need not be a member. */
   Probe probe(ActorRef<?> creator);
 

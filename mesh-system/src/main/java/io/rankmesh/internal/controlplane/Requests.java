@@ -14,6 +14,8 @@ import io.rankmesh.internal.controlplane.core.DurableCommits;
 import io.rankmesh.internal.controlplane.core.StoredWorlds;
 import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.protocol.Unavailable;
+import io.rankmesh.internal.wire.PayloadCodec;
+import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.StopReply;
 import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
@@ -45,6 +47,7 @@ public final class Requests {
   private final EffectRunner effects;
   private final Subscriptions subscriptions;
   private final LargeReplies replies;
+  private final PayloadCodec codec;
 
   /** The stops whose callers wait for the outcome, with their worlds. */
   private final Map<SystemMessage.Stop, List<WorldId>> awaitedStops = new HashMap<>();
@@ -55,8 +58,10 @@ public final class Requests {
       Worlds worlds,
       DurableCommits commits,
       EffectRunner effects,
-      Subscriptions subscriptions) {
+      Subscriptions subscriptions,
+      PayloadCodec codec) {
     this.setup = setup;
+    this.codec = codec;
     this.term = term;
     this.worlds = worlds;
     this.commits = commits;
@@ -91,6 +96,8 @@ public final class Requests {
       return tell(get.replyTo(), worlds.progress(get.generation()));
     } else if (request instanceof SystemMessage.Subscribe subscribe) {
       return onSubscribe(subscribe);
+    } else if (request instanceof SystemMessage.Backup backup) {
+      return onBackup(backup);
     } else if (request instanceof SystemMessage.Unsubscribe unsubscribe) {
       return () -> subscriptions.remove(unsubscribe.subscriber());
     } else if (request instanceof SystemMessage.MarkFailed mark) {
@@ -130,8 +137,9 @@ public final class Requests {
     if (request instanceof SystemMessage.Snapshot) {
       return stored.isKnown();
     } else if (request instanceof SystemMessage.Subscribe subscribe) {
-      return subscriptions.contains(subscribe)
-          || (stored.isKnown() && stored.isCurrent(subscribe.filter()));
+      return !commits.holdsBack(subscribe.filter())
+          && (subscriptions.contains(subscribe)
+              || (stored.isKnown() && stored.isCurrent(subscribe.filter()) && !isAhead(subscribe)));
     } else if (request instanceof SystemMessage.CompareWorld compare) {
       return stored.isCurrent(compare.request().world()) && stored.isCurrent(WorldId.SYSTEM);
     } else if (request instanceof SystemMessage.GetProgress get) {
@@ -202,9 +210,27 @@ public final class Requests {
       replies.confirmIfInTransit(request.subscriber()); // the bookmark may wait behind the state
       return () -> subscriptions.confirm(request);
     }
-    var current =
-        new WorldUpdate.State(worlds.version(), snapshot(request.filter().withAllProcs(), true));
+    if (isAhead(request)) {
+      worlds.confirmLeadership();
+    }
+    SystemSnapshot snapshot = snapshot(request.filter().withAllProcs(), true);
+    var current = new WorldUpdate.State(worlds.version(), snapshot, isAhead(request));
     return () -> subscriptions.add(request, current);
+  }
+
+  /** Either a newer control plane has taken over, or the copy has outlived the stores' state. */
+  private boolean isAhead(SystemMessage.Subscribe request) {
+    return request.known().filter(copy -> copy.epoch() > term.epoch().value()).isPresent();
+  }
+
+  private Runnable onBackup(SystemMessage.Backup request) {
+    if (replies.confirmIfInTransit(request.replyTo())) {
+      return NO_REPLY;
+    }
+    worlds.confirmLeadership();
+    List<Payload> records = worlds.allRecords(setup.now()).stream().map(codec::encode).toList();
+    var reply = new SystemMessage.Records(term.executionId(), term.epoch(), records);
+    return () -> replies.send(request.replyTo(), reply);
   }
 
   private SystemSnapshot snapshot(SnapshotFilter filter, boolean withEnded) {

@@ -3,6 +3,7 @@ package io.rankmesh.internal.store.core;
 import io.rankmesh.internal.protocol.StoredData.Bucket;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch.RecordVersion;
+import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +12,10 @@ import java.util.TreeMap;
 /** The newest known version of each bucket of one mesh. */
 final class Buckets {
   private final Map<Integer, Bucket> byIndex = new TreeMap<>();
+
+  static int indexOf(WorldId world) {
+    return Math.floorMod(world.name().hashCode(), Replica.BUCKETS);
+  }
 
   /** Returns whether the bucket was added. */
   boolean putIfNewer(Bucket bucket) {

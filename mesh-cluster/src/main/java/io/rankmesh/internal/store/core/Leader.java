@@ -8,6 +8,7 @@ import io.rankmesh.internal.protocol.ReplicaMessage.Prepare;
 import io.rankmesh.internal.protocol.ReplicaMessage.Status;
 import io.rankmesh.internal.protocol.StoredData.Bucket;
 import io.rankmesh.internal.protocol.StoredData.Term;
+import io.rankmesh.internal.protocol.StoredData.Voter;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Epoch.RecordVersion;
@@ -32,8 +33,8 @@ import java.util.stream.Stream;
  * compares the latest status of each node with its own state, and sends what the node lacks.
  *
  * <ol>
- *   <li>It begins a term when the replies are {@linkplain Quorum#isSafe safe}, so that a node
- *       without such replies disturbs nobody.
+ *   <li>It begins a term when the replies are {@linkplain #isSafe safe}, so that a node without
+ *       such replies disturbs nobody.
  *   <li>It wins the term when the promises are safe, and has then learned the newest buckets.
  *   <li>It writes all buckets again in that term, and then each change.
  * </ol>
@@ -45,9 +46,6 @@ import java.util.stream.Stream;
 public final class Leader {
   /** Ticks for which another node may try to win a higher term, before this one outbids it. */
   private static final int PATIENCE = 4;
-
-  /** Lifts the epoch above that of a store that the mesh goes on without, in case it returns. */
-  private static final long RECOVERY_GAP = 1_000_000;
 
   private final Replica replica;
   private final Replica.Context context;
@@ -67,7 +65,7 @@ public final class Leader {
    * What a takeover knows besides the stores.
    *
    * @param newMesh the id of the mesh, if neither a store nor a host has one
-   * @param now the first epoch of such a mesh, to exceed those of earlier meshes on its hosts
+   * @param now the least epoch if the stores may lack the latest one, as in a new mesh
    * @param hostMeshes the ids of the meshes that have used the hosts
    * @param hostEpoch the newest epoch that a host has seen
    * @param hostCopies the records that the hosts keep, by the id of their mesh
@@ -102,7 +100,7 @@ public final class Leader {
   public CompletableFuture<Void> save(List<WorldRecord> records, Instant expired) {
     for (WorldRecord record : records) {
       edit(
-          index(record.world()),
+          Buckets.indexOf(record.world()),
           worlds -> {
             worlds.put(record.world(), record);
             worlds.values().removeIf(other -> hasExpired(other, expired));
@@ -123,12 +121,8 @@ public final class Leader {
    */
   public CompletableFuture<Void> stopMesh() {
     hasMeshStopped = true;
-    edit(index(WorldId.SYSTEM), worlds -> worlds.remove(WorldId.SYSTEM));
+    edit(Buckets.indexOf(WorldId.SYSTEM), worlds -> worlds.remove(WorldId.SYSTEM));
     return commit();
-  }
-
-  private static int index(WorldId world) {
-    return Math.floorMod(world.name().hashCode(), Replica.BUCKETS);
   }
 
   private void edit(int index, Consumer<Map<WorldId, WorldRecord>> change) {
@@ -164,17 +158,16 @@ public final class Leader {
       resign();
       return;
     }
-    Quorum quorum = replica.quorum();
-    if (meshes().size() == 1 && needsTerm(quorum) && isSafe(quorum, replies())) {
-      begin(quorum);
+    if (meshes().size() == 1 && isSafe(known(), replies())) {
+      reasonForTerm().ifPresent(this::begin);
     }
-    if (term.isPresent() && !won.equals(term) && isSafe(quorum, promises())) {
+    if (term.isPresent() && !won.equals(term) && isSafe(Quorum.of(term.get()), promises())) {
       win();
     }
     if (term.isPresent()) {
       replies().forEach(reply -> request(term.get(), reply));
     }
-    while (!writes.isEmpty() && acknowledgements(writes.peek()) >= quorum.majority()) {
+    while (!writes.isEmpty() && isAcknowledged(writes.peek())) {
       writes.remove().stored().complete(null);
     }
   }
@@ -190,12 +183,33 @@ public final class Leader {
     return known.isEmpty() ? List.of(term.map(Term::mesh).orElse(takeover.newMesh())) : known;
   }
 
-  /** Returns the latest status of each node, except those of other meshes. */
+  /** Returns the latest status of each store, except those of other meshes or sizes. */
   private List<Status> replies() {
     List<String> meshes = meshes();
-    return replica.replies().stream()
+    List<Status> all = replica.replies();
+    return all.stream()
         .filter(reply -> reply.mesh().map(List::of).orElse(meshes).equals(meshes))
+        .filter(reply -> reply.size() == replica.settings().size())
+        .filter(reply -> all.stream().noneMatch(other -> Refusals.isCopy(reply, other)))
         .toList();
+  }
+
+  /** Returns the newest voters that this leader or any node knows. */
+  private Quorum known() {
+    List<Term> terms =
+        replies().stream()
+            .flatMap(reply -> reply.promised().stream())
+            .filter(promised -> meshes().contains(promised.mesh()))
+            .toList();
+    return Quorum.newestOf(
+        replica.settings().size(), Stream.concat(won.stream(), terms.stream()).toList());
+  }
+
+  /** Returns the voters for a new term. A member that has not replied may still be one of them. */
+  private Quorum wanted(Epoch epoch) {
+    return replica.replies().size() == replica.members().size()
+        ? known().filledWith(replies(), epoch)
+        : known();
   }
 
   /** Returns the nodes that have promised the term, and whose buckets are known. */
@@ -205,24 +219,30 @@ public final class Leader {
         .toList();
   }
 
-  private long acknowledgements(Write write) {
+  /** With standbys, most nodes must have a change too, because they outlive voters in memory. */
+  private boolean isAcknowledged(Write write) {
     if (!won.equals(term)) {
-      return 0;
+      return false;
     }
     // A node gets all buckets that it lacks at once, so its newest one stands for all.
     RecordVersion needed = new RecordVersion(term.orElseThrow().epoch(), write.revision());
-    return promises().stream()
-        .filter(reply -> reply.versions().values().stream().anyMatch(v -> v.compareTo(needed) >= 0))
-        .count();
+    List<Status> stored =
+        promises().stream()
+            .filter(
+                node -> node.versions().values().stream().anyMatch(v -> v.compareTo(needed) >= 0))
+            .toList();
+    return Quorum.of(term.get()).isMajority(stored)
+        && (!replica.settings().admitsStandbys()
+            || stored.size() >= Quorum.majority(replica.members().size()));
   }
 
-  private boolean isSafe(Quorum quorum, List<Status> replies) {
-    return quorum.isSafe(replies, isForced(replies) && !state.isDone());
-  }
-
-  /** The forced node need not be the one that takes over. */
-  private static boolean isForced(List<Status> replies) {
-    return replies.stream().anyMatch(Status::isForced);
+  /**
+   * Returns whether these nodes have every acknowledged change that any store still has. Without a
+   * majority of the voters, all members must be among them.
+   */
+  private boolean isSafe(Quorum quorum, List<Status> nodes) {
+    return quorum.isMajority(nodes)
+        || (nodes.size() == replica.members().size() && quorum.mayContinueWith(nodes));
   }
 
   private boolean isSuperseded() {
@@ -235,24 +255,32 @@ public final class Leader {
 
   private boolean isOutbid(Term own) {
     return replies().stream()
-        .anyMatch(reply -> !mayJoin(reply, own) && own.nodes().contains(reply.from()));
+        .anyMatch(reply -> own.nodes().contains(reply.from()) && !acceptsEpoch(reply, own));
   }
 
   /** Once a term is won, it also replaces the promise of another term with the same epoch. */
-  private boolean mayJoin(Status node, Term own) {
+  private boolean acceptsEpoch(Status node, Term own) {
     int order = own.epoch().compareTo(Replica.epoch(node.promised(), node.versions()));
-    return own.nodes().contains(node.from())
-        && (order > 0 || (order == 0 && (won.equals(term) || node.promised().equals(term))));
+    return order > 0 || (order == 0 && (won.equals(term) || node.promised().equals(term)));
   }
 
-  private boolean needsTerm(Quorum quorum) {
-    return term.isEmpty()
-        || ticksOutbid > PATIENCE
-        || !Set.copyOf(term.get().nodes()).equals(Set.copyOf(quorum.nodes(replies())));
+  /** Returns why a new term is needed, for the log; empty if the current one will do. */
+  private Optional<String> reasonForTerm() {
+    if (term.isEmpty()) {
+      return Optional.of("this node is taking over");
+    } else if (ticksOutbid > PATIENCE) {
+      return Optional.of("a node has promised another term, which has not been won");
+    } else if (!Set.copyOf(term.get().nodes()).equals(Set.copyOf(replica.members()))) {
+      return Optional.of("a node has joined or left");
+    }
+    return Quorum.of(term.get()).succeeds(wanted(term.get().epoch()))
+        ? Optional.empty()
+        : Optional.of("the voters have changed");
   }
 
-  private void begin(Quorum quorum) {
+  private void begin(String reason) {
     String mesh = meshes().get(0);
+    Quorum before = known();
     long newest =
         Stream.concat(
                 replies().stream().map(reply -> Replica.epoch(reply.promised(), reply.versions())),
@@ -260,27 +288,35 @@ public final class Leader {
             .mapToLong(Epoch::value)
             .max()
             .orElseThrow();
-    long epoch =
-        mesh.equals(takeover.newMesh()) && won.isEmpty()
-            ? Math.max(newest + 1, takeover.now().toEpochMilli())
-            : newest + (isRecovery(replies()) ? RECOVERY_GAP : 1);
-    term = Optional.of(new Term(mesh, new Epoch(epoch), replica.self(), quorum.nodes(replies())));
+    boolean knowsEpochs = won.isPresent() || before.haveAllChanges(replies());
+    Epoch epoch = new Epoch(Math.max(newest + 1, knowsEpochs ? 0 : takeover.now().toEpochMilli()));
+    List<Voter> voters = wanted(epoch).voters();
+    boolean hasLostVoters = before.voters().isEmpty() || !before.missing(replies()).isEmpty();
+    if (!knowsEpochs && hasLostVoters && !mesh.equals(takeover.newMesh())) {
+      context.warn(
+          "taking over without the former stores of most nodes; changes that only they had are"
+              + " lost, unless a host has a copy");
+    }
+    context.log(
+        "beginning term %s of mesh %s, because %s; voters: %s"
+            .formatted(epoch, mesh, reason, describe(voters, epoch)));
+    term =
+        Optional.of(
+            new Term(mesh, epoch, replica.self(), replica.members(), before.size(), voters));
     ticksOutbid = 0;
     asked.clear();
   }
 
-  private boolean isRecovery(List<Status> replies) {
-    return won.isEmpty()
-        && !meshes().contains(takeover.newMesh())
-        && (isForced(replies) || Quorum.mayLackChanges(replies));
+  private static List<String> describe(List<Voter> voters, Epoch epoch) {
+    return voters.stream()
+        .map(voter -> voter.address() + (voter.since().equals(epoch) ? " (new)" : ""))
+        .toList();
   }
 
   private void win() {
-    if (isRecovery(promises())) {
-      context.warn(
-          "taking over without the former stores of some nodes; changes that only they had are"
-              + " lost, unless a host has a copy");
-    }
+    context.log(
+        "has won term %s with the promises of %s"
+            .formatted(term.orElseThrow().epoch(), promises().stream().map(Status::from).toList()));
     boolean isFirst = won.isEmpty();
     won = term;
     asked.clear();
@@ -307,13 +343,16 @@ public final class Leader {
       context.warn(
           "world %s: taken over from its hosts, because the stores have an older record or none"
               .formatted(copy.world()));
-      edit(index(copy.world()), worlds -> worlds.put(copy.world(), copy));
+      edit(Buckets.indexOf(copy.world()), worlds -> worlds.put(copy.world(), copy));
     }
   }
 
   /** Sends a node what it lacks, unless it has not replied to the last request. */
   private void request(Term own, Status node) {
-    if (mayJoin(node, own) && !isUpToDate(node) && asked.add(node.from())) {
+    boolean takesPart =
+        own.nodes().contains(node.from())
+            && (replica.settings().admitsStandbys() || Quorum.of(own).hasVoter(node.store()));
+    if (takesPart && acceptsEpoch(node, own) && !isUpToDate(node) && asked.add(node.from())) {
       context.send(
           node.from(),
           won.equals(term)
@@ -334,40 +373,40 @@ public final class Leader {
         && (won.isEmpty()
             || !won.equals(term)
             || !writes.isEmpty()
-            || replies().stream().filter(this::isUpToDate).count()
-                < replica.quorum().members().size());
+            || replies().stream().filter(this::isUpToDate).count() < replica.members().size());
   }
 
   /** Returns why the replies are not safe although they are a majority, with the remedy. */
   public Optional<String> obstacle() {
-    Quorum quorum = replica.quorum();
     List<Status> all = replica.replies();
     if (all.size() > replies().size()) {
-      List<String> stores =
-          all.stream()
-              .flatMap(node -> node.mesh().map(id -> node.from().address() + " has " + id).stream())
-              .toList();
-      return Optional.of(
-          ("the stores of the nodes and the copies on the hosts belong to different meshes: %s, and"
-                  + " the hosts have %s. Restart each node of another mesh with an empty store")
-              .formatted(String.join(", ", stores), takeover.hostMeshes()));
+      return Optional.of(Refusals.mismatch(all, takeover.hostMeshes()));
     }
-    if (all.size() < quorum.majority() || quorum.awaitsFormerMembers() || isSafe(quorum, all)) {
+    Quorum quorum = known();
+    if (all.size() < Quorum.majority(quorum.size()) || isSafe(quorum, all)) {
       return Optional.empty();
     }
-    List<String> missing = quorum.missing(all);
+    List<String> lost =
+        quorum.missing(all).stream()
+            .filter(voter -> voter.store().isDurable())
+            .map(Voter::address)
+            .toList();
     return Optional.of(
-        ("waiting for %s, which may have changes that the other nodes lack, because they were"
-                + " restarted or have lost their stores. Start it with its store. To go on without"
-                + " those changes, start it, or a new node in its place, with an empty store")
-            .formatted(
-                missing.isEmpty()
-                    ? "a further control plane node"
-                    : String.join(" and ", missing)));
+        lost.isEmpty()
+            ? "waiting for all %d control plane nodes, because fewer than a majority of them have the mesh's state"
+                .formatted(quorum.size())
+            : ("waiting for the stores that were last used at %s, which may have changes that the"
+                    + " other nodes lack. Start one with its node. If they are gone for good, create"
+                    + " a new mesh from a surviving store with `mesh restore`")
+                .formatted(String.join(" and ", lost)));
   }
 
   /** Fails everything that waits, now and later. */
   void resign() {
+    if (!hasResigned && term.isPresent()) {
+      context.log(
+          "giving up term %s, because a newer takeover has begun".formatted(term.get().epoch()));
+    }
     hasResigned = true;
     Superseded superseded = new Superseded(won.map(Term::epoch).orElse(takeover.hostEpoch()));
     state.completeExceptionally(superseded);

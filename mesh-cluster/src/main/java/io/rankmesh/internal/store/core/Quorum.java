@@ -1,84 +1,132 @@
 package io.rankmesh.internal.store.core;
 
 import io.rankmesh.internal.protocol.ReplicaMessage.Status;
+import io.rankmesh.internal.protocol.StoredData.StoreId;
 import io.rankmesh.internal.protocol.StoredData.Term;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.internal.protocol.StoredData.Voter;
+import io.rankmesh.protocol.Epoch;
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /**
- * The control plane nodes as one of them sees them, and the rules for whose replies suffice.
+ * The voters of a mesh, and the rules for whose replies suffice.
  *
- * @param members the nodes that count. A new incarnation becomes a member only after all members
- *     have removed the previous one.
- * @param configured the number of nodes of the complete mesh
- * @param majority how many nodes must store a change
- * @param awaitsFormerMembers whether this node knows that it must wait for further nodes
+ * <p>A new store replaces a lost voter at its index. It receives the state only after a majority
+ * has promised the term that names it, and no node promises a term that undoes a replacement. So
+ * every later majority knows that the lost store no longer counts, even if that store returns.
+ *
+ * @param size the number of control plane nodes
+ * @param voters at most {@code size}
  */
-public record Quorum(
-    List<ClusterNode> members, int configured, int majority, boolean awaitsFormerMembers) {
+record Quorum(int size, List<Voter> voters) {
+  private static final Comparator<Voter> SUCCESSION =
+      Comparator.comparing(Voter::since).thenComparingLong(voter -> voter.store().value());
+
+  static Quorum of(Term term) {
+    return new Quorum(term.size(), term.voters());
+  }
+
+  /** Returns the newest voter at each index of these terms. */
+  static Quorum newestOf(int size, List<Term> terms) {
+    List<Voter> newest = new ArrayList<>();
+    for (int index = 0; index < size; index++) {
+      int at = index;
+      terms.stream()
+          .flatMap(term -> term.voters().stream().skip(at).limit(1))
+          .max(SUCCESSION)
+          .ifPresent(newest::add);
+    }
+    return new Quorum(size, newest);
+  }
+
+  static int majority(int nodes) {
+    return nodes / 2 + 1;
+  }
+
+  /** Returns whether this quorum has each voter of another one, or a successor of that voter. */
+  boolean succeeds(Quorum other) {
+    return voters.size() >= other.voters.size()
+        && IntStream.range(0, other.voters.size())
+            .allMatch(index -> SUCCESSION.compare(voters.get(index), other.voters.get(index)) >= 0);
+  }
+
+  boolean hasVoter(StoreId store) {
+    return voters.stream().anyMatch(voter -> voter.store().equals(store));
+  }
+
+  /** Returns whether a majority of the voters are among these nodes, and have caught up. */
+  boolean isMajority(List<Status> nodes) {
+    return intact(nodes) >= majority(size);
+  }
+
+  /** Returns whether these nodes include a voter of every majority, and thus have every change. */
+  boolean haveAllChanges(List<Status> nodes) {
+    return intact(nodes) > size - majority(size);
+  }
+
   /**
-   * Returns whether these nodes have every acknowledged change that any node still has.
-   *
-   * <p>A majority suffices if its nodes have kept their stores. A node can't tell that its store
-   * was restored from a backup, so one of them must also have caught up since it was started.
-   * Otherwise all nodes must reply. So must all members if the majority has shrunk since the last
-   * term.
-   *
-   * @param isForced whether the operator has declared that any majority suffices
+   * Returns whether a complete set of nodes may continue without a majority of the voters. That is
+   * so for a new or restored mesh, and if the missing voters had their state in memory.
    */
-  boolean isSafe(List<Status> replies, boolean isForced) {
-    boolean hasIntactMajority =
-        intact(replies) >= majority
-            && replies.stream().anyMatch(Status::isCaughtUp)
-            && (!mayLackChanges(replies) || replies.size() >= members.size());
-    int all = Math.max(size(), lastNodes(replies).size());
-    return !awaitsFormerMembers
-        && replies.size() >= majority
-        && (isForced || hasIntactMajority || replies.size() >= all);
+  boolean mayContinueWith(List<Status> nodes) {
+    return nodes.size() >= size
+        && (haveAllChanges(nodes)
+            || missing(nodes).stream().noneMatch(voter -> voter.store().isDurable()));
   }
 
-  /** Returns whether a majority may have stored a change that none of these nodes has. */
-  static boolean mayLackChanges(List<Status> replies) {
-    return 2 * intact(replies) < Math.max(1, lastNodes(replies).size());
+  /** Returns the voters whose stores are not among these nodes. */
+  List<Voter> missing(List<Status> nodes) {
+    return voters.stream().filter(voter -> find(voter, nodes).isEmpty()).toList();
   }
 
-  /** Only a leader sends buckets, so a node that has all of them has not lost its state. */
-  private static long intact(List<Status> replies) {
-    return replies.stream().filter(reply -> reply.versions().size() == Replica.BUCKETS).count();
+  /**
+   * Returns the quorum in which nodes without a vote have taken the places of the missing voters.
+   *
+   * @param nodes all control plane nodes of the cluster, with distinct stores
+   * @param epoch the term in which they take these places
+   */
+  Quorum filledWith(List<Status> nodes, Epoch epoch) {
+    List<Status> candidates = new ArrayList<>(nodes);
+    candidates.removeIf(node -> hasVoter(node.store()));
+    List<Voter> next = new ArrayList<>();
+    for (int index = 0; index < size; index++) {
+      Optional<Voter> last = voters.stream().skip(index).findFirst();
+      // Rival terms can give one store two places. It keeps the first.
+      Optional<Status> holder =
+          last.filter(voter -> !new Quorum(size, next).hasVoter(voter.store()))
+              .flatMap(voter -> find(voter, nodes));
+      if (holder.isPresent()) {
+        next.add(voter(holder.get(), last.orElseThrow().since()));
+      } else if (!candidates.isEmpty()) {
+        next.add(voter(candidates.remove(0), epoch));
+      } else {
+        last.ifPresent(next::add);
+      }
+    }
+    return new Quorum(size, next);
   }
 
-  /** Returns the nodes of the next term: the members, and lost nodes for the places left. */
-  List<ClusterNode> nodes(List<Status> replies) {
-    Map<String, ClusterNode> byAddress = new LinkedHashMap<>();
-    Stream.concat(members.stream(), lastNodes(replies).stream())
-        .forEach(node -> byAddress.putIfAbsent(node.address(), node));
-    return byAddress.values().stream().limit(size()).toList();
+  private static Voter voter(Status node, Epoch since) {
+    return new Voter(node.store(), since, node.from().address());
   }
 
-  /** Returns the addresses of the known nodes that have not replied. */
-  List<String> missing(List<Status> replies) {
-    List<String> replied = replies.stream().map(reply -> reply.from().address()).toList();
-    return Stream.concat(members.stream(), lastNodes(replies).stream())
-        .map(ClusterNode::address)
-        .filter(node -> !replied.contains(node))
-        .distinct()
-        .toList();
+  private static Optional<Status> find(Voter voter, List<Status> nodes) {
+    return nodes.stream().filter(node -> node.store().equals(voter.store())).findFirst();
   }
 
-  private int size() {
-    return Math.max(configured, members.size());
+  private long intact(List<Status> nodes) {
+    return nodes.stream()
+        .filter(node -> voters.stream().anyMatch(voter -> hasCaughtUp(voter, node)))
+        .count();
   }
 
-  private static List<ClusterNode> lastNodes(List<Status> replies) {
-    Optional<Term> last =
-        replies.stream()
-            .flatMap(reply -> reply.promised().stream())
-            .max(Comparator.comparing(Term::epoch));
-    return last.map(Term::nodes).orElse(List.of());
+  private static boolean hasCaughtUp(Voter voter, Status node) {
+    return node.store().equals(voter.store())
+        && node.versions().size() == Replica.BUCKETS
+        && node.versions().values().stream()
+            .allMatch(version -> version.epoch().compareTo(voter.since()) >= 0);
   }
 }

@@ -8,12 +8,15 @@ import io.rankmesh.internal.protocol.ReplicaMessage.Probe;
 import io.rankmesh.internal.protocol.ReplicaMessage.Status;
 import io.rankmesh.internal.protocol.StoredData;
 import io.rankmesh.internal.protocol.StoredData.Bucket;
+import io.rankmesh.internal.protocol.StoredData.StoreId;
 import io.rankmesh.internal.protocol.StoredData.Term;
+import io.rankmesh.internal.protocol.StoredData.Voter;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Epoch.RecordVersion;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.topology.WorldId;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -33,21 +36,39 @@ public final class Replica {
   /** The number of buckets. The nodes and their files must agree on it. */
   public static final int BUCKETS = 16;
 
+  static final String RESIZE =
+      "To change the number of nodes, create a new mesh from a backup or a store with `mesh restore`";
+
   private final ClusterNode self;
-  private final boolean isForced;
+  private final StoreId store;
+  private final Settings settings;
   private final Context context;
   private final Buckets buckets = new Buckets();
   private final Map<ClusterNode, Status> replies = new LinkedHashMap<>();
   private Optional<Term> promised = Optional.empty();
   private Optional<Leader> leader = Optional.empty();
-  private Quorum quorum = new Quorum(List.of(), 1, 1, true);
+  private Optional<Term> rejected = Optional.empty();
+  private List<ClusterNode> members = List.of();
   private long lastStatus;
   private boolean isCaughtUp;
   private boolean isRefused;
 
+  /**
+   * How a node takes part in the store.
+   *
+   * @param size the number of control plane nodes
+   * @param isDurable whether the store is on a disk
+   * @param admitsStandbys whether further nodes get the state without a vote, instead of exiting
+   */
+  public record Settings(int size, boolean isDurable, boolean admitsStandbys) {}
+
   /** The node of a replica. No method may block, or call the replica. */
   public interface Context {
-    Quorum quorum();
+    /**
+     * Returns the control plane nodes that the cluster has admitted. It admits a new incarnation
+     * only after all members have removed the previous one.
+     */
+    List<ClusterNode> members();
 
     /** Sends a request, also to this node. */
     void send(ClusterNode to, ReplicaMessage request);
@@ -58,6 +79,9 @@ public final class Replica {
     /** Sends a status when all earlier writes are on the disk, or never if the disk fails. */
     void reply(ClusterNode to, Status status);
 
+    /** Records a decision of the protocol, with its reason. */
+    void log(String text);
+
     void warn(String text);
 
     /** Called once, when the replica has received the state from a leader. */
@@ -65,28 +89,77 @@ public final class Replica {
 
     void onMeshStopped();
 
-    /** The node must exit, because its store belongs to another mesh than its cluster. */
-    void onRefused(String ownMesh, String otherMesh);
+    /**
+     * The node must exit.
+     *
+     * @param reason continues a sentence about the store, and names the remedy
+     */
+    void onRefused(String reason);
   }
 
   /**
    * Creates the replica of one incarnation.
    *
-   * @param stored what its disk has; all buckets must be of one mesh
-   * @param isForced whether the takeover that it first takes part in goes on with any majority
+   * @param stored what its disk has; all buckets must be of one mesh, of the configured size
    */
   public Replica(
-      ClusterNode self, Collection<StoredData> stored, boolean isForced, Context context) {
+      ClusterNode self, Collection<StoredData> stored, Settings settings, Context context) {
     this.self = self;
-    this.isForced = isForced;
+    this.settings = settings;
     this.context = context;
+    StoreId id = new StoreId(self.uid(), settings.isDurable());
     for (StoredData data : stored) {
       if (data instanceof Bucket bucket) {
         buckets.putIfNewer(bucket);
+      } else if (data instanceof Term term) {
+        promised = Optional.of(term);
       } else {
-        promised = Optional.of((Term) data);
+        id = (StoreId) data;
       }
     }
+    this.store = id;
+    context.store(id);
+  }
+
+  /**
+   * Returns why a node that is configured for this number of nodes can't use a store.
+   *
+   * @return continues a sentence about the store, and names the remedy
+   */
+  public static Optional<String> refusal(Collection<StoredData> stored, int size) {
+    return stored.stream()
+        .filter(Term.class::isInstance)
+        .map(data -> ((Term) data).size())
+        .filter(own -> own != size && stored.stream().anyMatch(Bucket.class::isInstance))
+        .map(own -> otherSize(own, size))
+        .findFirst();
+  }
+
+  static String otherSize(int ofMesh, int configured) {
+    return ("can't be used with %d control plane nodes, because the mesh has %d; start the node with"
+            + " --nodes %2$d (mesh.control-plane-nodes). %s")
+        .formatted(configured, ofMesh, RESIZE);
+  }
+
+  /**
+   * Returns the files of the first voter of a new mesh that starts with these worlds.
+   *
+   * @param epoch higher than the epoch of every record
+   */
+  public static List<StoredData> firstStore(
+      String mesh, Epoch epoch, StoreId store, int size, List<WorldRecord> worlds) {
+    ClusterNode nobody = new ClusterNode("the restored node", 0);
+    List<Voter> voters = List.of(new Voter(store, epoch, nobody.address()));
+    List<StoredData> files = new ArrayList<>();
+    files.add(store);
+    files.add(new Term(mesh, epoch, nobody, List.of(), size, voters));
+    for (int index = 0; index < BUCKETS; index++) {
+      int bucket = index;
+      List<WorldRecord> own =
+          worlds.stream().filter(record -> Buckets.indexOf(record.world()) == bucket).toList();
+      files.add(new Bucket(mesh, index, new RecordVersion(epoch, index), own));
+    }
+    return files;
   }
 
   /** Starts to take over. An earlier leader on this node is superseded. */
@@ -99,7 +172,7 @@ public final class Replica {
       buckets
           .mesh()
           .filter(own -> !takeover.hostMeshes().contains(own))
-          .ifPresent(own -> refuse(own, takeover.hostMeshes().get(0)));
+          .ifPresent(own -> refuse(Refusals.otherMesh(own, takeover.hostMeshes().get(0))));
     }
     onTick();
     return next;
@@ -107,18 +180,18 @@ public final class Replica {
 
   /** Must be called periodically. The replies to the probes make the leader repeat its requests. */
   public void onTick() {
-    updateQuorum();
+    updateMembers();
     if (!isRefused) {
       leader.ifPresent(Leader::onTick);
       if (!isCaughtUp || leader.filter(Leader::isWaiting).isPresent()) {
-        quorum.members().forEach(node -> context.send(node, new Probe(self)));
+        members.forEach(node -> context.send(node, new Probe(self)));
       }
     }
   }
 
   public void onMessage(ReplicaMessage message) {
-    updateQuorum();
-    if (isRefused || !quorum.members().contains(message.from())) {
+    updateMembers();
+    if (isRefused || !members.contains(message.from())) {
       return;
     }
     if (message instanceof Status status) {
@@ -126,23 +199,43 @@ public final class Replica {
       return;
     }
     List<Bucket> requested = List.of();
-    if (message instanceof Prepare prepare && mayPromise(prepare.term())) {
+    if (message instanceof Prepare prepare && admits(prepare.term(), false)) {
       promise(prepare.term());
       requested = buckets.newerThan(prepare.known());
-    } else if (message instanceof Accept accept && mayAccept(accept.term())) {
+    } else if (message instanceof Accept accept && admits(accept.term(), true)) {
       onAccept(accept);
     }
     context.reply(message.from(), status(requested));
   }
 
-  private boolean mayPromise(Term term) {
-    return mayAccept(term) && (!term.epoch().equals(epoch()) || promised.equals(Optional.of(term)));
+  /** Returns whether this node takes part in a term. Logs a refusal once. */
+  private boolean admits(Term term, boolean isWon) {
+    Optional<String> objection = objection(term, isWon);
+    if (objection.isPresent() && !rejected.equals(Optional.of(term))) {
+      rejected = Optional.of(term);
+      context.log(
+          "refusing term %s of %s, because %s"
+              .formatted(term.epoch(), term.leader(), objection.get()));
+    }
+    return objection.isEmpty();
   }
 
-  private boolean mayAccept(Term term) {
-    return term.nodes().contains(self)
-        && buckets.mesh().stream().allMatch(term.mesh()::equals)
-        && term.epoch().compareTo(epoch()) >= 0;
+  /** A term that a majority has promised overrides this node's promise to a rival of its epoch. */
+  private Optional<String> objection(Term term, boolean isWon) {
+    if (!term.nodes().contains(self)) {
+      return Optional.of("it began before this node joined");
+    } else if (!buckets.mesh().stream().allMatch(term.mesh()::equals)) {
+      return Optional.of("it belongs to another mesh");
+    } else if (term.epoch().compareTo(epoch()) < 0) {
+      return Optional.of("this node has promised term " + epoch());
+    } else if (isWon || promised.equals(Optional.of(term))) {
+      return Optional.empty();
+    } else if (term.epoch().equals(epoch())) {
+      return Optional.of("this node has promised that term to another leader");
+    }
+    return promised
+        .filter(own -> own.mesh().equals(term.mesh()) && !Quorum.of(term).succeeds(Quorum.of(own)))
+        .map(own -> "it counts a store that has been replaced");
   }
 
   private Epoch epoch() {
@@ -162,6 +255,9 @@ public final class Replica {
     if (!promised.equals(Optional.of(term))) {
       promised = Optional.of(term);
       context.store(term);
+      if (!term.leader().equals(self)) {
+        context.log("following term %s of %s".formatted(term.epoch(), term.leader()));
+      }
     }
   }
 
@@ -176,6 +272,11 @@ public final class Replica {
     }
     if (!isCaughtUp) {
       isCaughtUp = true;
+      context.log(
+          "has caught up with term %s, as a %s"
+              .formatted(
+                  accept.term().epoch(),
+                  Quorum.of(accept.term()).hasVoter(store) ? "voter" : "standby"));
       context.onCaughtUp();
     }
     if (accept.hasMeshStopped()) {
@@ -199,53 +300,42 @@ public final class Replica {
     return new Status(
         self,
         ++lastStatus,
+        store,
+        settings.size(),
         buckets.mesh(),
         promised,
         buckets.versions(),
         isCaughtUp,
-        isForced && !isCaughtUp,
         requested);
   }
 
   private void onStatus(Status status) {
-    boolean isFirst = !replies.containsKey(status.from());
+
     replies.merge(status.from(), status, (a, b) -> a.number() > b.number() ? a : b);
-    String own = buckets.mesh().orElse("");
-    String other = status.mesh().orElse(own);
-    if (!own.isEmpty() && !other.equals(own)) {
-      if (isOutvotedBy(other)) {
-        refuse(own, other);
-      } else if (isFirst) {
-        context.warn(
-            "it belongs to mesh %s, but that of %s to mesh %s; unless one node exits, stop the one with the wrong store"
-                .formatted(own, status.from().address(), other));
-      }
+    if (!isCaughtUp) {
+      Refusals.of(status(List.of()), replies(), settings.admitsStandbys()).ifPresent(this::refuse);
     }
     if (!isRefused) {
-      leader.ifPresent(knownLeader -> knownLeader.onStatus(status));
+      leader.ifPresent(own -> own.onStatus(status));
     }
   }
 
-  /** The second rule is for a sole node, which has no majority once this one has joined it. */
-  private boolean isOutvotedBy(String mesh) {
-    List<Status> others =
-        replies().stream().filter(reply -> reply.mesh().equals(Optional.of(mesh))).toList();
-    long running = others.stream().filter(Status::isCaughtUp).count();
-    return others.size() >= quorum.majority() || (!isCaughtUp && 2 * running > quorum.configured());
-  }
-
-  private void refuse(String ownMesh, String otherMesh) {
+  private void refuse(String reason) {
     isRefused = true;
-    context.onRefused(ownMesh, otherMesh);
+    context.onRefused(reason);
   }
 
-  private void updateQuorum() {
-    quorum = context.quorum();
-    replies.keySet().retainAll(quorum.members());
+  private void updateMembers() {
+    members = context.members();
+    replies.keySet().retainAll(members);
   }
 
-  Quorum quorum() {
-    return quorum;
+  List<ClusterNode> members() {
+    return members;
+  }
+
+  Settings settings() {
+    return settings;
   }
 
   /** Returns the latest status of each member that has replied. */

@@ -5,7 +5,9 @@ import static io.rankmesh.internal.store.core.SimulatedNodes.world;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.internal.controlplane.WorldStore.StoredState;
+import io.rankmesh.internal.protocol.ReplicaMessage.Prepare;
 import io.rankmesh.internal.protocol.StoredData;
+import io.rankmesh.internal.protocol.StoredData.Term;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.store.core.SimulatedNodes.Node;
 import io.rankmesh.protocol.Epoch;
@@ -14,14 +16,18 @@ import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A mesh of three nodes, and the mistakes of its operator. */
 class ReplicaTest {
@@ -77,7 +83,7 @@ class ReplicaTest {
   @Test
   @DisplayName("SA-19: a node with the store of another mesh is refused, and it alone")
   void anotherMeshIsRefused() {
-    restart(c, SimulatedNodes.otherMesh("other", LATER));
+    restart(c, nodes.otherMesh("other", LATER));
     Map<Integer, StoredData> files = Map.copyOf(c.disk);
     Leader foreign = c.lead();
 
@@ -94,14 +100,13 @@ class ReplicaTest {
   void twoMeshesWait() {
     restart(a, Map.of());
     restart(b, b.disk);
-    restart(c, SimulatedNodes.otherMesh("other", LATER));
+    restart(c, nodes.otherMesh("other", LATER));
 
     for (Node node : nodes.all) {
       assertThat(waitingTakeover(node))
           .contains("node-1 has " + first.executionId(), "node-2 has other");
     }
     assertThat(nodes.all).noneMatch(node -> node.isRefused);
-    assertThat(b.warnings).anyMatch(warning -> warning.contains("node-2 to mesh other"));
   }
 
   @Test
@@ -111,8 +116,8 @@ class ReplicaTest {
     b.crash();
     restart(a, Map.of());
 
-    assertThat(waitingTakeover(c)).contains("waiting for node-1,");
-    assertThat(waitingTakeover(a)).contains("waiting for node-1,");
+    assertThat(waitingTakeover(c)).contains("node-1", "mesh restore");
+    assertThat(waitingTakeover(a)).contains("node-1", "mesh restore");
 
     b.start();
     assertThat(names(takeOver(a).worlds())).containsExactly("new", "old");
@@ -136,67 +141,228 @@ class ReplicaTest {
   }
 
   @Test
-  @DisplayName("SA-19: after a restart of all nodes, a restored backup rolls nothing back")
-  void aRestoredBackupLosesNothing() {
-    Map<Integer, StoredData> backup = Map.copyOf(a.disk);
+  @DisplayName("SA-19: after a restart of all nodes, any majority has every change")
+  void aMajorityRestarts() {
     saveWithoutC(world("new"));
-    b.crash();
-    restart(a, backup);
+    a.crash();
+    restart(b, b.disk);
     restart(c, c.disk);
 
-    assertThat(waitingTakeover(a)).contains("node-1");
-
-    b.start();
-    assertThat(names(takeOver(a).worlds())).contains("new");
+    assertThat(names(takeOver(c).worlds())).containsExactly("new", "old");
   }
 
   @Test
-  @DisplayName("SA-19: a store that the mesh has gone on without loses, and its node warns")
-  void aStoreThatWasGivenUpLoses() {
-    saveWithoutC(world("old", 1));
-    for (int failovers = 0; failovers < 5; failovers++) {
-      b.lead();
-      nodes.settle(List.of(a, b));
-    }
-    Map<Integer, StoredData> givenUp = Map.copyOf(b.disk);
+  @DisplayName("SA-19: empty stores do not replace a lost majority")
+  void aLostMajorityWaits() {
     restart(a, Map.of());
     restart(b, Map.of());
-    assertThat(takeOver(c).worlds()).containsExactly(world("old"));
-    assertThat(c.warnings).hasSize(1);
-    save(world("new"));
 
-    restart(b, givenUp);
+    assertThat(waitingTakeover(c)).contains("node-0 and node-1", "mesh restore");
+  }
+
+  @Test
+  @DisplayName("SA-19: a store that was replaced does not count if it returns")
+  void aReplacedStoreDoesNotCount() {
+    Map<Integer, StoredData> replaced = Map.copyOf(b.disk);
+    restart(b, Map.of());
+    nodes.settle();
+    saveWithoutC(world("new"));
+    a.crash();
+    restart(b, replaced);
+
+    waitingTakeover(c);
+
+    a.start();
+    assertThat(names(takeOver(c).worlds())).contains("new");
+    assertThat(b.worldsOnDisk()).contains("new");
+  }
+
+  @Test
+  @DisplayName("SA-19: a node promises no term that counts a replaced store")
+  void aReplacementIsNeverUndone() {
+    Term before = promise(c);
+    restart(b, Map.of());
+    nodes.settle();
+    Term after = promise(c);
+    Term stale = new Term(after.mesh(), new Epoch(999), a.id, after.nodes(), 3, before.voters());
+
+    c.replica.onMessage(new Prepare(a.id, stale, Map.of()));
+    c.flush();
+
+    assertThat(promise(c)).isEqualTo(after);
+    assertThat(c.log).last().asString().contains("refusing term 999", "replaced");
+  }
+
+  @Test
+  @DisplayName("SA-19: after two restores, the store of the first one is refused")
+  void anEarlierRestoreLoses() {
+    SimulatedNodes two = new SimulatedNodes(2, 1, true, false);
+    Node earlier = two.all.get(0);
+    Node later = two.all.get(1);
+    restart(earlier, two.restored("first", LATER, List.of(world("on-a"))));
+    restart(later, two.restored("second", Instant.EPOCH, List.of()));
+    Leader second = later.lead();
+    two.settle(List.of(later));
+
+    CompletableFuture<Void> save = second.save(List.of(world("on-b")), Instant.EPOCH);
+    two.settle();
+
+    assertThat(save).isCompleted();
+    assertThat(earlier.refusal).contains("mesh first", "mesh second");
+    assertThat(later.worldsOnDisk()).containsExactly("on-b");
+  }
+
+  @Test
+  @DisplayName("SA-19: a restored store and empty ones form a mesh, once all are there")
+  void aRestoredMeshNeedsAllNodes() {
+    restart(a, Map.of());
+    restart(b, nodes.restored("restored", LATER, List.of(world("kept"))));
+    c.crash();
+    assertThat(waitingTakeover(a)).contains("all 3 control plane nodes");
+
+    restart(c, Map.of());
+    StoredState state = takeOver(a);
+
+    assertThat(state.executionId()).isEqualTo("restored");
+    assertThat(names(state.worlds())).containsExactly("kept");
+    assertThat(nodes.all).allMatch(node -> node.warnings.isEmpty());
+  }
+
+  @Test
+  @DisplayName("SA-19: a node with another number of nodes is refused, with or without a store")
+  void anotherSizeIsRefused() {
+    assertThat(Replica.refusal(c.disk.values(), 3)).isEmpty();
+    assertThat(Replica.refusal(c.disk.values(), 1).orElseThrow())
+        .contains("--nodes 3", "mesh restore");
+
+    nodes.configured = 1;
+    restart(c, Map.of());
     nodes.settle();
 
-    assertThat(takeOver(b).worlds()).containsExactly(world("new"), world("old"));
-    assertThat(b.warnings).singleElement().asString().contains("world old");
+    assertThat(c.refusal).contains("--nodes 3");
+    assertThat(c.worldsOnDisk()).isEmpty();
   }
 
   @Test
-  @DisplayName("SA-19: any majority with a forced node takes over")
-  void aForcedNodeDoesNotWait() {
-    restart(a, Map.of());
-    b.crash();
-    c.isForced = true;
-    restart(c, c.disk);
+  @DisplayName("SA-19: a node beyond the number of nodes is refused, and so is a copied store")
+  void furtherNodesAreRefused() {
+    SimulatedNodes three = new SimulatedNodes(3, 1, true, false);
+    Node sole = three.all.get(0);
+    sole.lead();
+    three.settle(List.of(sole));
+    restart(three.all.get(2), sole.disk);
 
-    assertThat(names(takeOver(a).worlds())).containsExactly("old");
+    three.settle();
+
+    assertThat(sole.isRefused).isFalse();
+    assertThat(three.all.get(1).refusal).contains("all of its 1", "mesh restore");
+    assertThat(three.all.get(2).refusal).contains("copy of the store of node-0");
   }
 
   @Test
+  @DisplayName("SA-19: one of two nodes can be replaced, because each has every change")
+  void oneOfTwoNodesIsReplaced() {
+    SimulatedNodes two = new SimulatedNodes(2);
+    Leader before = two.all.get(0).lead();
+    two.settle();
+    before.save(List.of(world("kept")), Instant.EPOCH);
+    two.settle();
+    restart(two.all.get(0), Map.of());
+
+    Leader after = two.all.get(0).lead();
+    two.settle();
+
+    assertThat(names(after.state().getNow(null).worlds())).containsExactly("kept");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
   @DisplayName(
       "SA-19: nodes without disks keep the state through a rolling restart, even a hasty one")
-  void survivesARollingRestartWithoutDisks() {
-    for (Node node : nodes.all) {
-      node.crash();
-      takeOver(node == c ? a : c);
-      restart(node, Map.of());
-      nodes.settle();
+  void survivesARollingRestartWithoutDisks(int size) {
+    SimulatedNodes embedded = new SimulatedNodes(3, size, false, true);
+    List<Node> all = embedded.all;
+    Leader before = all.get(0).lead();
+    embedded.settle();
+    before.save(List.of(world("kept")), Instant.EPOCH);
+    embedded.settle();
+    for (int index = 0; index < 3; index++) {
+      all.get(index).crash();
+      all.get((index + 1) % 3).lead();
+      embedded.settle();
+      all.get(index).start();
+      embedded.settle();
     }
-    restart(a, Map.of());
-    restart(b, Map.of());
+    restart(all.get(0), Map.of());
+    restart(all.get(1), Map.of());
 
-    assertThat(names(takeOver(c).worlds())).containsExactly("old");
+    Leader after = all.get(2).lead();
+    embedded.settle();
+
+    assertThat(names(after.state().getNow(null).worlds())).containsExactly("kept");
+  }
+
+  @Test
+  @DisplayName("SA-19: among standbys, a voter that is cut off from most nodes can't save")
+  void aVoterNeedsMostStandbys() {
+    SimulatedNodes embedded = new SimulatedNodes(3, 1, false, true);
+    Leader voter = embedded.all.get(0).lead();
+    embedded.settle();
+
+    CompletableFuture<Void> save = voter.save(List.of(world("unheard")), Instant.EPOCH);
+    embedded.settle(embedded.all.subList(0, 1), embedded.all);
+
+    assertThat(save).isNotDone();
+  }
+
+  @Test
+  @DisplayName("SA-19: the log shows a takeover and a replacement, with their reasons")
+  void logsItsDecisions() {
+    restart(b, Map.of());
+    nodes.settle();
+
+    assertThat(String.join("\n", a.log))
+        .containsSubsequence("taking over", "has won term", "node-1 (new)", "has won term");
+    assertThat(b.log).last().asString().contains("caught up", "voter");
+  }
+
+  @Test
+  @DisplayName("SA-19: of two takeovers that can't reach each other, neither loses a change")
+  void rivalLeadersLoseNothing() {
+    for (int seed = 0; seed < 200; seed++) {
+      SimulatedNodes three = new SimulatedNodes(3);
+      three.all.get(1).lead();
+      three.settle();
+      List<Leader> rivals = Stream.of(0, 2).map(i -> three.all.get(i).lead()).toList();
+      Random random = new Random(seed);
+      deliverThroughTheMiddle(three, random);
+      List<String> acknowledged = new ArrayList<>();
+      for (Leader rival : rivals) {
+        if (rival.state().isDone() && !rival.state().isCompletedExceptionally()) {
+          String name = rival == rivals.get(0) ? "a" : "q"; // in the same bucket
+          rival.save(List.of(world(name)), Instant.EPOCH).thenRun(() -> acknowledged.add(name));
+          deliverThroughTheMiddle(three, random);
+        }
+      }
+
+      Leader next = three.all.get(1).lead();
+      three.settle();
+
+      assertThat(names(next.state().getNow(null).worlds()))
+          .as("seed " + seed)
+          .containsAll(acknowledged);
+    }
+  }
+
+  private static void deliverThroughTheMiddle(SimulatedNodes three, Random random) {
+    for (int step = 0; step < 500 && !three.network.isEmpty(); step++) {
+      var packet = three.network.remove(random.nextInt(three.network.size()));
+      if (!List.of(packet.to(), packet.message().from().address())
+          .containsAll(List.of("node-0", "node-2"))) {
+        three.deliver(packet);
+        three.all.forEach(Node::flush);
+      }
+    }
   }
 
   @Test
@@ -268,27 +434,16 @@ class ReplicaTest {
 
     assertThat(rivals)
         .anyMatch(rival -> rival.state().isDone() && !rival.state().isCompletedExceptionally());
-    assertThat(nodes.all.stream().flatMap(Node::buckets).map(StoredData::mesh).distinct())
+    assertThat(nodes.all.stream().flatMap(Node::buckets).map(StoredData.Bucket::mesh).distinct())
         .hasSize(1);
   }
 
-  @Test
-  @DisplayName("SA-19: a majority that has shrunk waits for a member that may have a change")
-  void aShrunkMajorityLosesNothing() {
-    SimulatedNodes five = new SimulatedNodes(5);
-    List<Node> all = five.all;
-    Leader before = all.get(0).lead();
-    five.settle();
-    before.save(List.of(world("new")), Instant.EPOCH);
-    five.settle(all.subList(0, 3));
-    all.subList(0, 2).forEach(Node::crash);
-    five.configured = 3;
-
-    Leader after = all.get(3).lead();
-    five.settle(all.subList(3, 5), all.subList(2, 5));
-    five.settle();
-
-    assertThat(names(after.state().getNow(null).worlds())).containsExactly("new");
+  private static Term promise(Node node) {
+    return node.disk.values().stream()
+        .filter(Term.class::isInstance)
+        .map(Term.class::cast)
+        .findAny()
+        .orElseThrow();
   }
 
   private StoredState takeOver(Node node) {

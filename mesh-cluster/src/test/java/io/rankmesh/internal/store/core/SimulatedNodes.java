@@ -18,15 +18,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Real replicas, whose network, disks and membership move only when a test says so. */
 final class SimulatedNodes {
   private static final int TERM = -1;
+  private static final int ID = -2;
 
   final List<Node> all;
   final List<Packet> network = new ArrayList<>();
+  final boolean hasDisks;
+  final boolean admitsStandbys;
   int configured;
   private long lastNumber;
 
@@ -46,7 +50,8 @@ final class SimulatedNodes {
     private final List<Packet> replies = new ArrayList<>();
     ClusterNode id;
     Replica replica;
-    boolean isForced;
+    String refusal = "";
+    final List<String> log = new ArrayList<>();
     boolean isRunning;
     boolean isCaughtUp;
     boolean isRefused;
@@ -62,7 +67,11 @@ final class SimulatedNodes {
       id = new ClusterNode(address, ++lastNumber);
       members.clear();
       members.add(id);
-      replica = new Replica(id, List.copyOf(disk.values()), isForced, this);
+      if (!hasDisks) {
+        disk.clear();
+      }
+      Replica.Settings settings = new Replica.Settings(configured, hasDisks, admitsStandbys);
+      replica = new Replica(id, List.copyOf(disk.values()), settings, this);
       isRunning = true;
       isCaughtUp = false;
       isRefused = false;
@@ -106,8 +115,8 @@ final class SimulatedNodes {
     }
 
     @Override
-    public Quorum quorum() {
-      return new Quorum(List.copyOf(members), configured, configured / 2 + 1, false);
+    public List<ClusterNode> members() {
+      return List.copyOf(members);
     }
 
     @Override
@@ -117,12 +126,17 @@ final class SimulatedNodes {
 
     @Override
     public void store(StoredData data) {
-      unwritten.put(data instanceof Bucket bucket ? bucket.index() : TERM, data);
+      unwritten.put(fileOf(data), data);
     }
 
     @Override
     public void reply(ClusterNode to, ReplicaMessage.Status status) {
       replies.add(new Packet(to.address(), status));
+    }
+
+    @Override
+    public void log(String text) {
+      log.add(text);
     }
 
     @Override
@@ -141,28 +155,43 @@ final class SimulatedNodes {
     }
 
     @Override
-    public void onRefused(String ownMesh, String otherMesh) {
+    public void onRefused(String reason) {
+      refusal = reason;
       isRefused = true;
     }
   }
 
   /** Creates the nodes {@code node-0}, {@code node-1} and so on, and starts them. */
   SimulatedNodes(int count) {
+    this(count, count, true, false);
+  }
+
+  /** Starts {@code count} nodes of a mesh that is configured for {@code size}. */
+  SimulatedNodes(int count, int size, boolean hasDisks, boolean admitsStandbys) {
+    this.hasDisks = hasDisks;
+    this.admitsStandbys = admitsStandbys;
     all = IntStream.range(0, count).mapToObj(i -> new Node("node-" + i)).toList();
-    configured = count;
+    configured = size;
     all.forEach(Node::start);
   }
 
-  /** Returns the files of a sole node that has created its own mesh at this time. */
-  static Map<Integer, StoredData> otherMesh(String id, Instant created) {
-    SimulatedNodes other = new SimulatedNodes(1);
-    Node sole = other.all.get(0);
-    Leader leader =
-        sole.replica.lead(new Leader.Takeover(id, created, List.of(), new Epoch(0), Map.of()));
-    other.settle();
-    leader.save(List.of(world("of-" + id)), Instant.EPOCH);
-    other.settle();
-    return sole.disk;
+  private static int fileOf(StoredData data) {
+    if (data instanceof Bucket bucket) {
+      return bucket.index();
+    }
+    return data instanceof StoredData.Term ? TERM : ID;
+  }
+
+  /** Returns the files that a restore at this time writes for the first node of a new mesh. */
+  Map<Integer, StoredData> restored(String mesh, Instant now, List<WorldRecord> worlds) {
+    StoredData.StoreId store = new StoredData.StoreId(++lastNumber, true);
+    return Replica.firstStore(mesh, new Epoch(now.toEpochMilli() + 2), store, configured, worlds)
+        .stream()
+        .collect(Collectors.toMap(SimulatedNodes::fileOf, data -> data));
+  }
+
+  Map<Integer, StoredData> otherMesh(String id, Instant created) {
+    return restored(id, created, List.of(world("of-" + id)));
   }
 
   static WorldRecord world(String name) {

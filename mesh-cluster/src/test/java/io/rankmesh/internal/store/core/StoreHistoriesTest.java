@@ -33,7 +33,7 @@ class StoreHistoriesTest {
   @DisplayName("SA-19: the same holds in further histories, which include every fault")
   void losesNoneInFurtherHistories() {
     assertThat(run(40, 600))
-        .contains("acknowledged", "superseded", "wiped", "restored", "other mesh", "refused");
+        .contains("acknowledged", "superseded", "wiped", "returned", "other mesh", "refused");
   }
 
   @Test
@@ -67,7 +67,8 @@ class StoreHistoriesTest {
     private final SimulatedNodes nodes;
     private final double loss;
     private final Map<Node, Leader> leaders = new HashMap<>();
-    private final Map<Node, Map<Integer, StoredData>> backups = new HashMap<>();
+    private final Map<Node, Map<Integer, StoredData>> removedDisks = new HashMap<>();
+    private final Set<String> epochs = new HashSet<>();
     private final Set<String> acknowledged = new HashSet<>();
     private final List<Runnable> checks = new ArrayList<>();
     private Set<Node> cutOff = Set.of();
@@ -76,7 +77,9 @@ class StoreHistoriesTest {
 
     History(long seed) {
       random = new Random(new Random(seed).nextLong());
-      nodes = new SimulatedNodes(any(List.of(1, 2, 3, 3, 3, 3, 5)));
+      int size = any(List.of(1, 2, 3, 3, 3, 3, 5));
+      boolean hasDisks = random.nextInt(4) > 0;
+      nodes = new SimulatedNodes(size, size, hasDisks, !hasDisks);
       loss = any(List.of(0.0, 0.02, 0.2));
     }
 
@@ -98,10 +101,8 @@ class StoreHistoriesTest {
       int dice = random.nextInt(20);
       if (dice < 10 && victim.isRunning) {
         crash(victim);
-      } else if (dice < 14) {
-        backups.put(victim, Map.copyOf(victim.disk));
-      } else if (dice < 16) {
-        powerFails();
+      } else if (dice < 12) {
+        nodes.running().forEach(this::crash);
       }
       for (Node node : nodes.all) {
         if (node.isRunning && node.isRefused) {
@@ -163,24 +164,33 @@ class StoreHistoriesTest {
       leaders.remove(node);
     }
 
-    /** Backups are restored only while no node runs: docs/reference/guarantees.md. */
-    private void powerFails() {
-      nodes.running().forEach(this::crash);
-      for (Node node : nodes.all) {
-        if (backups.containsKey(node) && random.nextInt(3) == 0) {
-          replaceDisk(node, "restored", backups.get(node));
-        }
-      }
-    }
-
     private void restart(Node node) {
       int dice = random.nextInt(10);
-      if (dice < 3 || (isForeign(node) && dice < 9)) {
+      if (!nodes.hasDisks) {
         replaceDisk(node, "wiped", Map.of());
-      } else if (dice == 3) {
-        replaceDisk(node, "other mesh", SimulatedNodes.otherMesh("other" + events.size(), now()));
+      } else if (isForeign(node) ? dice < 9 : dice < 3 && mayLose(node)) {
+        removedDisks.put(node, Map.copyOf(node.disk));
+        replaceDisk(node, "wiped", Map.of());
+      } else if (dice == 3 && mayLose(node)) {
+        replaceDisk(node, "other mesh", nodes.otherMesh("other" + events.size(), now()));
+      } else if (dice < 6 && removedDisks.containsKey(node) && mayLose(node)) {
+        replaceDisk(node, "returned", removedDisks.remove(node));
       }
       node.start();
+    }
+
+    /**
+     * Keeps a majority of the disks with the mesh's state, because most of a history would
+     * otherwise wait for a restore. A mesh of one or two nodes survives no loss that a history
+     * could check.
+     */
+    private boolean mayLose(Node node) {
+      return nodes.all.stream().filter(other -> other != node && hasState(other)).count()
+          > nodes.all.size() / 2;
+    }
+
+    private boolean hasState(Node node) {
+      return !isForeign(node) && node.buckets().count() == Replica.BUCKETS;
     }
 
     private void replaceDisk(Node node, String how, Map<Integer, StoredData> files) {
@@ -212,6 +222,7 @@ class StoreHistoriesTest {
     private void onState(Node node, StoredState state, Set<String> before) {
       events.add("epoch: " + state.epoch() + " of " + state.executionId() + " on " + node.address);
       mesh = state.executionId();
+      assertThat(epochs.add(mesh + state.epoch()) || !nodes.hasDisks).as("a new epoch").isTrue();
       Set<String> lost = new TreeSet<>(before);
       lost.retainAll(acknowledged);
       SimulatedNodes.names(state.worlds()).forEach(lost::remove);
@@ -236,7 +247,7 @@ class StoreHistoriesTest {
         acknowledged.add(world);
       } else {
         checks.add(
-            () -> assertThat(events).as("disks").anyMatch(it -> it.matches("(wip|rest|oth).*")));
+            () -> assertThat(events).as("disks").anyMatch(it -> it.matches("(wip|ret|oth).*")));
       }
     }
 
@@ -249,8 +260,7 @@ class StoreHistoriesTest {
         if (isForeign(node) || node.isRefused) {
           crash(node);
         }
-        if (isForeign(node)) {
-          replaceDisk(node, "wiped", Map.of());
+        if (isForeign(node) || !(nodes.hasDisks || node.isRunning)) { replaceDisk(node, "wiped", Map.of());
         }
         if (!node.isRunning) {
           node.start();
@@ -262,12 +272,23 @@ class StoreHistoriesTest {
       CompletableFuture<StoredState> last = takeOver(any(nodes.all));
       nodes.settle();
       checks.forEach(Runnable::run);
+      if (!last.isDone() && lacksMostVoters()) {
+        events.add("lost majority: ");
+        return;
+      }
 
       assertThat(last).isCompleted();
       for (Node node : nodes.all) {
         assertThat(node.isCaughtUp).isTrue();
         assertThat(node.worldsOnDisk()).containsAll(acknowledged);
       }
+    }
+
+    /** A replaced disk that has returned looks as if it had the state, but is no voter. */
+    private boolean lacksMostVoters() {
+      return events.stream().anyMatch(event -> event.startsWith("returned"))
+          && leaders.values().stream()
+              .anyMatch(it -> it.obstacle().orElse("").contains("mesh restore"));
     }
 
     private <T> T any(List<T> values) {

@@ -4,10 +4,12 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Delays effects and replies until the changes they depend on are stored, so that the next control
@@ -102,6 +104,19 @@ public final class DurableCommits {
     } else {
       worlds.deadlineExpired(start.deadline(), now);
     }
+  }
+
+  /**
+   * Returns whether a change of the matching worlds waits for a write, so that copies are stale.
+   */
+  public boolean holdsBack(SnapshotFilter filter) {
+    return Stream.concat(saving.stream(), waiting.stream())
+        .flatMap(batch -> batch.effects().stream())
+        .anyMatch(
+            effect ->
+                effect instanceof Effect.Publish change
+                    && !(change.delta() instanceof WorldUpdate.Notice)
+                    && change.matches(filter));
   }
 
   public StoredWorlds stored() {

@@ -38,6 +38,18 @@ record WorldRecords(MeshState state) {
     return state.takeChanged().stream().map(id -> record(id, now)).toList();
   }
 
+  /** Returns the records of the worlds that exist, or whose procs may still be running. */
+  List<WorldRecord> all(Instant now) {
+    return Stream.concat(
+            state.worlds().stream()
+                .filter(world -> world.request().isPresent())
+                .map(WorldState::id),
+            state.unconfirmedStops().keySet().stream())
+        .distinct()
+        .map(id -> record(id, now))
+        .toList();
+  }
+
   private WorldRecord record(WorldId id, Instant now) {
     RecordVersion version = state.nextVersion();
     Optional<WorldRecord.Ending> ending = state.shutdown(id).map(WorldShutdown::ending);

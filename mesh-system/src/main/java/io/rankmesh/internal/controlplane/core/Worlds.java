@@ -133,6 +133,16 @@ public final class Worlds {
     return new WorldRecords(state).take(now);
   }
 
+  /** Returns the records of all worlds. */
+  public List<WorldRecord> allRecords(Instant now) {
+    return new WorldRecords(state).all(now);
+  }
+
+  /** Makes the next reply wait for a write, which fails if another control plane has taken over. */
+  public void confirmLeadership() {
+    state.changed(WorldId.SYSTEM);
+  }
+
   /** Returns the worlds that the next {@link #takeRecords} will return records of. */
   Set<WorldId> changed() {
     return state.changed();

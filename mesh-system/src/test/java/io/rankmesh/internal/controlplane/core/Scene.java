@@ -544,7 +544,10 @@ final class Scene {
     isSubscribed = true;
     var state = new SystemSnapshot(snapshots(), List.of(), "run", epoch.value());
     events.addAll(
-        subscriber.apply(new WorldUpdate.State(worlds.version(), state)).orElseThrow().changes());
+        subscriber
+            .apply(new WorldUpdate.State(worlds.version(), state, false))
+            .orElseThrow()
+            .changes());
   }
 
   void forgetEffects() {

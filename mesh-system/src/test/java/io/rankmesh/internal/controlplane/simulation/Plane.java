@@ -304,7 +304,8 @@ final class Plane {
                   "mesh",
                   worlds.version().epoch(),
                   Optional.empty(),
-                  worlds.ended(SnapshotFilter.all())));
+                  worlds.ended(SnapshotFilter.all())),
+              false);
       commit(() -> effects.subscribe(watcher, current));
     }
   }

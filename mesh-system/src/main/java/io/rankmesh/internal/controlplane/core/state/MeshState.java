@@ -145,7 +145,7 @@ public final class MeshState {
   }
 
   /** Marks a record that must be stored. */
-  void changed(WorldId world) {
+  public void changed(WorldId world) {
     changed.add(world);
   }
 

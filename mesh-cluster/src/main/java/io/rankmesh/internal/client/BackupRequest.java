@@ -1,0 +1,114 @@
+package io.rankmesh.internal.client;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.MeshException;
+import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.internal.code.CodeAgent;
+import io.rankmesh.internal.code.CodeSettings;
+import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.internal.protocol.CodeMessage;
+import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.internal.store.Backups;
+import io.rankmesh.internal.store.StoreDirectory;
+import io.rankmesh.internal.time.WallClock;
+import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.SystemMessage.Records;
+import io.rankmesh.topology.WorldId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Reads the records of a running mesh, downloads the code of its worlds, and writes a backup. */
+public final class BackupRequest {
+  private final ControlPlaneClient client;
+  private final ActorSystem<?> system;
+  private final Path file;
+
+  /** The code agents of the control plane nodes. */
+  private volatile List<ActorRef<CodeMessage>> keepers = List.of();
+
+  private record Stop() {}
+
+  private BackupRequest(ControlPlaneClient client, Path file) {
+    this.client = client;
+    this.system = client.system();
+    this.file = file;
+  }
+
+  /** Completes with the worlds in the backup, or fails with {@link MeshException}. */
+  public static CompletableFuture<List<WorldId>> send(ControlPlaneClient client, Path file) {
+    return client
+        .request(
+            new RetriedRequest.Request<>(
+                "the request for a backup",
+                Records.class,
+                client.settings().controlPlaneTimeout(),
+                SystemMessage.Backup::new))
+        .thenCompose(new BackupRequest(client, file)::onRecords);
+  }
+
+  private CompletableFuture<List<WorldId>> onRecords(Records records) {
+    List<WorldRecord> worlds =
+        records.worlds().stream().map(it -> client.codec().decode(it, WorldRecord.class)).toList();
+    List<CodeJar> code = Backups.code(worlds);
+    CompletableFuture<List<Path>> jars = client.pending();
+    ActorRef<Object> download = client.start(download(code, jars), "backup");
+    return jars.thenApplyAsync(
+            files -> write(records, worlds, files),
+            system.dispatchers().lookup(DispatcherSelector.blocking()))
+        .whenComplete((saved, failure) -> download.tell(new Stop()))
+        .exceptionally(
+            failure -> {
+              throw new MeshException("backup %s: %s".formatted(file, Throwables.message(failure)));
+            });
+  }
+
+  /** The jars go to this user's cache, and are protected there until the actor stops. */
+  private Behavior<Object> download(List<CodeJar> code, CompletableFuture<List<Path>> jars) {
+    CodeAgent.Load load = new CodeAgent.Load(file, code, text -> {}, jars);
+    Behavior<Object> agent =
+        CodeAgent.create(
+            CodeSettings.from(system.settings().config()), WallClock::now, () -> keepers);
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> {
+                  var find = new CodeMessage.FindKeepers(context.getSelf().narrow());
+                  timers.startTimerWithFixedDelay(
+                      find, Duration.ZERO, client.settings().retryInterval());
+                  ActorRef<Object> loader = context.spawn(agent, "code", CodeAgent.DISPATCHER);
+                  loader.tell(load);
+                  return Behaviors.receiveMessage(message -> on(message, () -> loader.tell(load)));
+                }));
+  }
+
+  private Behavior<Object> on(Object message, Runnable loadAgain) {
+    if (message instanceof CodeMessage.FindKeepers find) {
+      NodeActors.codeAgent(system, client.contact()).tell(find);
+    } else if (message instanceof CodeMessage.Keepers found && !found.nodes().equals(keepers)) {
+      keepers = found.nodes();
+      loadAgain.run();
+    }
+    return message instanceof Stop ? Behaviors.stopped() : Behaviors.same();
+  }
+
+  private List<WorldId> write(Records records, List<WorldRecord> worlds, List<Path> jars) {
+    try {
+      new Backups(system).write(file, records.mesh(), records.epoch(), worlds, jars);
+    } catch (IOException e) {
+      throw new MeshException("can't be written: " + StoreDirectory.reason(e));
+    }
+    return worlds.stream()
+        .filter(WorldRecord.Created.class::isInstance)
+        .map(WorldRecord::world)
+        .sorted()
+        .toList();
+  }
+}

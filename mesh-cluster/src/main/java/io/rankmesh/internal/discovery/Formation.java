@@ -1,0 +1,137 @@
+package io.rankmesh.internal.discovery;
+
+import io.rankmesh.internal.downing.ProcessProbe.Result;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Decides which nodes a starting control plane node asks for a cluster, and whether it creates one
+ * if they are in none (docs/adr/0023). A node with an empty store needs all control plane nodes for
+ * that. A returning node needs a majority, and first waits for its former members. Not thread-safe.
+ */
+final class Formation {
+  /** How long a node leaves the creation to each node with a lower address. */
+  static final Duration TURN = Duration.ofSeconds(5);
+
+  /**
+   * Factor for the time that a former member with an open port has to admit this node. After that,
+   * the port is taken to belong to another program.
+   */
+  private static final int ADMISSION = 5;
+
+  private final String self;
+  private final boolean isReturning;
+  private final List<String> former;
+  private final DiscoverySettings settings;
+  private final Map<String, Port> ports = new HashMap<>();
+  private Optional<Long> majoritySinceNs = Optional.empty();
+
+  private record Port(Result state, long sinceNs) {}
+
+  /**
+   * What the node does now.
+   *
+   * @param nodes the other nodes to ask
+   * @param mayCreate whether to create a cluster when they have all replied that they are in none
+   * @param waitingReason names the silent nodes that it waits for
+   */
+  record Plan(List<String> nodes, boolean mayCreate, Optional<String> waitingReason) {}
+
+  /**
+   * @param isReturning whether the node's store has the state of a mesh
+   * @param former the other members of its former cluster
+   */
+  Formation(String self, boolean isReturning, List<String> former, DiscoverySettings settings) {
+    this.self = self;
+    this.isReturning = isReturning;
+    this.former = former;
+    this.settings = settings;
+  }
+
+  /**
+   * Returns the current plan.
+   *
+   * @param listed the seeds, or the discovered control plane nodes
+   * @param probed the state of the port of each node that may be contacted
+   */
+  Plan at(List<String> listed, Map<String, Result> probed, long nowNs) {
+    TreeSet<String> running = new TreeSet<>(former);
+    running.addAll(listed);
+    running.remove(self);
+    running.removeIf(node -> !mayRun(node, listed, probed.getOrDefault(node, Result.NONE), nowNs));
+    List<String> silent = running.stream().filter(node -> !isOpen(node)).toList();
+    List<String> present =
+        listed.stream()
+            .filter(node -> node.equals(self) || (running.contains(node) && isOpen(node)))
+            .distinct()
+            .sorted()
+            .toList();
+    boolean mayCreate = isItsTurn(listed, present, silent.isEmpty(), nowNs);
+    running.retainAll(probed.keySet());
+    return new Plan(
+        mayCreate ? List.copyOf(running) : others(listed, running),
+        mayCreate,
+        Optional.of(silent)
+            .filter(nodes -> isReturning && !nodes.isEmpty())
+            .map(nodes -> waitingReason(nodes, probed)));
+  }
+
+  /** Cluster Bootstrap on an empty node orders addresses differently, so it gets the first turn. */
+  private boolean isItsTurn(
+      List<String> listed, List<String> present, boolean isKnown, long nowNs) {
+    boolean usesSeeds = settings.source().isEmpty();
+    boolean hasAll = present.containsAll(listed) && (usesSeeds || settings.nodes() == 1);
+    boolean hasMajority = hasAll || present.size() >= DiscoverySettings.majority(settings.nodes());
+    int rank = usesSeeds && listed.isEmpty() ? 0 : present.indexOf(self);
+    majoritySinceNs =
+        hasMajority && isKnown ? majoritySinceNs.or(() -> Optional.of(nowNs)) : Optional.empty();
+    long turns = rank + (hasAll ? 0 : 1);
+    return rank >= 0
+        && (isReturning || (hasAll && rank == 0))
+        && majoritySinceNs.filter(since -> nowNs - since >= turns * TURN.toNanos()).isPresent();
+  }
+
+  private List<String> others(List<String> listed, Collection<String> running) {
+    return Stream.concat(listed.stream(), running.stream())
+        .distinct()
+        .filter(node -> !node.equals(self))
+        .toList();
+  }
+
+  private boolean mayRun(String node, List<String> listed, Result probed, long nowNs) {
+    Port port =
+        ports.merge(
+            node,
+            new Port(probed, nowNs),
+            // A probe has no result while it connects again after a refusal.
+            (last, next) ->
+                next.state == last.state
+                        || (next.state == Result.NONE && last.state == Result.REFUSED)
+                    ? last
+                    : next);
+    long limitNs = settings.silence().toNanos() * (port.state == Result.OPEN ? ADMISSION : 1);
+    return (port.state == Result.OPEN && listed.contains(node))
+        || (port.state != Result.REFUSED && nowNs - port.sinceNs < limitNs);
+  }
+
+  private boolean isOpen(String node) {
+    return ports.containsKey(node) && ports.get(node).state == Result.OPEN;
+  }
+
+  private String waitingReason(List<String> silent, Map<String, Result> probed) {
+    String wait =
+        "waiting for up to %d s for %s, which may still be running"
+            .formatted(settings.silence().toSeconds(), String.join(", ", silent));
+    return probed.keySet().containsAll(silent)
+        ? wait
+        : wait
+            + ". This store was last used at another address, so its node contacts former members"
+            + " only if they call it, or are given with --seed";
+  }
+}

@@ -1,0 +1,80 @@
+package io.rankmesh.internal.store.core;
+
+import io.rankmesh.internal.protocol.ReplicaMessage.Status;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides whether a node that has joined a cluster must exit, because it does not belong to the
+ * mesh that runs there. A node that has caught up is part of that mesh, and is never refused.
+ */
+final class Refusals {
+  private Refusals() {}
+
+  /**
+   * Returns why a node that has not caught up must exit, with the remedy.
+   *
+   * @param nodes the latest status of each node of the cluster, which may include {@code own}
+   */
+  static Optional<String> of(Status own, List<Status> nodes, boolean admitsStandbys) {
+    for (Status other : nodes) {
+      if (isCopy(own, other)) {
+        return Optional.of(
+            "is a copy of the store of %s; start this node with an empty one"
+                .formatted(other.from()));
+      }
+      boolean prevails =
+          other.isCaughtUp() || (hasMajority(other, nodes) && !hasMajority(own, nodes));
+      if (prevails && own.mesh().isPresent() && !own.mesh().equals(other.mesh())) {
+        return Optional.of(otherMesh(own.mesh().get(), other.mesh().orElseThrow()));
+      }
+      if (prevails && own.size() != other.size()) {
+        return Optional.of(Replica.otherSize(other.size(), own.size()));
+      }
+    }
+    List<Status> serving = nodes.stream().filter(Status::isCaughtUp).toList();
+    return admitsStandbys || serving.size() < own.size()
+        ? Optional.empty()
+        : Optional.of(
+            ("is not needed, because the mesh has all of its %d control plane nodes: %s. To replace"
+                    + " a node, stop it first. %s")
+                .formatted(
+                    own.size(), serving.stream().map(Status::from).toList(), Replica.RESIZE));
+  }
+
+  /** Of two nodes with one store id, the copy is the one that has not caught up, or else either. */
+  static boolean isCopy(Status node, Status other) {
+    return node.store().equals(other.store())
+        && (node.isCaughtUp() == other.isCaughtUp()
+            ? node.from().address().compareTo(other.from().address()) > 0
+            : other.isCaughtUp());
+  }
+
+  private static boolean hasMajority(Status node, List<Status> nodes) {
+    return node.mesh().isPresent()
+        && nodes.stream().filter(other -> other.mesh().equals(node.mesh())).count()
+            >= Quorum.majority(node.size());
+  }
+
+  static String otherMesh(String own, String other) {
+    return ("belongs to mesh %s, but the cluster that its node has joined runs mesh %s; if that is"
+            + " the right cluster, move the directory away, and otherwise stop that cluster")
+        .formatted(own, other);
+  }
+
+  /** Describes nodes that disagree about their mesh, while none of them prevails. */
+  static String mismatch(List<Status> nodes, List<String> hostMeshes) {
+    List<String> stores =
+        nodes.stream()
+            .map(
+                node ->
+                    "%s has %s with --nodes %d"
+                        .formatted(node.from(), node.mesh().orElse("an empty store"), node.size()))
+            .toList();
+    return ("the nodes disagree about their mesh: %s%s. Give all nodes the same --nodes, and restart"
+            + " each node of another mesh with an empty store")
+        .formatted(
+            String.join(", ", stores),
+            hostMeshes.isEmpty() ? "" : ", and the hosts have " + hostMeshes);
+  }
+}

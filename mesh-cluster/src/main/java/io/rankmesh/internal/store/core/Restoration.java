@@ -1,0 +1,66 @@
+package io.rankmesh.internal.store.core;
+
+import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.topology.WorldId.WorldUid;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides how the worlds of one mesh continue in a mesh that is restored from it. Their hosts stay
+ * in the records, so that the new control plane waits until the ranks on those hosts have stopped.
+ */
+public final class Restoration {
+  private Restoration() {}
+
+  /** Returns why a world does not continue; empty if it does. */
+  public static Optional<String> whyLeftOut(WorldRecord.Created world) {
+    if (world.ending().isPresent()) {
+      return Optional.of("it was stopping");
+    }
+    return world.request().owner().map(owner -> "it stops with the application that created it");
+  }
+
+  /** Returns the world with a new uid, so that no client of the old mesh can act on it. */
+  public static WorldRecord.Created continued(WorldRecord.Created world, WorldUid uid) {
+    return new WorldRecord.Created(
+        world.version(),
+        world.request().withUid(uid),
+        world.newestStoppedIncarnation(),
+        world.restarts(),
+        world.changes(),
+        world.status(),
+        world.hosts(),
+        world.ranks(),
+        world.group(),
+        world.deaths(),
+        world.failures(),
+        world.evictionAt(),
+        world.ending());
+  }
+
+  /** Returns the record that keeps the name of a world taken while its ranks may be running. */
+  public static WorldRecord.Ended leftOut(WorldRecord.Created world, Instant now) {
+    List<ClusterNode> hosts = hosts(world);
+    return new WorldRecord.Ended(
+        world.version(),
+        world.world(),
+        world.request().uid(),
+        world.newestStoppedIncarnation(),
+        now,
+        List.of(),
+        Optional.of(new WorldRecord.UnconfirmedStop(hosts, world.request().gracePeriod(), false))
+            .filter(stop -> !hosts.isEmpty()));
+  }
+
+  /** Returns the hosts on which ranks of a world may be running. */
+  public static List<ClusterNode> hosts(WorldRecord record) {
+    if (record instanceof WorldRecord.Created world) {
+      return world.hosts().stream().map(host -> host.host().clusterNode()).distinct().toList();
+    }
+    return record instanceof WorldRecord.Ended ended
+        ? ended.unconfirmedStop().map(WorldRecord.UnconfirmedStop::hosts).orElse(List.of())
+        : List.of();
+  }
+}
