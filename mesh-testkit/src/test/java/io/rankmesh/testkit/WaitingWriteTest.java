@@ -176,7 +176,7 @@ class WaitingWriteTest {
     requestEval();
     plane.timePasses(TestPlane.LEASE.minusSeconds(1));
 
- renewals.run();
+    renewals.run();
 
     affected.expectMessageClass(Unavailable.class);
     other.expectMessageClass(WorldUpdate.Bookmark.class);

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.downing;
 
+import java.util.stream.Stream;
 import static java.util.Objects.requireNonNull;
 
 import akka.actor.AbstractActorWithTimers;
@@ -248,7 +249,7 @@ final class DowningActor extends AbstractActorWithTimers {
     }
   }
 
-  /** The control plane may have removed this node, or been restarted with an empty store. */
+  /** The control plane may have removed this node, or have been restarted outside this cluster. */
   private void callControlPlane() {
     var system = getContext().getSystem();
     ActorRef caller = getSelf();
@@ -258,7 +259,11 @@ final class DowningActor extends AbstractActorWithTimers {
     Consumer<String> send =
         node ->
             system.actorSelection(node + caller.path().toStringWithoutAddress()).tell(call, caller);
-    missingVoters.stream().map(ClusterView::address).forEach(send);
+    Stream.concat(
+            missingVoters.stream().map(ClusterView::address),
+            system.settings().config().getStringList("akka.cluster.seed-nodes").stream())
+        .distinct()
+        .forEach(send);
     var unused = discovery.get().thenAccept(nodes -> nodes.forEach(send)); // the next call retries
   }
 

@@ -41,7 +41,7 @@ public interface Membership {
     REFUSING,
     /** It is paused, its machine sleeps, or the network has failed. */
     SILENT,
-    /** It responds, so it has just resumed or has not found this control plane. */
+    /** The subscriber responds. It has just resumed after a pause, or can't find the control plane. */
     RESPONSIVE
   }
 

@@ -260,7 +260,8 @@ class StoreHistoriesTest {
         if (isForeign(node) || node.isRefused) {
           crash(node);
         }
-        if (isForeign(node) || !(nodes.hasDisks || node.isRunning)) { replaceDisk(node, "wiped", Map.of());
+        if (isForeign(node) || !(nodes.hasDisks || node.isRunning)) {
+          replaceDisk(node, "wiped", Map.of());
         }
         if (!node.isRunning) {
           node.start();

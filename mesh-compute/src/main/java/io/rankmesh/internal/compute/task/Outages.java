@@ -97,7 +97,7 @@ final class Outages {
     return PROBE_INTERVAL;
   }
 
-  /** Returns the time until the worker is asked again. A spawn could not reach its rank either. */
+  /** Records that a worker's rank can't be reached. Returns the time until it is probed again. */
   Duration onUnreachable(int worker, String cause, long nowNanos) {
     long sinceNanos = unreachableSinceNanos.computeIfAbsent(worker, first -> nowNanos);
     outages.put(worker, new Outage(cause, 0, nowNanos - sinceNanos >= patience.toNanos()));

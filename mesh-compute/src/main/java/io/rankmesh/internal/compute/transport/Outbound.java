@@ -38,7 +38,7 @@ final class Outbound {
   /** A new socket after this time avoids TCP's backoff, which would prolong a loss of packets. */
   private static final int CONNECT_MILLIS = 3000;
 
-  /** Without a route, an attempt to connect fails at once. */
+  /** Pause between attempts to connect, which fail at once while the network has no route. */
   private static final Duration RETRY = Duration.ofMillis(200);
 
   private static final String FIREWALLS =
