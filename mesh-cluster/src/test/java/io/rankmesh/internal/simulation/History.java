@@ -1,0 +1,264 @@
+package io.rankmesh.internal.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.internal.protocol.StoredData.Bucket;
+import io.rankmesh.internal.protocol.StoredData.StoreId;
+import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.internal.simulation.Machine.Disk;
+import io.rankmesh.internal.store.core.Replica;
+import io.rankmesh.protocol.Epoch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/** A random sequence of faults and of an operator's actions, which may overlap. */
+final class History {
+  /** A wait for lost hosts, then one for a removed control plane, and a minute for restarts. */
+  static final long RECOVERY_SECONDS = 2 * Node.GRACE.plus(Node.LEASE).toSeconds() + 60;
+
+  private static final int FAULTS = 5;
+  private static final List<Integer> SIZES = List.of(1, 1, 2, 3, 3, 3, 3, 5);
+
+  /** Shorter and longer than a lease, and than the grace period. */
+  private static final List<Integer> SECONDS = List.of(2, 6, 14, 25, 60);
+
+  final SimulatedMesh mesh;
+  private final List<Machine> hosts = new ArrayList<>();
+  private final List<Disk> oldStores = new ArrayList<>();
+  private List<Machine> nodes = new ArrayList<>();
+  private List<Bucket> backup = List.of();
+
+  History(long seed) {
+    mesh = new SimulatedMesh(seed);
+  }
+
+  void run() {
+    addNodes(mesh.any(SIZES));
+    for (int count = 1 + mesh.random.nextInt(3); count > 0; count--) {
+      addHost();
+    }
+    await("all ranks run", this::runsAllRanks);
+    backup = mesh.any(intact()).disk.buckets();
+    List<Runnable> faults =
+        List.of(
+            () -> crash(mesh.any(nodes)),
+            () -> crash(mesh.any(hosts)),
+            this::partition,
+            this::partition,
+            this::cutPower,
+            this::takeOverEverywhere,
+            this::replaceStore,
+            this::returnReplacedStore,
+            this::misconfigure,
+            this::restore);
+    for (Runnable fault : mesh.shuffled(faults).subList(0, FAULTS)) {
+      fault.run();
+      mesh.run(mesh.any(SECONDS));
+      if (mesh.oneIn(2)) {
+        heal();
+      }
+    }
+    recover();
+  }
+
+  /** Ends the faults. Nodes stay off for good as long as a majority of intact stores remains. */
+  private void recover() {
+    heal();
+    mesh.machines.forEach(it -> it.startsAtSecond = 0);
+    for (Machine node : mesh.shuffled(nodes)) {
+      if (mayLose(node) && mesh.oneIn(2)) {
+        stop(node, "lost for good", Integer.MAX_VALUE);
+        node.disk.isIntact = false;
+      } else if (!node.disk.isOf(mesh.current)) {
+        swapStore(node, "empty store", new Disk());
+      }
+    }
+    if (intact().size() <= nodes.size() / 2) {
+      // A restored mesh that has never served waits, and says so, while an old node is a member.
+      mesh.machines.stream()
+          .filter(it -> it.seeds != nodes)
+          .forEach(it -> stop(it, "retired", Integer.MAX_VALUE));
+    }
+    // One write may have begun before now.
+    int before = acknowledged();
+    long start = mesh.second;
+    await("a write is acknowledged", () -> acknowledged() > before + 1);
+    mesh.log("recovered", mesh.second - start);
+    await("all ranks run again", this::runsAllRanks);
+  }
+
+  private void await(String what, BooleanSupplier condition) {
+    for (long left = RECOVERY_SECONDS; left > 0 && !condition.getAsBoolean(); left--) {
+      mesh.run(1);
+    }
+    assertThat(condition.getAsBoolean()).as("%s within %d s", what, RECOVERY_SECONDS).isTrue();
+  }
+
+  private int acknowledged() {
+    return mesh.acknowledged.getOrDefault(mesh.current, Set.of()).size();
+  }
+
+  private boolean runsAllRanks() {
+    return mesh.running().stream()
+            .filter(it -> it.servedMesh.filter(mesh.current::equals).isPresent())
+            .mapToInt(it -> it.ranks.size())
+            .sum()
+        == ControlPlane.RANKS.size();
+  }
+
+  private void crash(Machine machine) {
+    stop(machine, machine.isHost ? "host crash" : "node crash", mesh.any(SECONDS));
+    moveSometimes(machine);
+  }
+
+  private void partition() {
+    mesh.machines.forEach(it -> it.isCutOff = mesh.oneIn(3));
+    mesh.log("partition", mesh.machines.stream().filter(it -> it.isCutOff).map(it -> it.address).toList());
+    if (mesh.oneIn(3)) {
+      takeOverEverywhere();
+    }
+  }
+
+  private void heal() {
+    mesh.log("healed", "all links");
+    mesh.machines.forEach(it -> it.isCutOff = false);
+  }
+
+  /** The hosts may be on another circuit. */
+  private void cutPower() {
+    for (Machine machine : mesh.oneIn(2) ? nodes : mesh.machines) {
+      stop(machine, "power cut", mesh.oneIn(4) ? 60 : 3);
+      moveSometimes(machine);
+    }
+  }
+
+  /** The store must be safe even if Akka runs the singleton on several nodes. */
+  private void takeOverEverywhere() {
+    mesh.log("rival takeovers", "all nodes that are up");
+    mesh.running().stream()
+        .filter(it -> it.isVoter && it.status(it) == Member.Status.UP)
+        .forEach(Node::takeOver);
+  }
+
+  /** A node gets an empty store, or one of a mesh from before a restore. */
+  private void replaceStore() {
+    Machine node = mesh.any(nodes);
+    if (mayLose(node) && oldStores.isEmpty()) {
+      swapStore(node, "empty store", new Disk());
+    } else if (mayLose(node)) {
+      swapStore(node, "store of an old mesh", oldStores.remove(0));
+      oldStores.clear(); // a majority of them would be the old mesh again
+    }
+  }
+
+  /** A replaced store returns after a power cut, beside a store that has missed some changes. */
+  private void returnReplacedStore() {
+    List<Machine> order = mesh.shuffled(nodes);
+    Machine node = order.get(0);
+    if (mayLose(node)) {
+      Disk replaced = node.disk;
+      swapStore(node, "empty store", new Disk());
+      mesh.run(20);
+      stop(order.get(1), "node crash", 60);
+      mesh.run(6);
+      nodes.forEach(it -> stop(it, "power cut", order.indexOf(it) <= nodes.size() / 2 ? 3 : 60));
+      hosts.stream().filter(it -> !mesh.oneIn(4)).forEach(it -> stop(it, "power cut", 3));
+      swapStore(node, "replaced store returns", replaced);
+      mesh.run(25);
+    }
+  }
+
+  /** The operator tries to grow the mesh by a restart with more nodes, and later undoes that. */
+  private void misconfigure() {
+    int size = nodes.size();
+    nodes.forEach(it -> stop(it, "wrong --nodes", 2));
+    nodes.forEach(this::moveSometimes);
+    addNodes(2);
+    addHost();
+    mesh.run(40);
+    nodes.forEach(it -> stop(it, "right --nodes", 2));
+    mesh.machines.removeAll(nodes.subList(size, nodes.size()));
+    nodes.subList(size, nodes.size()).clear();
+    addNodes(0);
+  }
+
+  /** The old hosts keep running, and so may one old node of three or more. */
+  private void restore() {
+    List<Bucket> source = mesh.oneIn(2) ? backup : mesh.any(intact()).disk.buckets();
+    List<Machine> stopped = mesh.shuffled(nodes);
+    if (stopped.size() >= 3 && mesh.oneIn(2)) {
+      mesh.log("old node survives", stopped.remove(0).address);
+    } else if (stopped.size() >= 3) {
+      oldStores.add(stopped.get(0).disk);
+    }
+    stopped.forEach(it -> stop(it, "retired", 0));
+    mesh.machines.removeAll(stopped);
+    nodes = new ArrayList<>();
+    addNodes(mesh.any(SIZES));
+    for (int index = mesh.oneIn(2) ? 0 : nodes.size(); index < Math.min(nodes.size(), stopped.size()); index++) {
+      nodes.get(index).address = stopped.get(index).address;
+    }
+    hosts.forEach(it -> it.seeds = nodes);
+    addHost();
+
+    mesh.current = "restored-" + mesh.nextNumber();
+    mesh.log("restore", mesh.current + (source == backup ? " from a backup" : " from a store") + " at " + nodes.stream().map(it -> it.address).toList());
+    List<WorldRecord> records = source.stream().flatMap(it -> it.worlds().stream()).toList();
+    records.forEach(record -> mesh.onAcknowledged(mesh.current, record.world().name()));
+    long newest = source.stream().mapToLong(it -> it.version().epoch().value()).max().orElseThrow();
+    Epoch epoch = new Epoch(Math.max(newest + 1, mesh.second * 1000));
+    StoreId store = new StoreId(mesh.nextNumber(), true);
+    Disk first = mesh.any(nodes).disk;
+    Replica.firstStore(mesh.current, epoch, store, nodes.size(), records).forEach(first::write);
+    first.isIntact = true;
+  }
+
+  private List<Machine> intact() {
+    return nodes.stream().filter(it -> it.disk.isIntact).toList();
+  }
+
+  private boolean mayLose(Machine node) {
+    return intact().stream().filter(other -> other != node).count() > nodes.size() / 2;
+  }
+
+  private void swapStore(Machine node, String how, Disk disk) {
+    stop(node, how, 2);
+    node.disk = disk;
+    disk.isIntact = false;
+  }
+
+  private void stop(Machine machine, String why, long seconds) {
+    machine.process.ifPresentOrElse(it -> it.exit(why), () -> mesh.log(why, machine.address));
+    machine.startsAtSecond = mesh.second + seconds + mesh.random.nextInt(3);
+    machine.isOff = mesh.oneIn(2);
+  }
+
+  private void moveSometimes(Machine machine) {
+    if (mesh.oneIn(3)) {
+      String old = machine.address;
+      machine.address = address(machine.isHost ? "host" : "node");
+      mesh.log("new address", old + " is now " + machine.address);
+    }
+  }
+
+  /** Adds empty nodes, and configures all nodes for their new number. */
+  private void addNodes(int count) {
+    for (int added = 0; added < count; added++) {
+      nodes.add(new Machine(false, address("node"), nodes, 0));
+      mesh.machines.add(nodes.get(nodes.size() - 1));
+    }
+    nodes.forEach(it -> it.size = nodes.size());
+  }
+
+  private void addHost() {
+    hosts.add(new Machine(true, address("host"), nodes, 1));
+    mesh.machines.add(hosts.get(hosts.size() - 1));
+  }
+
+  /** The first letter varies, because the order of addresses decides who leads and who creates. */
+  private String address(String role) {
+    return "mesh@" + (char) ('a' + mesh.random.nextInt(26)) + "-" + role + mesh.nextNumber();
+  }
+}

@@ -1,0 +1,143 @@
+package io.rankmesh.internal.simulation;
+
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/** A model of Akka Cluster in one process. Views spread only by gossip, so they can diverge. */
+abstract class Member {
+  private static final int HEARTBEAT_PAUSE_SECONDS = 3;
+
+  final SimulatedMesh mesh;
+  final Machine machine;
+  final ClusterNode id;
+  final String name;
+  final boolean isVoter;
+  final int majority;
+  final Map<Member, Status> view = new LinkedHashMap<>();
+  private final Map<Member, Integer> missed = new HashMap<>();
+  boolean isRunning = true;
+
+  /** The members that are not removed, by address. */
+  List<Member> members = List.of();
+
+  /** Orders the members by age; 0 until this one is up. */
+  long upNumber;
+
+  /** When two views are merged, the later status wins. */
+  enum Status {
+    UNKNOWN,
+    JOINING,
+    UP,
+    DOWN,
+    REMOVED
+  }
+
+  Member(SimulatedMesh mesh, Machine machine) {
+    this.mesh = mesh;
+    this.machine = machine;
+    this.id = new ClusterNode(machine.address, mesh.nextNumber());
+    this.name = id.address() + "#" + id.uid();
+    this.isVoter = !machine.isHost;
+    this.majority = isVoter ? machine.size / 2 + 1 : 1;
+  }
+
+  abstract void onMembersChanged();
+
+  abstract void exit(String why);
+
+  Status status(Member member) {
+    return view.getOrDefault(member, Status.UNKNOWN);
+  }
+
+  /** Returns whether a node is joining or up. */
+  boolean has(Member member) {
+    return status(member) == Status.JOINING || status(member) == Status.UP;
+  }
+
+  List<Member> members(Predicate<Member> filter) {
+    List<Member> matching = new ArrayList<>(members);
+    matching.removeIf(filter.negate());
+    return matching;
+  }
+
+  boolean reaches(Member other) {
+    return other.isRunning && machine.isCutOff == other.machine.isCutOff;
+  }
+
+  boolean hears(Member other) {
+    return reaches(other) && other.status(this) != Status.REMOVED;
+  }
+
+  boolean isUnreachable(Member other) {
+    return missed.getOrDefault(other, 0) > HEARTBEAT_PAUSE_SECONDS;
+  }
+
+  void advance(Member member, Status status) {
+    if (status.compareTo(status(member)) > 0) {
+      view.put(member, status);
+      members =
+          view.keySet().stream()
+              .filter(it -> status(it) != Status.REMOVED)
+              .sorted(Comparator.comparing(it -> it.name))
+              .toList();
+      onMembersChanged();
+    }
+  }
+
+  /** A new incarnation downs the previous one, and can join when that has been removed. */
+  void join(Member contact) {
+    List<Member> previous = contact.members(it -> it.id.address().equals(id.address()));
+    previous.forEach(it -> contact.advance(it, Status.DOWN));
+    if (previous.isEmpty()) {
+      contact.advance(this, Status.JOINING);
+      contact.view.forEach(this::advance);
+      mesh.log(contact == this ? "new cluster" : "joined", this + " at " + contact);
+    }
+  }
+
+  void gossip() {
+    for (Member other : members) {
+      missed.merge(other, 1, (count, one) -> hears(other) ? 0 : count + one);
+      if (other != this && hears(other)) {
+        view.forEach(other::advance);
+      } else if (other != this && reaches(other) && other.isVoter && has(other)) {
+        exit("quarantined");
+        return;
+      }
+    }
+    if (!has(this)) {
+      exit("downed");
+    } else if (members.stream().anyMatch(it -> status(it) != Status.UP) && leadsConvergedView()) {
+      members(it -> !has(it) && isUnreachable(it)).forEach(it -> advance(it, Status.REMOVED));
+      if (!isVoter || majority == 1 || members(it -> it.isVoter).size() >= majority) {
+        for (Member joining : members(it -> status(it) == Status.JOINING)) {
+          joining.upNumber = mesh.nextNumber();
+          advance(joining, Status.UP);
+        }
+      }
+    }
+  }
+
+  private boolean leadsConvergedView() {
+    List<Member> up = members(it -> status(it) == Status.UP);
+    return (up.isEmpty() ? members(this::has) : up).get(0) == this
+        && members(this::has).stream().allMatch(it -> hears(it) && it.view.equals(view));
+  }
+
+  /** The singleton starts on a voter when all older ones have been removed. */
+  boolean isOldest() {
+    return status(this) == Status.UP
+        && members(it -> it.isVoter && it.upNumber > 0 && it.upNumber < upNumber).isEmpty();
+  }
+
+  @Override
+  public String toString() {
+    return name.substring(name.indexOf('@') + 1);
+  }
+}
