@@ -27,6 +27,7 @@ import io.rankmesh.internal.diagnosis.Inspector;
 import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.membership.ManualDowning;
 import io.rankmesh.internal.output.OutputFeed;
+import io.rankmesh.internal.store.Backups;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.HistoryQuery;
 import io.rankmesh.protocol.system.HistoryQuery.HistoryReply;
@@ -38,6 +39,7 @@ import io.rankmesh.topology.WorldId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -51,8 +53,8 @@ import java.util.function.Consumer;
  * mesh.admin().drain("10.0.0.7:25520").join();
  * }</pre>
  *
- * <p>Thread-safe; no method blocks. Operations that need the control plane fail with {@link
- * MeshException} if it does not reply within {@code mesh.client.control-plane-timeout}.
+ * <p>Thread-safe; only {@link #restore} blocks. Operations that need the control plane fail with
+ * {@link MeshException} if it does not reply within {@code mesh.client.control-plane-timeout}.
  */
 public final class MeshAdmin {
   private final ControlPlaneClient client;
@@ -333,8 +335,8 @@ public final class MeshAdmin {
   }
 
   /**
-   * Saves the worlds and their shipped code into one file, for {@link MeshBackup#restore}. The mesh
-   * keeps running. The backup has every change that was accepted before this call.
+   * Saves the worlds and their shipped code into one file, for {@link #restore}. The mesh keeps
+   * running. The backup has every change that was accepted before this call.
    *
    * @param file is replaced as a whole. Only its owner can read it, because it has the worlds'
    *     environment variables.
@@ -343,6 +345,37 @@ public final class MeshAdmin {
    */
   public CompletableFuture<List<WorldId>> backup(Path file) {
     return BackupRequest.send(client, file);
+  }
+
+  /**
+   * What a restore has written.
+   *
+   * @param mesh the id of the new mesh
+   * @param worlds the worlds that continue. Each treats its ranks as lost, and so restarts them
+   *     only if it has {@link WorldSpec#withRespawn} or {@link WorldSpec#withRestartAll}.
+   * @param leftOut the names of the other worlds, each with the reason
+   * @param hosts the addresses of the old hosts that had ranks. No rank is replaced until its host
+   *     is known to have exited, or its lease must have expired.
+   */
+  public record Restored(
+      String mesh, List<WorldId> worlds, Map<String, String> leftOut, List<String> hosts) {}
+
+  /**
+   * Creates a new mesh from a {@linkplain #backup backup}, or from the surviving store of a broken
+   * mesh. That is also how the number of control plane nodes is changed.
+   *
+   * <p>Writes the store of one control plane node of a new mesh, which has a new id and the old
+   * worlds. The other nodes start with empty stores. Blocks, and neither changes the source nor
+   * contacts its mesh.
+   *
+   * @param source a backup, or the directory of a store
+   * @param store a directory that is empty or does not exist
+   * @param nodes the number of control plane nodes of the new mesh, 1 to 99
+   * @throws MeshException if the source or the directory can't be used
+   * @throws IllegalArgumentException if {@code nodes} is out of range
+   */
+  public static Restored restore(Path source, Path store, int nodes) {
+    return Backups.restore(source, store, nodes);
   }
 
   /**

@@ -74,7 +74,7 @@ class BackupTest {
 
     for (Path source : List.of(backup, original.resolve("store"))) {
       Path store = directory.resolve(source.getFileName());
-      MeshBackup.Restored restored = MeshBackup.restore(source, store, 3);
+      MeshAdmin.Restored restored = MeshAdmin.restore(source, store, 3);
 
       assertThat(restored.worlds()).containsExactly(SERVICE, SHIPPED);
       assertThat(restored.leftOut()).containsOnlyKeys("job");
@@ -87,7 +87,7 @@ class BackupTest {
   @DisplayName("SA-27: a restored mesh has new ids, and its stop does not reach the old hosts")
   void aTrialLeavesItsOriginalAlone() {
     SystemSnapshot before = get(mesh.snapshot(SnapshotFilter.all()));
-    MeshBackup.Restored restored = MeshBackup.restore(backup, directory, 1);
+    MeshAdmin.Restored restored = MeshAdmin.restore(backup, directory, 1);
     try (Nodes trial = nodes(directory)) {
       ActorSystem<Void> control = trial.control();
       Nodes.join(control);
@@ -116,7 +116,7 @@ class BackupTest {
   @Test
   @DisplayName("SA-27: a node with another number of nodes than its store does not start")
   void theNumberOfNodesIsFixed() {
-    MeshBackup.restore(backup, directory, 3);
+    MeshAdmin.restore(backup, directory, 3);
 
     try (Nodes sole = nodes(directory)) {
       assertThatThrownBy(sole::control).hasMessageContainingAll("--nodes 3", "mesh restore");
@@ -137,11 +137,11 @@ class BackupTest {
 
     sources.forEach(
         (source, why) ->
-            assertThatThrownBy(() -> MeshBackup.restore(source, store, 1))
+            assertThatThrownBy(() -> MeshAdmin.restore(source, store, 1))
                 .isInstanceOf(MeshException.class)
                 .hasMessageContainingAll(source.toString(), why));
     assertThat(store).doesNotExist();
-    assertThatThrownBy(() -> MeshBackup.restore(backup, original.resolve("store"), 1))
+    assertThatThrownBy(() -> MeshAdmin.restore(backup, original.resolve("store"), 1))
         .hasMessageContaining("is not empty");
   }
 }

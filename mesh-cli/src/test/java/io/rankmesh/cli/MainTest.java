@@ -101,7 +101,7 @@ class MainTest {
         .extracting(line -> line.strip().split(" ")[0])
         .containsExactlyInAnyOrder(
             ("new run system host tls demo world rank shutdown top ps stacks watch"
-                    + " down logs links completion version help")
+                    + " down backup restore logs links completion version help")
                 .split(" "));
   }
 

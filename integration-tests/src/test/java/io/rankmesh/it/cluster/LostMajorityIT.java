@@ -7,8 +7,6 @@ import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -105,19 +103,21 @@ class LostMajorityIT {
     assertThat(node.stdout().text()).doesNotContain("is up");
   }
 
-  private Program start(int node) { return startWithStore(node, "store-" + node);
+  private Program start(int node) {
+    return startWithStore(node, "store-" + node);
   }
 
   private Program startWithStore(int node, String store) {
     List<String> arguments = new ArrayList<>(List.of("system", "--port=" + ports[node]));
     arguments.add("--store=" + directory.resolve(store));
     seeds.forEach(seed -> arguments.add("--seed=" + address(seed)));
-    
+
     running.put(node, Program.mesh(arguments.toArray(String[]::new)));
     return running.get(node);
   }
 
-  private void startHost() { running.put(HOST, Program.mesh("host", "--port=" + ports[HOST], "--seed", address(0)));
+  private void startHost() {
+    running.put(HOST, Program.mesh("host", "--port=" + ports[HOST], "--seed", address(0)));
     RunningMesh.addressOf("host", running.get(HOST));
   }
 
@@ -140,8 +140,6 @@ class LostMajorityIT {
     assertThat(RunningMesh.runAt(seed, "world", "list").succeeds().stdout())
         .anyMatch(line -> line.startsWith("w "));
   }
-
-  
 
   private String address(int node) {
     return "akka://mesh@127.0.0.1:" + ports[node];

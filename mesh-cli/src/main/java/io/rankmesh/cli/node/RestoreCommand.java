@@ -1,6 +1,6 @@
 package io.rankmesh.cli.node;
 
-import io.rankmesh.MeshBackup;
+import io.rankmesh.MeshAdmin;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.topology.WorldId;
 import java.io.PrintWriter;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
       "Use it if most control plane stores are lost, or to change the number of control plane"
           + " nodes. It writes the store of one node, so run it once; the other nodes start with"
           + " empty stores. The new mesh has a new id and the old worlds, whose ranks count as lost.",
-      "Stop the old mesh before you start hosts for the new one, or ranks may run twice."
+      "Stop the old mesh and its hosts before you start hosts for the new one, or ranks may run twice."
     })
 public final class RestoreCommand implements Runnable {
   @Spec private CommandSpec spec;
@@ -48,7 +48,7 @@ public final class RestoreCommand implements Runnable {
 
   @Override
   public void run() {
-    MeshBackup.Restored restored = MeshBackup.restore(source, store, nodes);
+    MeshAdmin.Restored restored = MeshAdmin.restore(source, store, nodes);
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
         "restored %s into %s, as mesh %s%n", describe(restored.worlds()), store, restored.mesh());
@@ -56,6 +56,8 @@ public final class RestoreCommand implements Runnable {
     out.printf(
         "start `mesh system` with --store %s --nodes %d%s%n",
         store, nodes, nodes == 1 ? "" : ", and the other nodes with empty stores");
+    out.println(
+        "start hosts only when the old mesh and its hosts have stopped, or ranks may run twice");
     if (!restored.hosts().isEmpty()) {
       out.printf(
           "the new mesh waits for the old hosts %s; restart them at those addresses, or run `mesh down` when they have stopped%n",

@@ -185,7 +185,8 @@ public final class WorldWatch implements WorldSubscription.Listener {
     if (silent.isPresent() && !known.containsAll(silent.get().nodes())) {
       LOG.warn("world {}: {}", ref.name(), silent.get().describe(client.commands()));
     } else if (silent.isEmpty() && !known.isEmpty() && !after.isStopping()) {
-      LOG.warn("world {}: is no longer waiting for silent hosts, and is {}", ref.name(), after.status());
+      LOG.warn(
+          "world {}: is no longer waiting for silent hosts, and is {}", ref.name(), after.status());
     }
   }
 

@@ -1,6 +1,5 @@
 package io.rankmesh.internal.downing;
 
-import java.util.stream.Stream;
 import static java.util.Objects.requireNonNull;
 
 import akka.actor.AbstractActorWithTimers;
@@ -34,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

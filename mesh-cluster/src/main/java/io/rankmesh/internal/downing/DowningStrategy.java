@@ -90,7 +90,8 @@ final class DowningStrategy {
     // When a partition heals, nodes become reachable one by one. Give the last ones time, too.
     quorumSince = since(quorumSince, mayRemoveOthers(seen, side), nowNs);
 
-    boolean lacksControlPlane = !lastControlPlane.isEmpty() && !hasControlPlane(seen, reached);
+    boolean expectsControlPlane = !lastControlPlane.isEmpty() || roster.voters().contains(self);
+    boolean lacksControlPlane = expectsControlPlane && !hasControlPlane(seen, reached);
     boolean lacksHosts =
         roster.voters().contains(self)
             && quorumSince.isEmpty()

@@ -5,8 +5,8 @@ import io.rankmesh.protocol.ProtocolMessage;
 
 /**
  * Reports that a node is waiting for a control plane in a cluster of its own. Sent periodically to
- * its missing control plane nodes, to its seeds and to the nodes that it discovers, which may have removed it, or
- * have been restarted in another cluster.
+ * its missing control plane nodes, to its seeds and to the nodes that it discovers, which may have
+ * removed it, or have been restarted in another cluster.
  *
  * <p>Send it to an actor selection. Artery then puts a {@link PriorityMessage} on its control
  * stream, which is not compressed. A node can't decompress the messages of one that it has removed.

@@ -3,11 +3,16 @@ package io.rankmesh.internal.store;
 import static java.util.Objects.requireNonNull;
 
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.serialization.SerializationExtension;
-import io.rankmesh.MeshBackup;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.MeshAdmin;
+import io.rankmesh.MeshAdmin.Restored;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.Environment.CodeJar;
 import io.rankmesh.internal.code.ContentStore;
+import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.membership.MeshVersion;
 import io.rankmesh.internal.os.PrivateDirectory;
 import io.rankmesh.internal.protocol.StoredData;
@@ -108,29 +113,51 @@ public final class Backups {
   }
 
   /**
-   * Creates a store, as {@link MeshBackup#restore} describes.
+   * Creates a store, as {@link MeshAdmin#restore} describes.
    *
    * @throws MeshException if the source or the directory can't be used
    */
-  public MeshBackup.Restored restore(Path source, Path store, int nodes) throws IOException {
+  public static Restored restore(Path source, Path store, int nodes) {
+    Config config =
+        ConfigFactory.parseMap(
+                Map.of(
+                    DiscoverySettings.NODES,
+                    nodes,
+                    "akka.loglevel",
+                    "OFF",
+                    "akka.stdout-loglevel",
+                    "OFF"))
+            .withFallback(ConfigFactory.defaultReference());
+    int size = DiscoverySettings.nodes(config);
+    ActorSystem<Void> serializers = ActorSystem.create(Behaviors.empty(), "mesh-restore", config);
+    try {
+      return new Backups(serializers).createStore(source, store, size);
+    } catch (IOException e) {
+      throw new MeshException(
+          "%s can't be restored into %s: %s".formatted(source, store, StoreDirectory.reason(e)));
+    } finally {
+      serializers.terminate();
+    }
+  }
+
+  private Restored createStore(Path source, Path store, int nodes) throws IOException {
     if (Files.exists(store)
         && PrivateDirectory.list(store, "*").stream().anyMatch(it -> !it.endsWith("lost+found"))) {
       throw StoreDirectory.refusal(
           store, "the directory is not empty", "move it away, or choose another one");
     }
     if (Files.isDirectory(source)) {
-      return restore(source, source, store, nodes);
+      return createStore(source, source, store, nodes);
     }
     try (FileSystem zip = FileSystems.newFileSystem(source)) {
-      return restore(source, zip.getPath("/"), store, nodes);
+      return createStore(source, zip.getPath("/"), store, nodes);
     } catch (ProviderNotFoundException | ZipException e) {
       throw new MeshException(
           source + " is damaged, or is not a file of `mesh backup`; use another backup");
     }
   }
 
-  private MeshBackup.Restored restore(Path source, Path root, Path store, int nodes)
-      throws IOException {
+  private Restored createStore(Path source, Path root, Path store, int nodes) throws IOException {
     List<Bucket> buckets = buckets(source, root);
     Instant now = WallClock.now();
     Map<CodeJar, Path> jars = new HashMap<>();
@@ -159,7 +186,7 @@ public final class Backups {
       StoreDirectory.replace(store.resolve(file.getKey()), ByteBuffer.wrap(file.getValue()));
       StoreDirectory.force(store);
     }
-    return new MeshBackup.Restored(
+    return new Restored(
         mesh,
         records.stream()
             .filter(WorldRecord.Created.class::isInstance)

@@ -36,7 +36,7 @@ class SilentHostsTest {
 
     expectOnce("`mesh down 10.0.0.2:25521", SILENT, SILENT);
     expectOnce(
-        "is over; it is LIVE",
+        "silent hosts, and is LIVE",
         new WorldEvent.Live(Events.TRAIN),
         new WorldEvent.Live(Events.TRAIN));
   }

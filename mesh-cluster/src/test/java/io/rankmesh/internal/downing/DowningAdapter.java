@@ -46,7 +46,8 @@ public final class DowningAdapter {
       Roster.Status admitted = it.isDown ? Roster.Status.LEAVING : Roster.Status.UP;
       Roster.Status status = it.hasBeenUp ? admitted : Roster.Status.JOINING;
       nodes.add(
-          new Roster.Node(it.name, it.isVoter, !it.isVoter, areFounders ? Roster.Status.UP : status));
+          new Roster.Node(
+              it.name, it.isVoter, !it.isVoter, areFounders ? Roster.Status.UP : status));
       if (!it.isDown) {
         present.add(it.name);
       }
@@ -56,7 +57,8 @@ public final class DowningAdapter {
   }
 
   /** Decides, given the members that each observer can't reach. */
-  public Verdict decide(Map<String, Set<String>> lost, Set<String> exited, int majority, long nowNs) {
+  public Verdict decide(
+      Map<String, Set<String>> lost, Set<String> exited, int majority, long nowNs) {
     boolean isComplete = lost.isEmpty() && exited.isEmpty();
     if (isComplete && idleWith == majority) {
       return IDLE;

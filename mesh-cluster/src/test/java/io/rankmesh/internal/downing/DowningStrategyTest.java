@@ -15,6 +15,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class DowningStrategyTest {
+  @Test
+  @DisplayName("SY-8: a voter that has joined old hosts waits only for the grace period for others")
+  void aLoneVoterGivesUp() {
+    Roster roster = Rosters.of("s1 h1");
+    var alone = Rosters.partition(roster, Set.of("s1", "h1"), Set.of(), 2);
+
+    assertThat(Rosters.after(599, "s1", alone).mustExit()).isFalse();
+    assertThat(Rosters.after(600, "s1", alone).mustExit()).isTrue();
+  }
+
   @ParameterizedTest(name = "{0}")
   @DisplayName("SY-3: a side removes the others, or waits until the grace period is over")
   @CsvSource({

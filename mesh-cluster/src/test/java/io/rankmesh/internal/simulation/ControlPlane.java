@@ -47,14 +47,19 @@ final class ControlPlane {
     List<String> meshes =
         hosts.stream().flatMap(it -> it.servedMesh.stream()).distinct().sorted().toList();
     Epoch newest =
-        hosts.stream().map(it -> it.servedEpoch).max(Comparator.naturalOrder()).orElse(new Epoch(0));
+        hosts.stream()
+            .map(it -> it.servedEpoch)
+            .max(Comparator.naturalOrder())
+            .orElse(new Epoch(0));
     Instant now = Instant.ofEpochSecond(mesh.second);
     var takeover = new Leader.Takeover("mesh-" + mesh.nextNumber(), now, meshes, newest, Map.of());
     leader = node.replica.orElseThrow().lead(takeover);
   }
 
   private List<Node> hosts() {
-    return node.members(it -> !it.isVoter && node.status(it) == Status.UP && node.hears(it)).stream()
+    return node
+        .members(it -> !it.isVoter && node.status(it) == Status.UP && node.hears(it))
+        .stream()
         .map(Node.class::cast)
         .toList();
   }
@@ -105,7 +110,9 @@ final class ControlPlane {
   private void place(String rank) {
     boolean isNew = !placed.containsKey(rank);
     boolean isDue =
-        isNew ? state.orElseThrow().executionId().equals(mesh.current) : hasStopped(placed.get(rank));
+        isNew
+            ? state.orElseThrow().executionId().equals(mesh.current)
+            : hasStopped(placed.get(rank));
     if (isDue && !isWriting && !hosts().isEmpty()) {
       Node host = mesh.any(hosts());
       Runnable start =
@@ -125,7 +132,9 @@ final class ControlPlane {
     }
     boolean isRemoved = node.view.keySet().stream().anyMatch(it -> it.id.equals(host));
     leaseEndsNs.putIfAbsent(host, mesh.nowNs() + node.leases.afterLoss(isRemoved).toNanos());
-    return !atAddress.isEmpty() || node.exited.contains(host) || mesh.nowNs() >= leaseEndsNs.get(host);
+    return !atAddress.isEmpty()
+        || node.exited.contains(host)
+        || mesh.nowNs() >= leaseEndsNs.get(host);
   }
 
   private void save(String name, List<ClusterNode> hosts, Runnable whenAcknowledged) {

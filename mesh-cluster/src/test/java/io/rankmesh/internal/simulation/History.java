@@ -7,6 +7,7 @@ import io.rankmesh.internal.protocol.StoredData.StoreId;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.simulation.Machine.Disk;
 import io.rankmesh.internal.store.core.Replica;
+import io.rankmesh.internal.store.core.Restoration;
 import io.rankmesh.protocol.Epoch;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,7 +116,9 @@ final class History {
 
   private void partition() {
     mesh.machines.forEach(it -> it.isCutOff = mesh.oneIn(3));
-    mesh.log("partition", mesh.machines.stream().filter(it -> it.isCutOff).map(it -> it.address).toList());
+    mesh.log(
+        "partition",
+        mesh.machines.stream().filter(it -> it.isCutOff).map(it -> it.address).toList());
     if (mesh.oneIn(3)) {
       takeOverEverywhere();
     }
@@ -184,7 +187,10 @@ final class History {
     addNodes(0);
   }
 
-  /** The old hosts keep running, and so may one old node of three or more. */
+  /**
+   * One old node of three or more may keep running. So do the old hosts, unless the source does not
+   * know where the ranks run: the operator must stop those (docs/how-to/operate.md).
+   */
   private void restore() {
     List<Bucket> source = mesh.oneIn(2) ? backup : mesh.any(intact()).disk.buckets();
     List<Machine> stopped = mesh.shuffled(nodes);
@@ -197,15 +203,25 @@ final class History {
     mesh.machines.removeAll(stopped);
     nodes = new ArrayList<>();
     addNodes(mesh.any(SIZES));
-    for (int index = mesh.oneIn(2) ? 0 : nodes.size(); index < Math.min(nodes.size(), stopped.size()); index++) {
+    for (int index = mesh.oneIn(2) ? 0 : nodes.size();
+        index < Math.min(nodes.size(), stopped.size());
+        index++) {
       nodes.get(index).address = stopped.get(index).address;
     }
     hosts.forEach(it -> it.seeds = nodes);
     addHost();
 
     mesh.current = "restored-" + mesh.nextNumber();
-    mesh.log("restore", mesh.current + (source == backup ? " from a backup" : " from a store") + " at " + nodes.stream().map(it -> it.address).toList());
+    mesh.log(
+        "restore",
+        mesh.current
+            + (source == backup ? " from a backup" : " from a store")
+            + " at "
+            + nodes.stream().map(it -> it.address).toList());
     List<WorldRecord> records = source.stream().flatMap(it -> it.worlds().stream()).toList();
+    hosts.stream()
+        .filter(it -> runsUnrecordedRank(it, records))
+        .forEach(it -> stop(it, "old host stopped", 2));
     records.forEach(record -> mesh.onAcknowledged(mesh.current, record.world().name()));
     long newest = source.stream().mapToLong(it -> it.version().epoch().value()).max().orElseThrow();
     Epoch epoch = new Epoch(Math.max(newest + 1, mesh.second * 1000));
@@ -213,6 +229,15 @@ final class History {
     Disk first = mesh.any(nodes).disk;
     Replica.firstStore(mesh.current, epoch, store, nodes.size(), records).forEach(first::write);
     first.isIntact = true;
+  }
+
+  private static boolean runsUnrecordedRank(Machine host, List<WorldRecord> records) {
+    return host.process.stream()
+        .anyMatch(
+            node ->
+                records.stream()
+                    .filter(record -> node.ranks.contains(record.world().name()))
+                    .anyMatch(record -> !Restoration.hosts(record).contains(node.id)));
   }
 
   private List<Machine> intact() {

@@ -44,7 +44,10 @@ final class Machine {
     }
 
     List<Bucket> buckets() {
-      return files.values().stream().filter(Bucket.class::isInstance).map(Bucket.class::cast).toList();
+      return files.values().stream()
+          .filter(Bucket.class::isInstance)
+          .map(Bucket.class::cast)
+          .toList();
     }
   }
 

@@ -12,8 +12,9 @@ import org.junit.jupiter.api.Test;
 /**
  * Random histories of a whole mesh, with the real decisions of formation, downing, leases and the
  * store. Akka Cluster, the network, the disks and the actors are models. No rank may run twice, no
- * two takeovers may complete with one epoch, and no acknowledged change may be lost. When the faults
- * have ended, a majority of intact stores must serve within {@link History#RECOVERY_SECONDS}.
+ * two takeovers may complete with one epoch, and no acknowledged change may be lost. When the
+ * faults have ended, a majority of intact stores must serve within {@link
+ * History#RECOVERY_SECONDS}.
  *
  * <p>{@code -Dmesh.history.seed=7} runs only that history.
  */
@@ -37,7 +38,8 @@ class MeshHistoriesTest {
   @Tag("nightly")
   @DisplayName("SY-3, SY-8, SA-19, SA-27: the same holds in many histories")
   void staysSafeAndServesInManyHistories() {
-    assertThat(run(LongStream.range(0, 800))).contains("store of an old mesh", "refused", "dismissed", "abandoned");
+    assertThat(run(LongStream.range(0, 800)))
+        .contains("store of an old mesh", "refused", "dismissed", "abandoned");
   }
 
   /** Returns the kinds of events that have occurred. */

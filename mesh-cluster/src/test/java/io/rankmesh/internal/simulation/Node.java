@@ -87,7 +87,9 @@ final class Node extends Member implements Replica.Context {
     Map<String, ProcessProbe.Result> ports = new HashMap<>();
     contacts.forEach(address -> ports.put(address, mesh.probe(this, address)));
     FormationAdapter.Plan plan =
-        isVoter ? formation.at(seeds, ports, mesh.nowNs()) : new FormationAdapter.Plan(seeds, false);
+        isVoter
+            ? formation.at(seeds, ports, mesh.nowNs())
+            : new FormationAdapter.Plan(seeds, false);
     if ((mesh.second + id.uid()) % ROUND_SECONDS == 0) {
       inNoCluster.clear();
     }
@@ -170,7 +172,8 @@ final class Node extends Member implements Replica.Context {
     Set<String> gone = new HashSet<>();
     int least = Integer.MAX_VALUE;
     for (Member member : members) {
-      for (Member subject : hears(member) ? member.members(member::isUnreachable) : List.<Member>of()) {
+      for (Member subject :
+          hears(member) ? member.members(member::isUnreachable) : List.<Member>of()) {
         lost.computeIfAbsent(member.name, first -> new TreeSet<>()).add(subject.name);
       }
       if (exited.contains(member.id)) {
@@ -200,7 +203,8 @@ final class Node extends Member implements Replica.Context {
     String address = caller.id.address();
     if (!members(it -> has(it) && it.id.address().equals(address)).isEmpty()) {
       return false;
-    } else if (!members(it -> has(it) && !it.isVoter).isEmpty() || status(caller) == Status.REMOVED) {
+    } else if (!members(it -> has(it) && !it.isVoter).isEmpty()
+        || status(caller) == Status.REMOVED) {
       return isCaughtUp;
     } else if (former.members().contains(address)) {
       contacts.add(address);
@@ -252,7 +256,9 @@ final class Node extends Member implements Replica.Context {
     }
     downing.see(all);
     admitted =
-        members(it -> it.isVoter && status(it) != Status.JOINING).stream().map(it -> it.id).toList();
+        members(it -> it.isVoter && status(it) != Status.JOINING).stream()
+            .map(it -> it.id)
+            .toList();
   }
 
   @Override

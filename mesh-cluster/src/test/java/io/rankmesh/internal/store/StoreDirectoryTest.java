@@ -148,7 +148,7 @@ class StoreDirectoryTest {
       refuses("one: ");
     }
     Files.delete(path.resolve("one"));
-    refuses("one: the file is missing; restore it");
+    refuses("one: the file is missing; move");
 
     Files.write(path.resolve("one"), good);
     assertThat(texts()).containsEntry("one", "a long value");

@@ -93,7 +93,7 @@ public final class WorldCache {
       return Optional.empty();
     }
     List<WorldDiff> diffs = new ArrayList<>();
-    if (isFirst) {
+    if (isFirst && mesh.isPresent()) {
       worlds().forEach(world -> diffs.add(forget(world, true)));
     }
     diffs.addAll(apply(state.snapshot()));

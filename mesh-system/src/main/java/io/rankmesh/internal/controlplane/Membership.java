@@ -41,7 +41,9 @@ public interface Membership {
     REFUSING,
     /** It is paused, its machine sleeps, or the network has failed. */
     SILENT,
-    /** The subscriber responds. It has just resumed after a pause, or can't find the control plane. */
+    /**
+     * The subscriber responds. It has just resumed after a pause, or can't find the control plane.
+     */
     RESPONSIVE
   }
 

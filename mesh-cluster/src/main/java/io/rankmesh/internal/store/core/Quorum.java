@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -98,15 +99,25 @@ record Quorum(int size, List<Voter> voters) {
       Optional<Status> holder =
           last.filter(voter -> !new Quorum(size, next).hasVoter(voter.store()))
               .flatMap(voter -> find(voter, nodes));
+      Optional<Status> successor =
+          candidates.stream().filter(node -> mayReplace(node, last, nodes)).findFirst();
       if (holder.isPresent()) {
         next.add(voter(holder.get(), last.orElseThrow().since()));
-      } else if (!candidates.isEmpty()) {
-        next.add(voter(candidates.remove(0), epoch));
+      } else if (successor.isPresent()) {
+        candidates.remove(successor.get());
+        next.add(voter(successor.get(), epoch));
       } else {
         last.ifPresent(next::add);
       }
     }
     return new Quorum(size, next);
+  }
+
+  /** A node at the address of a missing voter replaces that one, because the others may return. */
+  private boolean mayReplace(Status node, Optional<Voter> place, List<Status> nodes) {
+    Predicate<Voter> hadItsAddress = voter -> voter.address().equals(node.from().address());
+    return place.filter(hadItsAddress).isPresent()
+        || missing(nodes).stream().noneMatch(hadItsAddress);
   }
 
   private static Voter voter(Status node, Epoch since) {

@@ -260,6 +260,25 @@ class ReplicaTest {
   }
 
   @Test
+  @DisplayName("SA-19: an empty store replaces the voter of its address, not another that is down")
+  void aStoreReplacesTheVoterOfItsAddress() {
+    SimulatedNodes five = new SimulatedNodes(5);
+    List<Node> all = five.all;
+    all.get(0).lead();
+    five.settle();
+    all.get(3).crash();
+    restart(all.get(4), Map.of());
+    five.settle();
+    all.subList(0, 2).forEach(Node::crash);
+    all.get(3).start();
+
+    Leader after = all.get(3).lead();
+    five.settle();
+
+    assertThat(after.state()).isCompleted();
+  }
+
+  @Test
   @DisplayName("SA-19: one of two nodes can be replaced, because each has every change")
   void oneOfTwoNodesIsReplaced() {
     SimulatedNodes two = new SimulatedNodes(2);
