@@ -27,6 +27,7 @@ class TorchIT {
   @TempDir Path directory;
 
   @Test
+  @Tag("nightly")
   @DisplayName("SA-24: training restarts from its checkpoint after a kill, with the same result")
   void trainingSurvivesAKilledRank() throws IOException {
     String python = Python.with("torch.distributed", "python3-torch");

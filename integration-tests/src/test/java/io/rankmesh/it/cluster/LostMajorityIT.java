@@ -63,6 +63,7 @@ class LostMajorityIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("SY-8, SA-27: a mesh grows through a backup, and its old host is told to exit")
   void growsThroughABackup() {
     seeds = List.of(0);

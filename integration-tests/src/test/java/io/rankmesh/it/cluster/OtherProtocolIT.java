@@ -13,18 +13,14 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes and commands of a version that can't work with the others. */
 @Tag("faults")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class OtherProtocolIT {
   private static final Installation OTHER =
       Installation.current().with("mesh.release=9.9.0", "mesh.protocol=99");
@@ -75,13 +71,12 @@ class OtherProtocolIT {
   }
 
   @Test
-  @Order(Integer.MAX_VALUE) // changes the members
   @DisplayName("SY-7: a control plane node that was refused has not changed its store")
   void keepsTheStoreOfARefusedNode() {
     String store = "--store=" + directory;
     String seed = "--seed=" + mesh.seed();
     String port = "--port=" + ReservedPorts.next();
-    try (Program node = Program.mesh("system", port, store, seed)) {
+    try (Program node = Program.mesh("system", port, store)) {
       RunningMesh.addressOf("system", node);
       node.send(Signal.TERM);
       assertThat(node.awaitExit()).isEqualTo(Signal.TERM.exitCode());
@@ -90,7 +85,7 @@ class OtherProtocolIT {
       assertThat(node.awaitExit()).isEqualTo(1);
       assertThat(node.stderr().text()).contains("which can't work with mesh 9.9.0");
     }
-    try (Program node = Program.mesh("system", port, store, seed)) {
+    try (Program node = Program.mesh("system", port, store)) {
       RunningMesh.addressOf("system", node);
     }
   }

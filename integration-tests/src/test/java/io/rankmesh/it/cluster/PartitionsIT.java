@@ -119,6 +119,7 @@ class PartitionsIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("SY-3: a sole control plane and most of its hosts wait for each other")
   void nothingIsReplacedWithoutAQuorum() throws IOException {
     lab.up(List.of("s1", "h1", "h2", "h3"));
@@ -145,6 +146,7 @@ class PartitionsIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName(
       "SY-8: a rank outlives the loss of most and of all control plane nodes, which return at new addresses")
   void aRankOutlivesItsControlPlane() throws IOException {
@@ -182,6 +184,7 @@ class PartitionsIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName(
       "SY-8: a control plane and half of the hosts restart at their addresses, and join the other half")
   void aRebootCostsTheOtherHostNothing() throws IOException {

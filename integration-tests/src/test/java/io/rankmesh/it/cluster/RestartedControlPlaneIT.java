@@ -112,6 +112,11 @@ class RestartedControlPlaneIT {
     assertThat(run("world", "list").succeeds().stdout()).containsExactly("there are no worlds");
     kill(system, host);
 
+    installation =
+        installation.with(
+            "mesh.tolerated-silence=3s",
+            "akka.cluster.failure-detector.acceptable-heartbeat-pause=1s"); // shortens its wait for
+    // calls
     String otherPort = "--port=" + ReservedPorts.next();
     RunningMesh.addressOf("system", start("system", otherPort, "--store=" + store("store")));
   }

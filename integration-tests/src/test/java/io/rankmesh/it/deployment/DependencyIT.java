@@ -94,6 +94,7 @@ class DependencyIT {
   }
 
   @Test
+  @Tag("nightly")
   void runsOnPekko() throws Exception {
     assertRunsOnPekko("1.7.1", "2.13");
   }
@@ -119,6 +120,7 @@ class DependencyIT {
   }
 
   @Test
+  @Tag("nightly")
   void theEditionsShareNoArtifact() throws Exception {
     buildEdition();
     assertThat(ConsumerProject.artifacts(edition))

@@ -72,6 +72,7 @@ class NetworkFaultsIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("RT-5: each message has one outcome when every fifth packet is lost")
   void everyFifthPacketIsLost() {
     // TCP's backoff can stall a connection for minutes. This makes it fail within seconds instead.
@@ -92,6 +93,7 @@ class NetworkFaultsIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName(
       "RT-5: each message has one outcome when the sender receives nothing until messages are "
           + "returned")
@@ -117,6 +119,7 @@ class NetworkFaultsIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName(
       "a large message is returned when the network is cut halfway, and the next one arrives")
   void aCutDuringALargeMessage() {
@@ -131,6 +134,7 @@ class NetworkFaultsIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName(
       "a large message is returned when its receiver is killed halfway, and the next one arrives")
   void aKillDuringALargeMessage() {

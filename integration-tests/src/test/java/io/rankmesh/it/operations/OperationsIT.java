@@ -32,6 +32,7 @@ class OperationsIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName(
       "SA-26: planned changes converge while ranks, hosts, the control plane and"
           + " clients are killed; each message is delivered once or returned")

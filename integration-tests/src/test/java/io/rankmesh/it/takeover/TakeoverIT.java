@@ -22,8 +22,8 @@ class TakeoverIT {
   @DisplayName("a driver continues with the world of a killed one, unless its code differs")
   void driversTakeOver() throws IOException {
     ConsumerProject.copyPackage(Service.class, classes);
-    RunningMesh mesh = RunningMesh.shared();
-    try (Program first = run(mesh)) {
+    try (RunningMesh mesh = new RunningMesh("mesh.system.subscription-lease=20s");
+        Program first = run(mesh)) {
       assertTotals(first, "none");
       killDriver(first);
       first.awaitExit();

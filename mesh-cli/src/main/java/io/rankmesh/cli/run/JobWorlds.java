@@ -89,6 +89,12 @@ record JobWorlds(String id, Duration gracePeriod) {
     return !earlier.plus(gracePeriod).plus(KILL_TIME).isBefore(later);
   }
 
+  /** Returns whether a world of the job exists whose stop has not been stored. */
+  CompletableFuture<Boolean> isRunning(Mesh mesh) {
+    return mesh.snapshot(filter())
+        .thenApply(all -> !all.worlds().stream().allMatch(WorldSnapshot::isStopping));
+  }
+
   CompletableFuture<Done> signal(Mesh mesh, Signal signal) {
     return mesh.admin().signal(filter(), signal);
   }

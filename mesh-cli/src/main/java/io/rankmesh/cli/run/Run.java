@@ -44,11 +44,8 @@ final class Run {
   /** How long a run that must exit waits for the exits and the output of killed ranks. */
   private static final Duration AFTER_KILL = Duration.ofSeconds(5);
 
-  /**
-   * How long a run leaves it to the hosts to enforce the grace period of ranks. They do so only if
-   * the control plane has stored the stop, which it can't on a full disk.
-   */
-  private static final Duration HOSTS_KILL_WITHIN = Duration.ofSeconds(3);
+  /** How long a control plane that responds may take to receive and store a stop. */
+  private static final Duration STOP_STORED = Duration.ofSeconds(3);
 
   /** {@code timeout} signals both a process and its group, which is not a second Ctrl-C. */
   private static final Duration DUPLICATE_SIGNAL = Duration.ofMillis(100);
@@ -215,13 +212,34 @@ final class Run {
       request.reason().ifPresent(reason -> messages.say(reason + stopping + hint));
       job.terminate(mesh);
       String overdue = "the grace period of " + grace + " is over (see --grace)";
-      Duration margin = job.driver().isPresent() ? Duration.ZERO : HOSTS_KILL_WITHIN;
-      after(worlds.gracePeriod().plus(margin), () -> kill(overdue));
+      if (job.driver().isPresent()) {
+        after(worlds.gracePeriod(), () -> kill(overdue));
+      } else {
+        killUnlessStopping(overdue);
+      }
     }
     if (request.isSignal() && !isSignaled) {
       isSignaled = true;
       after(worlds.gracePeriod().plus(AFTER_KILL), this::abandon);
     }
+  }
+
+  /**
+   * The hosts enforce the grace period of ranks, but only if the control plane can store the stop.
+   * The time counts from its first reply, so that a takeover does not shorten the grace period.
+   */
+  private void killUnlessStopping(String reason) {
+    worlds
+        .isRunning(mesh())
+        .thenCompose(before -> AwakeClock.after(worlds.gracePeriod().plus(STOP_STORED)))
+        .thenCompose(over -> worlds.isRunning(mesh()))
+        .thenAcceptAsync(
+            isRunning -> {
+              if (isRunning) {
+                kill(reason);
+              }
+            },
+            tasks::add);
   }
 
   private void kill(String reason) {

@@ -20,8 +20,8 @@ final class Formation {
   static final Duration TURN = Duration.ofSeconds(5);
 
   /**
-   * Factor for the time that a former member with an open port has to admit this node. After that,
-   * the port is taken to belong to another program.
+   * Factor for the time that nodes with open ports have to reply, or to admit this node. After
+   * that, they are taken to be frozen, or to be other programs.
    */
   private static final int ADMISSION = 5;
 
@@ -64,7 +64,7 @@ final class Formation {
     TreeSet<String> running = new TreeSet<>(former);
     running.addAll(listed);
     running.remove(self);
-    running.removeIf(node -> !mayRun(node, listed, probed.getOrDefault(node, Result.NONE), nowNs));
+    running.removeIf(node -> !mayRun(node, probed.getOrDefault(node, Result.NONE), nowNs));
     List<String> silent = running.stream().filter(node -> !isOpen(node)).toList();
     List<String> present =
         listed.stream()
@@ -74,6 +74,12 @@ final class Formation {
             .toList();
     boolean mayCreate = isItsTurn(listed, present, silent.isEmpty(), nowNs);
     running.retainAll(probed.keySet());
+    long limitNs = settings.silence().toNanos() * ADMISSION;
+    if (mayCreate
+        && (isReturning || !former.isEmpty())
+        && nowNs - majoritySinceNs.orElseThrow() >= limitNs) {
+      running.clear();
+    }
     return new Plan(
         mayCreate ? List.copyOf(running) : others(listed, running),
         mayCreate,
@@ -104,7 +110,7 @@ final class Formation {
         .toList();
   }
 
-  private boolean mayRun(String node, List<String> listed, Result probed, long nowNs) {
+  private boolean mayRun(String node, Result probed, long nowNs) {
     Port port =
         ports.merge(
             node,
@@ -115,9 +121,8 @@ final class Formation {
                         || (next.state == Result.NONE && last.state == Result.REFUSED)
                     ? last
                     : next);
-    long limitNs = settings.silence().toNanos() * (port.state == Result.OPEN ? ADMISSION : 1);
-    return (port.state == Result.OPEN && listed.contains(node))
-        || (port.state != Result.REFUSED && nowNs - port.sinceNs < limitNs);
+    return port.state == Result.OPEN
+        || (port.state == Result.NONE && nowNs - port.sinceNs < settings.silence().toNanos());
   }
 
   private boolean isOpen(String node) {

@@ -80,8 +80,8 @@ record WaitingReason(
     String reason =
         "waiting until its cluster admits it, which needs a majority of the control plane nodes";
     return isControlPlane && settings.source().isEmpty() && settings.seeds().isEmpty()
-        ? "%s; start the others with --seed %s and --nodes %d"
-            .formatted(reason, self, settings.nodes())
+        ? "%s; start all %d of them, each with the addresses of all as --seed"
+            .formatted(reason, settings.nodes())
         : reason;
   }
 

@@ -279,7 +279,7 @@ final class DowningActor extends AbstractActorWithTimers {
     if (members.stream().allMatch(ClusterView::isVoter)
         && !ClusterInternals.hasRemoved(cluster, node.address())) {
       getContext().getSystem().eventStream().publish(new WaitingNode.Call(node, dismissal));
-    } else if (leases.isServing()) {
+    } else if (ClusterView.isVoter(cluster.selfMember()) && leases.isServing()) {
       dismissal.run();
     }
   }

@@ -53,6 +53,7 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
 
   private final AtomicBoolean isTerminatingLast = new AtomicBoolean();
   private final CompletableFuture<Done> terminated = new CompletableFuture<>();
+  private volatile boolean hasStoredWorlds;
 
   ControlPlaneNode(ActorSystem<?> system, ActorRef<CodeAgent.Command> codeAgent) {
     this.system = system;
@@ -61,6 +62,10 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
     Leases.get(system).serveAfter(members.whenCaughtUp());
     this.code = new WorldCode(codeAgent);
     this.store = new DistributedWorldStore(system, settings, members, this);
+  }
+
+  boolean hasStoredWorlds() {
+    return hasStoredWorlds;
   }
 
   ControlPlaneMembers members() {
@@ -132,6 +137,9 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
 
   @Override
   public void onBucket(Bucket bucket) {
+    if (!bucket.worlds().isEmpty()) {
+      hasStoredWorlds = true;
+    }
     code.onBucket(bucket);
   }
 

@@ -51,6 +51,7 @@ final class MemberRecorder {
   private final ActorSystem<?> system;
   private final Cluster cluster;
   private final LastMembers file;
+  private final ControlPlaneNode node;
   private final ControlPlaneMembers members;
   private final boolean isNew;
   private final List<String> formerMembers;
@@ -74,7 +75,8 @@ final class MemberRecorder {
     this.system = system;
     this.cluster = Cluster.get(system);
     this.file = file;
-    this.members = MeshNode.get(system).controlPlaneNode().orElseThrow().members();
+    this.node = MeshNode.get(system).controlPlaneNode().orElseThrow();
+    this.members = node.members();
     this.isNew = isNew;
     this.formerMembers = former.members();
     this.formerPredecessors = former.predecessors();
@@ -113,8 +115,9 @@ final class MemberRecorder {
   }
 
   /**
-   * A sole node without hosts joins its waiting hosts, also if it has lost its store. Other meshes
-   * that have started empty dismiss nobody, because their nodes may have been started by mistake.
+   * A sole node without hosts joins its waiting hosts, also if it has lost its store and the new
+   * one has no worlds yet. Other meshes that have started empty dismiss nobody, because their nodes
+   * may have been started by mistake.
    */
   private Behavior<Object> onCall(WaitingNode.Call call) {
     String caller = call.node().address();
@@ -122,7 +125,9 @@ final class MemberRecorder {
       return Behaviors.same();
     }
     boolean isSole = DiscoverySettings.nodes(system.settings().config()) == 1;
-    if (isSole && call.node().hadSoleNode() && (isNew || formerMembers.contains(caller))) {
+    if (isSole
+        && call.node().hadSoleNode()
+        && (isNew ? !node.hasStoredWorlds() : formerMembers.contains(caller))) {
       return write(new FormerCluster(List.of(caller), predecessors()))
           ? restart(caller)
           : Behaviors.same();
@@ -131,8 +136,7 @@ final class MemberRecorder {
       call.dismissal().run();
     } else if (ignored.add(caller)) {
       LOG.warn(
-          "system: {} is waiting for the control plane of an earlier mesh. It exits when a host joins"
-              + " this one. To continue that mesh instead, restart its nodes with their stores",
+          "system: {} is waiting for the control plane of an earlier mesh. It exits when a host joins this one",
           caller);
     }
     return Behaviors.same();
@@ -157,7 +161,7 @@ final class MemberRecorder {
       write(former);
       List<String> contacts =
           former.contacts(DiscoverySettings.hostAndPort(system.settings().config()));
-      former.predecessors().forEach(node -> Leases.get(system).reportExit(node, contacts));
+      former.predecessors().forEach(it -> Leases.get(system).reportExit(it, contacts));
     }
     return Behaviors.same();
   }

@@ -45,12 +45,6 @@ public final class ControlPlaneMembers {
     this.nodes = DiscoverySettings.nodes(system.settings().config());
   }
 
-  /** Returns the number of nodes that are up. */
-  public int upNodes() {
-    return (int)
-        controlPlane().stream().filter(member -> member.status().equals(MemberStatus.up())).count();
-  }
-
   /** Returns the members that may take part in the store. */
   public List<ClusterNode> admitted() {
     return controlPlane().stream()

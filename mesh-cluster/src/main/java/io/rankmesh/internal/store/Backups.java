@@ -209,9 +209,8 @@ public final class Backups {
               + " does not have the state of a mesh; name a file of `mesh backup`, or the directory that a node had as --store");
     }
     try {
-      return DiskStore.load(system, root, StoreDirectory.read(root, DiskStore.FILES, version))
+      return DiskStore.load(system, root, StoreDirectory.read(root, DiskStore.BUCKETS, version))
           .stream()
-          .filter(Bucket.class::isInstance)
           .map(Bucket.class::cast)
           .toList();
     } catch (MeshException e) {

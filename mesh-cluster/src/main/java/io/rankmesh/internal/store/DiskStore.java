@@ -38,11 +38,12 @@ public final class DiskStore {
   private static final String TERM = "mesh-term";
   private static final String BUCKET = "mesh-worlds-";
 
+  static final List<String> BUCKETS =
+      IntStream.range(0, Replica.BUCKETS).mapToObj(i -> BUCKET + i).toList();
+
   /** The names of the files with values. */
   public static final List<String> FILES =
-      Stream.concat(
-              IntStream.range(0, Replica.BUCKETS).mapToObj(i -> BUCKET + i), Stream.of(ID, TERM))
-          .toList();
+      Stream.concat(BUCKETS.stream(), Stream.of(ID, TERM)).toList();
 
   private static final Logger LOG = LoggerFactory.getLogger(DiskStore.class);
 

@@ -123,6 +123,11 @@ class FormationTest {
 
     assertThat(at(374, Map.of("h", OPEN)).nodes()).containsExactly("h");
     assertThat(at(375, Map.of("h", OPEN))).isEqualTo(ALONE);
+
+    listed = THREE;
+    start("a", true);
+    at(0, Map.of("b", OPEN, "c", OPEN));
+    assertThat(at(375, Map.of("b", OPEN, "c", OPEN))).isEqualTo(ALONE);
   }
 
   @Test

@@ -68,6 +68,6 @@ class WaitingReasonTest {
     assertThat(
             new WaitingReason("a", true, false, settings(Optional.empty(), List.of()))
                 .notAdmitted())
-        .endsWith("start the others with --seed a and --nodes 3");
+        .contains("all 3", "--seed");
   }
 }

@@ -103,7 +103,7 @@ class ControlPlaneNodeTest {
     if (systems.size() >= controlPlaneNodes) {
       Waiting.untilAsserted(
           () ->
-              assertThat(new ControlPlaneMembers(system, Duration.ofDays(1)).upNodes())
+              assertThat(new ControlPlaneMembers(system, Duration.ofDays(1)).admitted().size())
                   .isEqualTo(systems.size()));
     }
     return node;

@@ -67,7 +67,8 @@ final class StoreNodes implements AutoCloseable, DistributedWorldStore.Listener 
     Waiting.untilAsserted(
         () -> {
           for (ActorSystem<Void> node : systems) {
-            if (new ControlPlaneMembers(node, Duration.ofDays(1)).upNodes() != systems.size()) {
+            if (new ControlPlaneMembers(node, Duration.ofDays(1)).admitted().size()
+                != systems.size()) {
               throw new AssertionError("not up yet: " + Cluster.get(node).state());
             }
           }

@@ -70,11 +70,12 @@ record Quorum(int size, List<Voter> voters) {
 
   /**
    * Returns whether a complete set of nodes may continue without a majority of the voters. That is
-   * so for a new or restored mesh, and if the missing voters had their state in memory.
+   * so for a new or restored mesh, and if the missing voters had their state in memory. Half of the
+   * voters suffice if they have served since their start, and so can't have been replaced.
    */
   boolean mayContinueWith(List<Status> nodes) {
     return nodes.size() >= size
-        && (haveAllChanges(nodes)
+        && (haveAllChanges(nodes.stream().filter(Status::isCaughtUp).toList())
             || missing(nodes).stream().noneMatch(voter -> voter.store().isDurable()));
   }
 

@@ -36,7 +36,7 @@ final class Refusals {
     return admitsStandbys || serving.size() < own.size()
         ? Optional.empty()
         : Optional.of(
-            ("is not needed, because the mesh has all of its %d control plane nodes: %s. To replace"
+            ("is not needed: the mesh has all of its %d control plane nodes, %s. To replace"
                     + " a node, stop it first. %s")
                 .formatted(
                     own.size(), serving.stream().map(Status::from).toList(), Replica.RESIZE));

@@ -272,11 +272,16 @@ public final class Replica {
     }
     if (!isCaughtUp) {
       isCaughtUp = true;
+      boolean isVoter = Quorum.of(accept.term()).hasVoter(store);
       context.log(
           "has caught up with term %s, as a %s"
-              .formatted(
-                  accept.term().epoch(),
-                  Quorum.of(accept.term()).hasVoter(store) ? "voter" : "standby"));
+              .formatted(accept.term().epoch(), isVoter ? "voter" : "standby"));
+      if (!isVoter && settings.isDurable()) {
+        context.warn(
+            ("has no vote, because the mesh has its %d control plane nodes (mesh.control-plane-nodes)."
+                    + " It can't make up for the loss of a majority of their stores")
+                .formatted(settings.size()));
+      }
       context.onCaughtUp();
     }
     if (accept.hasMeshStopped()) {
