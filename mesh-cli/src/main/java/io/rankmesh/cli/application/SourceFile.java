@@ -29,7 +29,9 @@ final class SourceFile {
                 () ->
                     new IllegalArgumentException(
                         file + ": this Java has no compiler; set JAVA_HOME to a JDK"));
-    Path classes = Files.createTempDirectory("rankmesh-classes-"); // private to the user
+    Path temporary = Files.createTempDirectory("rankmesh-classes-"); // private to the user
+    // The name is part of a world's code, which a second run compares with its own.
+    Path classes = Files.createDirectory(temporary.resolve("classes"));
     String[] arguments = {
       "-g",
       "-parameters",
@@ -43,7 +45,7 @@ final class SourceFile {
       file.toString()
     };
     int exitCode = javac.run(System.err, System.err, arguments);
-    try (Stream<Path> written = Files.walk(classes)) {
+    try (Stream<Path> written = Files.walk(temporary)) {
       written.forEach(path -> path.toFile().deleteOnExit()); // deleted in reverse order
     }
     if (exitCode != 0) {

@@ -71,10 +71,14 @@ final class Refusals {
                     "%s has %s with --nodes %d"
                         .formatted(node.from(), node.mesh().orElse("an empty store"), node.size()))
             .toList();
-    return ("the nodes disagree about their mesh: %s%s. Give all nodes the same --nodes, and restart"
-            + " each node of another mesh with an empty store")
+    boolean haveOneSize = nodes.stream().map(Status::size).distinct().count() == 1;
+    return "the nodes disagree about their mesh: %s%s. %s"
         .formatted(
             String.join(", ", stores),
-            hostMeshes.isEmpty() ? "" : ", and the hosts have " + hostMeshes);
+            hostMeshes.isEmpty() ? "" : ", and the hosts have " + hostMeshes,
+            haveOneSize
+                ? "Keep the stores of one mesh, and restart the other nodes with empty ones. Each"
+                    + " `mesh restore` creates another mesh"
+                : "Give all nodes the --nodes of their mesh");
   }
 }

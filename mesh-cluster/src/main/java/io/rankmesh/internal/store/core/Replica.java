@@ -136,7 +136,7 @@ public final class Replica {
   }
 
   static String otherSize(int ofMesh, int configured) {
-    return ("can't be used with %d control plane nodes, because the mesh has %d; start the node with"
+    return ("can't be used with %d control plane nodes, because the mesh has %d; if this node is one of them, start it with"
             + " --nodes %2$d (mesh.control-plane-nodes). %s")
         .formatted(configured, ofMesh, RESIZE);
   }
@@ -316,13 +316,23 @@ public final class Replica {
 
   private void onStatus(Status status) {
 
+    boolean isFirst = !replies.containsKey(status.from());
     replies.merge(status.from(), status, (a, b) -> a.number() > b.number() ? a : b);
     if (!isCaughtUp) {
       Refusals.of(status(List.of()), replies(), settings.admitsStandbys()).ifPresent(this::refuse);
     }
+    if (isFirst && !isRefused && !isCaughtUp && isOfOtherMesh(status)) {
+      context.warn(Refusals.mismatch(List.of(status(List.of()), status), List.of()));
+    }
     if (!isRefused) {
       leader.ifPresent(own -> own.onStatus(status));
     }
+  }
+
+  private boolean isOfOtherMesh(Status other) {
+    return buckets.mesh().isPresent()
+        && other.mesh().isPresent()
+        && !buckets.mesh().equals(other.mesh());
   }
 
   private void refuse(String reason) {

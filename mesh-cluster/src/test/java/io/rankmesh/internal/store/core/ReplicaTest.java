@@ -106,6 +106,7 @@ class ReplicaTest {
       assertThat(waitingTakeover(node))
           .contains("node-1 has " + first.executionId(), "node-2 has other");
     }
+    assertThat(b.warnings).anyMatch(warning -> warning.contains("node-2 has other"));
     assertThat(nodes.all).noneMatch(node -> node.isRefused);
   }
 
