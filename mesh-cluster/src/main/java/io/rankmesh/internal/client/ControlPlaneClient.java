@@ -456,8 +456,8 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * Returns why a world has terminated of which the control plane knows nothing, as after a
-   * failover. This client knows its own stops.
+   * Returns the cause to report for a world that is missing after a failover. This client knows its
+   * own stops.
    */
   TerminationCause whyMissing(WorldRef world) {
     return stops.include(world) ? TerminationCause.STOPPED : new TerminationCause.Forgotten(false);

@@ -130,7 +130,7 @@ public final class WorldWatch implements WorldSubscription.Listener {
   @Override
   public void onUpdate(WorldCache.Applied update) {
     for (WorldDiff diff : update.diffs()) {
-      if (diff.after().end().filter(TerminationCause.Forgotten.class::isInstance).isPresent()) {
+      if (diff.after().end().equals(Optional.of(new TerminationCause.Forgotten(false)))) {
         terminate(client.whyMissing(ref));
       } else {
         apply(any -> diff);

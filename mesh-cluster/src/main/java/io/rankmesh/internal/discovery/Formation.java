@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 final class Formation {
   /** How long a node leaves the creation to each node with a lower address. */
-  static final Duration TURN = Duration.ofSeconds(5);
+  private static final Duration TURN = Duration.ofSeconds(5);
 
   /**
    * Factor for the time that nodes with open ports have to reply, or to admit this node. After
@@ -88,15 +88,20 @@ final class Formation {
             .map(nodes -> waitingReason(nodes, probed)));
   }
 
-  /** Cluster Bootstrap on an empty node orders addresses differently, so it gets the first turn. */
+  /**
+   * Returns whether this node may create a cluster. With discovery, a returning node waits one turn
+   * more, because Cluster Bootstrap may be creating one on a node with an empty store.
+   */
   private boolean isItsTurn(
-      List<String> listed, List<String> present, boolean isKnown, long nowNs) {
+      List<String> listed, List<String> present, boolean isNoneSilent, long nowNs) {
     boolean usesSeeds = settings.source().isEmpty();
     boolean hasAll = present.containsAll(listed) && (usesSeeds || settings.nodes() == 1);
     boolean hasMajority = hasAll || present.size() >= DiscoverySettings.majority(settings.nodes());
     int rank = usesSeeds && listed.isEmpty() ? 0 : present.indexOf(self);
     majoritySinceNs =
-        hasMajority && isKnown ? majoritySinceNs.or(() -> Optional.of(nowNs)) : Optional.empty();
+        hasMajority && isNoneSilent
+            ? majoritySinceNs.or(() -> Optional.of(nowNs))
+            : Optional.empty();
     long turns = rank + (hasAll ? 0 : 1);
     return rank >= 0
         && (isReturning || (hasAll && rank == 0))

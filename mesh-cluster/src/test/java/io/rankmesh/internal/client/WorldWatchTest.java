@@ -19,6 +19,7 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.cache.CachedRank;
@@ -28,6 +29,7 @@ import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.protocol.Unavailable;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.StopReply;
+import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -178,6 +180,16 @@ class WorldWatchTest {
     assertThat(watch.state().end()).contains(new TerminationCause.Forgotten(false));
     assertThat(get(controlPlane.client.watch(world.ref()).sync()).end())
         .contains(new TerminationCause.Forgotten(false));
+  }
+
+  @Test
+  @DisplayName("SA-27: the handle of a world says so if another mesh has replaced its own")
+  void aReplacedMeshIsNamed() {
+    SystemSnapshot restored = new SystemSnapshot(List.of(), List.of(), "restored", 2);
+
+    watch.subscriber().tell(new WorldUpdate.State(new WorldUpdate.Version(2, 0), restored, false));
+
+    assertThat(watch.state().end()).contains(new TerminationCause.Forgotten(true));
   }
 
   @Test
