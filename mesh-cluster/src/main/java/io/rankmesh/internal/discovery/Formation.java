@@ -102,7 +102,7 @@ final class Formation {
         hasMajority && isNoneSilent
             ? majoritySinceNs.or(() -> Optional.of(nowNs))
             : Optional.empty();
-    long turns = rank + (hasAll ? 0 : 1);
+    int turns = rank + (hasAll ? 0 : 1);
     return rank >= 0
         && (isReturning || (hasAll && rank == 0))
         && majoritySinceNs.filter(since -> nowNs - since >= turns * TURN.toNanos()).isPresent();
