@@ -31,7 +31,6 @@ public final class ControlPlaneMembers {
   /** Number of intervals for which it is normal to wait for nodes that start or stop in turn. */
   private static final int PATIENCE = 6;
 
-  private final ActorSystem<?> system;
   private final Cluster cluster;
   private final Duration interval;
   private final int nodes;
@@ -39,7 +38,6 @@ public final class ControlPlaneMembers {
   private volatile String logged = "";
 
   public ControlPlaneMembers(ActorSystem<?> system, Duration interval) {
-    this.system = system;
     this.cluster = Cluster.get(system);
     this.interval = interval;
     this.nodes = DiscoverySettings.nodes(system.settings().config());
