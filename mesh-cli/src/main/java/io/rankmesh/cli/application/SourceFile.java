@@ -30,7 +30,7 @@ final class SourceFile {
                     new IllegalArgumentException(
                         file + ": this Java has no compiler; set JAVA_HOME to a JDK"));
     Path temporary = Files.createTempDirectory("rankmesh-classes-"); // private to the user
-    // The name is part of a world's code, which a second run compares with its own.
+    // getOrCreateWorld compares the name of this directory, so it must be the same in each run.
     Path classes = Files.createDirectory(temporary.resolve("classes"));
     String[] arguments = {
       "-g",

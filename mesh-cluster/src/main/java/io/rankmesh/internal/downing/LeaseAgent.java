@@ -258,7 +258,10 @@ final class LeaseAgent {
     return publish();
   }
 
-  /** The nodes of an application never form a second cluster, so they need not have caught up. */
+  /**
+   * Returns whether this node's confirmations renew leases. In a standalone mesh, a control plane
+   * node must first catch up with the store.
+   */
   private boolean renews() {
     return isServing.getAsBoolean() || !isStandalone;
   }

@@ -66,7 +66,10 @@ public final class EffectRunner {
     return resolver.resolveActorRef(agent.reference());
   }
 
-  /** A stored host that is no member may serve another mesh, from which this one was copied. */
+  /**
+   * Returns a host's agent, or drops the messages if the host is not in this cluster. After a
+   * restore, such a host may still serve the original mesh.
+   */
   private ActorRef<HostMessage> host(HostNode host) {
     return setup.membership().isMember(host.clusterNode())
         ? host(host.agent())

@@ -218,7 +218,7 @@ public final class Requests {
     return () -> subscriptions.add(request, current);
   }
 
-  /** Either a newer control plane has taken over, or the copy has outlived the stores' state. */
+  /** Returns whether a subscriber's copy is from a later epoch than that of this control plane. */
   private boolean isAhead(SystemMessage.Subscribe request) {
     return request.known().filter(copy -> copy.epoch() > term.epoch().value()).isPresent();
   }

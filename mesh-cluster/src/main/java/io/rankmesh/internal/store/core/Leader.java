@@ -219,7 +219,10 @@ public final class Leader {
         .toList();
   }
 
-  /** With standbys, most nodes must have a change too, because they outlive voters in memory. */
+  /**
+   * A write needs most voters. With standbys it also needs most nodes, which may replace those
+   * voters.
+   */
   private boolean isAcknowledged(Write write) {
     if (!won.equals(term)) {
       return false;

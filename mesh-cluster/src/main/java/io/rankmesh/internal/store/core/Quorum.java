@@ -96,7 +96,7 @@ record Quorum(int size, List<Voter> voters) {
     List<Voter> next = new ArrayList<>();
     for (int index = 0; index < size; index++) {
       Optional<Voter> last = voters.stream().skip(index).findFirst();
-      // Rival terms can give one store two places. It keeps the first.
+      // Concurrent takeovers can list one store at two indexes. Only the first counts as taken.
       Optional<Status> holder =
           last.filter(voter -> !new Quorum(size, next).hasVoter(voter.store()))
               .flatMap(voter -> find(voter, nodes));
