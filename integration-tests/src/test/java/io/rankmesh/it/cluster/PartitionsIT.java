@@ -71,7 +71,8 @@ class PartitionsIT {
     String[] seeds = {"s1", "s2", "s3"};
     Program s1 = system("s1", seeds);
     Program s2 = system("s2", seeds);
-    awaitUp(s1, s2, system("s3", seeds));
+    Program s3 = system("s3", seeds);
+    awaitUp(s1, s2, s3);
     Program h1 = host("h1", seeds);
     awaitUp(h1, host("h2", seeds));
     run("s2", "world", "create", "before", "--shape=host=2", "--procs-per-host=1", "--procs=local");
@@ -79,7 +80,9 @@ class PartitionsIT {
     lab.run("reject", "s1,h1|s2,s3,h2");
 
     List.of(s1, h1).forEach(node -> node.stderr().awaitLine(" is waiting for the control plane"));
-    s2.stderr().awaitLine("for the lease of the host");
+    Waiting.until(
+        "the new leader waits for the lease of h1",
+        () -> Stream.of(s2, s3).anyMatch(node -> node.stderr().text().contains("for the lease")));
     s1.close();
     Program restarted = system("s1", seeds);
     restarted.stderr().awaitLine("system: waiting for");
