@@ -86,6 +86,7 @@ class ControlMessagesTest {
   }
 
   @Test
+  @Tag("nightly")
   @Tag("faults")
   @DisplayName("a member of the cluster creates and stops a large world again and again")
   void createsAWorldRepeatedly() {

@@ -18,6 +18,7 @@ class LargeWorldTest {
   private static final int PROCS = 20_000;
 
   @Test
+  @Tag("nightly")
   @DisplayName("SA-7, SA-16: a world of 20,000 procs becomes LIVE and stops completely")
   void startsAndStopsTwentyThousandProcs() {
     try (Nodes nodes = new Nodes()) {

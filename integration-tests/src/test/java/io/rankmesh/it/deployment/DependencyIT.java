@@ -66,6 +66,7 @@ class DependencyIT {
   @TempDir Path directory;
 
   @Test
+  @Tag("nightly")
   @DisplayName("an application keeps its logging and its Akka, even the oldest that is supported")
   void runsOnTheAkkaOfTheApplication() throws Exception {
     assertRunsOnAkka("2.6.21");

@@ -143,6 +143,7 @@ class DiscoveryIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("SY-8: a node reports for whom it waits, and a killed node returns to its cluster")
   void reportsForWhomItWaits() {
     startSystem(SYSTEMS.get(1));
