@@ -5,6 +5,9 @@ import java.io.IOException;
 import java.io.ObjectStreamClass;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
@@ -26,11 +29,34 @@ public final class Digests {
   private Digests() {}
 
   public static long of(byte[] bytes) {
+    return ByteBuffer.wrap(sha256().digest(bytes)).getLong();
+  }
+
+  /** Returns the digest of the content of a file. */
+  public static long of(Path file) throws IOException {
+    MessageDigest digest = sha256();
+    Files.copy(file, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+    return ByteBuffer.wrap(digest.digest()).getLong();
+  }
+
+  private static MessageDigest sha256() {
     try {
-      return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(bytes)).getLong();
+      return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("each JDK has SHA-256", e);
     }
+  }
+
+  /**
+   * Returns a digest of a value that depends neither on the methods of its classes nor on the order
+   * of hashed collections.
+   *
+   * @param bytes the value, serialized by {@code codec}
+   */
+  public static long ofValue(Object value, byte[] bytes, GraphCodec codec) {
+    return GraphCodec.isGraph(bytes)
+        ? ofGraph(value, codec, Class::getName, same -> same)
+        : of(bytes);
   }
 
   /**
@@ -45,11 +71,20 @@ public final class Digests {
       GraphCodec codec,
       Function<Class<?>, String> names,
       UnaryOperator<Object> substitutes) {
+    return ofGraph(root, codec, names, substitutes, true);
+  }
+
+  private static long ofGraph(
+      Object root,
+      GraphCodec codec,
+      Function<Class<?>, String> names,
+      UnaryOperator<Object> substitutes,
+      boolean sorts) {
     return codec.withActorRefs(
         "cannot serialize",
         () -> {
           ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-          try (Canonical out = new Canonical(bytes, codec, names, substitutes)) {
+          try (Canonical out = new Canonical(bytes, codec, names, substitutes, sorts)) {
             out.writeObject(root);
           }
           return of(bytes.toByteArray());
@@ -61,14 +96,17 @@ public final class Digests {
     private final GraphCodec codec;
     private final Function<Class<?>, String> names;
     private final UnaryOperator<Object> substitutes;
+    private final boolean sorts; // false for a key, which may refer to its own map
 
     private Canonical(
         OutputStream out,
         GraphCodec codec,
         Function<Class<?>, String> names,
-        UnaryOperator<Object> substitutes)
+        UnaryOperator<Object> substitutes,
+        boolean sorts)
         throws IOException {
       super(out, object -> {});
+      this.sorts = sorts;
       this.codec = codec;
       this.names = names;
       this.substitutes = substitutes;
@@ -86,7 +124,7 @@ public final class Digests {
     protected Object replaceObject(Object value) throws IOException {
       // Map.of and its kin arrive as their serial proxy, which only a reader can open.
       boolean isProxy = value.getClass().getName().equals("java.util.CollSer");
-      if (isProxy || HASHED.contains(value.getClass())) {
+      if (sorts && (isProxy || HASHED.contains(value.getClass()))) {
         Object collection =
             isProxy ? codec.deserialize(codec.serialize(value), Object.class) : value;
         if (collection instanceof Map<?, ?> map) {
@@ -101,7 +139,7 @@ public final class Digests {
 
     private Object[] sorted(Set<?> keys) {
       var digests = new IdentityHashMap<Object, Long>();
-      keys.forEach(key -> digests.put(key, key == null ? 0 : of(codec.serialize(key))));
+      keys.forEach(key -> digests.put(key, ofGraph(key, codec, names, same -> same, false)));
       return digests.entrySet().stream()
           .sorted(Map.Entry.comparingByValue())
           .map(Map.Entry::getKey)

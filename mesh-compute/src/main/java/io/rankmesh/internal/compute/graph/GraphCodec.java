@@ -138,13 +138,17 @@ public final class GraphCodec {
    */
   @SuppressWarnings("unchecked") // long.class is a Class<Long>
   public <T> T deserialize(byte[] bytes, Class<T> type) {
-    Object value = bytes[0] == GRAPH ? read(bytes, ObjectInputStream::readObject) : unpack(bytes);
+    Object value = isGraph(bytes) ? read(bytes, ObjectInputStream::readObject) : unpack(bytes);
     if (type != Object.class
         && !MethodType.methodType(type).wrap().returnType().isInstance(value)) {
       throw new IllegalArgumentException(
           "expected a %s, got a %s".formatted(type.getTypeName(), value.getClass().getTypeName()));
     }
     return (T) value;
+  }
+
+  static boolean isGraph(byte[] bytes) {
+    return bytes[0] == GRAPH;
   }
 
   private static Object unpack(byte[] bytes) {

@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Refuses a class whose fields differ from those of the writer. The JDK would drop the old fields,
- * and leave the new ones zero.
+ * and leave the new ones zero. Accepts a class whose methods differ, which the JDK would refuse.
  */
 final class GraphInput extends ObjectInputStream {
   private final List<ClassLoader> loaders;
@@ -21,15 +21,21 @@ final class GraphInput extends ObjectInputStream {
   }
 
   /**
-   * A rank has rewritten the classes of JShell, which changes their default {@code
-   * serialVersionUID}. Their fields are still compared.
+   * Ignores the default {@code serialVersionUID}, which changes with each new method. {@link
+   * #resolveClass} compares the fields, and the versions that a class has declared.
    */
   @Override
   protected ObjectStreamClass readClassDescriptor() throws IOException, ClassNotFoundException {
     ObjectStreamClass written = super.readClassDescriptor();
-    return written.getName().startsWith(GraphCodec.SHELL_PACKAGE + ".")
-        ? ObjectStreamClass.lookupAny(load(written))
-        : written;
+    Class<?> type;
+    try {
+      type = load(written);
+    } catch (ClassNotFoundException e) {
+      return written; // resolveClass reports it with its cause
+    }
+    ObjectStreamClass own = ObjectStreamClass.lookupAny(type);
+    boolean hasChanged = own.getSerialVersionUID() != written.getSerialVersionUID();
+    return hasChanged && !GraphOutput.isOfJdk(type) ? own : written;
   }
 
   @Override
@@ -40,7 +46,13 @@ final class GraphInput extends ObjectInputStream {
     for (int count = readInt(); count > 0; count--) {
       fields.add(readUTF());
     }
+    long version = readLong();
     requireSameFields(type, fields, GraphOutput.FIELDS.get(type));
+    long own = GraphOutput.DECLARED_VERSION.get(type);
+    if (version != own && version != 0 && own != 0) {
+      throw new InvalidClassException(
+          type.getName(), "its serialVersionUID has changed from %s to %s".formatted(version, own));
+    }
     return type;
   }
 

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.compute.graph;
 
+import java.io.Externalizable;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.io.ObjectOutputStream;
@@ -19,26 +20,49 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Also writes some classes that are not {@link Serializable}, but are plain values. */
 sealed class GraphOutput extends ObjectOutputStream permits Digests.Canonical {
-  /** The fields of a class and its superclasses, except those of the JDK, which may evolve. */
+  /**
+   * The fields of a class and its superclasses, except those of the JDK, which may evolve. A method
+   * that writes further data counts as a field.
+   */
   static final ClassValue<List<String>> FIELDS =
       new ClassValue<>() {
         @Override
         protected List<String> computeValue(Class<?> type) {
           List<String> fields = new ArrayList<>();
           for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
-            ClassLoader loader = owner.getClassLoader();
-            if (loader != null && !loader.equals(ClassLoader.getPlatformClassLoader())) {
+            if (!isOfJdk(owner)) {
               String suffix = owner == type ? "" : " of " + owner.getName();
               for (ObjectStreamField field : ObjectStreamClass.lookupAny(owner).getFields()) {
                 fields.add(field.getType().getTypeName() + " " + field.getName() + suffix);
               }
             }
           }
+          if (!isOfJdk(type) && Serializable.class.isAssignableFrom(type)) {
+            if (Externalizable.class.isAssignableFrom(type)) {
+              fields.add("writeExternal()");
+            } else if (SkippedFields.writesItself(type)) {
+              fields.add("writeObject()");
+            }
+          }
           return List.copyOf(fields);
+        }
+      };
+
+  /** The {@code serialVersionUID} that a class declares, or 0. */
+  static final ClassValue<Long> DECLARED_VERSION =
+      new ClassValue<>() {
+        @Override
+        protected Long computeValue(Class<?> type) {
+          boolean isDeclared =
+              Serializable.class.isAssignableFrom(type)
+                  && Stream.of(type.getDeclaredFields())
+                      .anyMatch(field -> field.getName().equals("serialVersionUID"));
+          return isDeclared ? ObjectStreamClass.lookupAny(type).getSerialVersionUID() : 0;
         }
       };
 
@@ -79,6 +103,12 @@ sealed class GraphOutput extends ObjectOutputStream permits Digests.Canonical {
     for (String field : fields) {
       writeUTF(field);
     }
+    writeLong(DECLARED_VERSION.get(type));
+  }
+
+  static boolean isOfJdk(Class<?> type) {
+    ClassLoader loader = type.getClassLoader();
+    return loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
   }
 
   @Override

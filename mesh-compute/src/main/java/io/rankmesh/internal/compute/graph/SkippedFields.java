@@ -60,7 +60,7 @@ final class SkippedFields {
     return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass);
   }
 
-  private static boolean writesItself(Class<?> type) {
+  static boolean writesItself(Class<?> type) {
     return Stream.of(type.getDeclaredMethods())
         .anyMatch(method -> method.getName().equals("writeObject"));
   }

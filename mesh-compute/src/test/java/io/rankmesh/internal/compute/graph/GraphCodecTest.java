@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GraphCodecTest {
   @AutoClose("shutdownTestKit")
@@ -164,6 +165,8 @@ class GraphCodecTest {
           class S implements Serializable { float[] w; }     | class S implements Serializable { double[] w; } | float[] w
           class S implements Serializable { int a; static final long serialVersionUID = 1; } | class S implements Serializable { int a, b; static final long serialVersionUID = 1; } | int b
           class S implements Serializable { static final long serialVersionUID = 1; } | class S extends P { static final long serialVersionUID = 1; } class P implements Serializable { int p; } | int p
+          class S implements Serializable { static final long serialVersionUID = 1; } | class S implements Serializable { static final long serialVersionUID = 2; } | serialVersionUID
+          class S implements Serializable { } | class S implements Serializable { private void writeObject(java.io.ObjectOutputStream out) {} } | writeObject()
           """)
   @DisplayName("CO-32: a class whose fields have changed is refused, and the field is named")
   void refusesChangedClasses(String before, String after, String field) throws Exception {
@@ -175,6 +178,37 @@ class GraphCodecTest {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> codec.withLoader(reader).deserialize(bytes, Object.class))
           .withMessageContaining(field);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "public String toString() { return \"\"; }",
+        "static final long serialVersionUID = 1;"
+      })
+  @DisplayName("CO-32: a value stays readable and keeps its digest while its fields are the same")
+  void acceptsOtherMembers(String member) throws Exception {
+    String source =
+        """
+        class S extends P {
+          int[] a = {7};
+          java.util.Set<P> set = new java.util.HashSet<>();
+          { for (int i = 0; i < 20; i++) { P p = new P(); p.b = i; set.add(p); } }
+          %1$s
+        }
+        class P implements Serializable { long b; %1$s }
+        """;
+    try (URLClassLoader before = compile("before", source.formatted(""));
+        URLClassLoader after = compile("after", source.formatted(member))) {
+      Object value = before.loadClass("S").getConstructor().newInstance();
+      byte[] bytes = codec.serialize(value);
+
+      Object copy = codec.withLoader(after).deserialize(bytes, Object.class);
+
+      assertThat(copy).isInstanceOf(after.loadClass("S")).extracting("a").isEqualTo(new int[] {7});
+      assertThat(Digests.ofValue(copy, codec.serialize(copy), codec))
+          .isEqualTo(Digests.ofValue(value, bytes, codec));
     }
   }
 
