@@ -4,10 +4,7 @@ import akka.Done;
 import akka.actor.typed.ActorSystem;
 import akka.annotation.InternalApi;
 import io.rankmesh.actor.ActorType;
-import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
-import io.rankmesh.internal.cache.CachedWorld;
-import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.internal.client.Rollouts;
 import io.rankmesh.internal.client.WorldClient;
@@ -22,9 +19,7 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldRef;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -73,28 +68,10 @@ public sealed class WorldSlice permits World {
     return client.watch().state().summary().restartsLostRanks();
   }
 
-  /**
-   * Returns the failures that preceded the stop of the world, which may be none. Empty unless this
-   * node knows that the world is stopping or was stopped on request.
-   */
+  /** Gives the mesh's own modules access to the connection to the world. */
   @InternalApi
-  public Optional<WorldProblems> problemsAtStop() {
-    CachedWorld world = client.watch().state();
-    boolean isStopped = world.end().filter(TerminationCause.Stopped.class::isInstance).isPresent();
-    return isStopped || world.summary().isStopping()
-        ? Optional.of(world.summary().causes())
-        : Optional.empty();
-  }
-
-  /** Returns the {@linkplain Ownership#lease lease} that actors get here, unless they set one. */
-  @InternalApi
-  public Duration defaultLease() {
-    return client.controlPlaneClient().actorLease(ref());
-  }
-
-  /** Returns the SHA-256 digests of the {@linkplain WorldSpec#withFile shipped files}, by name. */
-  public Map<String, String> files() {
-    return client.watch().state().summary().files();
+  public <T> T unwrap(Class<T> internal) {
+    return internal.cast(client);
   }
 
   /** Returns the selected ranks, as a slice of the shape of the whole world. */
@@ -198,19 +175,6 @@ public sealed class WorldSlice permits World {
    */
   public CompletableFuture<Done> whenRunning() {
     return client.whenRunning(new Ranks(slice.baseRanks().boxed().toList()));
-  }
-
-  /**
-   * Records the result of a job in the world's history, without affecting its ranks. {@code
-   * Compute} calls this for each job. A world whose last job has failed finishes as {@code FAILED}
-   * instead of {@code STOPPED}. Best effort: the report is sent once and not acknowledged, and is
-   * ignored while the world is being stopped.
-   *
-   * @param failure empty for a success
-   */
-  @InternalApi
-  public void reportResult(WorldProblems failure) {
-    client.controlPlaneClient().reportResult(ref(), failure);
   }
 
   /**

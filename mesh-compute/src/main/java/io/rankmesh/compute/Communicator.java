@@ -161,7 +161,8 @@ public interface Communicator {
 
   /**
    * Sends a copy of a value to one member: {@code MPI_Send}. Does not wait for the matching
-   * receive, unless that member has yet to receive 64 MiB from this one.
+   * receive, unless that member has no room for the message. The ranks of a JVM use up to a quarter
+   * of its heap for messages that they have not received yet.
    *
    * @param tag not negative. Messages with the same sender, destination and tag arrive in order.
    */

@@ -7,12 +7,13 @@ import akka.NotUsed;
 import akka.stream.javadsl.Flow;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.internal.client.UnfinishedWork;
+import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.compute.checkpoint.CheckpointLocation;
 import io.rankmesh.internal.compute.code.Closure;
 import io.rankmesh.internal.compute.code.CodeServer;
 import io.rankmesh.internal.compute.code.CodeServer.Prepared;
 import io.rankmesh.internal.compute.graph.GraphCodec;
-import io.rankmesh.internal.compute.job.JobLaunch;
+import io.rankmesh.internal.compute.job.Job;
 import io.rankmesh.internal.compute.job.JobMember;
 import io.rankmesh.internal.compute.task.ProgressBar;
 import io.rankmesh.internal.compute.task.TaskMap;
@@ -20,11 +21,11 @@ import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.topology.ValueMesh;
 import java.io.Serializable;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiFunction;
@@ -73,13 +74,21 @@ public final class Compute {
    * the function is called again on all ranks.
    *
    * <p>A {@linkplain #map map} stores its results there, on this node. A later run yields them
-   * without computing them. Its stream throws {@link CheckpointException} if the function, its
-   * classes, its captured values or the files of the world have changed, and otherwise at the first
-   * item that has changed. Give each map its own directory.
+   * without computing them. Its stream throws {@link CheckpointException} at the first item that
+   * has changed.
+   *
+   * <p>The directory records what has produced it: the function and its captured values, the class
+   * path, and the files, variables and system properties of the world. If any of these has changed,
+   * the job or map fails. The error says what has changed, and how to keep the work anyway. Give
+   * each job or map its own directory.
    */
   public Compute withCheckpoints(Path directory, CheckpointOption... options) {
     var location =
-        new CheckpointLocation(directory.toAbsolutePath().normalize().toString(), List.of(options));
+        new CheckpointLocation(
+            directory.toAbsolutePath().normalize().toString(),
+            List.of(options),
+            Map.of(),
+            ranks.unwrap(WorldClient.class).settings().acceptedChanges());
     return new Compute(ranks, Optional.of(location), isOrdered, listener);
   }
 
@@ -148,9 +157,10 @@ public final class Compute {
     CompletableFuture<T> result =
         prepared.closure().isOfShell() ? new ShellFuture<>() : new CompletableFuture<>();
     Closure closure = prepared.closure().offer(ranks.system());
+    var spec =
+        new JobMember.Spec(UUID.randomUUID().toString(), closure, hasResult, location(prepared));
     CodeServer.get(ranks.system()).begin(prepared, result);
-    CompletableFuture<List<byte[]>> job =
-        JobLaunch.start(ranks, new JobMember.Params(closure, hasResult, checkpoints));
+    CompletableFuture<List<byte[]>> job = Job.start(ranks, spec);
     UnfinishedWork.get(ranks.system())
         .add(
             job,
@@ -205,13 +215,16 @@ public final class Compute {
 
   private <T, R> TaskMap<T, R> taskMap(TaskFunction<? super T, R> function) {
     Prepared prepared = prepare(function);
-    Map<String, String> provenance = new HashMap<>();
-    if (checkpoints.isPresent()) {
-      provenance.putAll(CodeServer.get(ranks.system()).provenance(prepared));
-      ranks.files().forEach((name, digest) -> provenance.put("file " + name, digest));
-    }
     return new TaskMap<>(
-        ranks, prepared, checkpoints, provenance, isOrdered || checkpoints.isPresent(), listener);
+        ranks, prepared, location(prepared), isOrdered || checkpoints.isPresent(), listener);
+  }
+
+  private Optional<CheckpointLocation> location(Prepared function) {
+    Map<String, String> ofWorld =
+        ranks.unwrap(WorldClient.class).watch().state().summary().inputs();
+    return checkpoints.map(
+        where ->
+            where.withProvenance(CodeServer.get(ranks.system()).provenance(function, ofWorld)));
   }
 
   private Prepared prepare(Object function) {
@@ -279,12 +292,6 @@ public final class Compute {
 
   /** Disables a safety check of {@link Compute#withCheckpoints}. */
   public enum CheckpointOption {
-    /**
-     * Lets a map keep stored results although its function, captured values or files have changed,
-     * for example after a bug fix. The results then count as those of the new function, so pass
-     * this option for one run only.
-     */
-    KEEP_OLD_RESULTS,
 
     /**
      * Uses a directory that belongs to another user, or that others can write to. Those users can

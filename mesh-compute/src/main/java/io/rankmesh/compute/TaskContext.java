@@ -17,6 +17,12 @@ public interface TaskContext {
   ProcId proc();
 
   /**
+   * Returns the host name or IP address at which the other ranks reach this rank's machine, without
+   * a port or brackets. A library with sockets of its own needs it for its rendezvous.
+   */
+  String address();
+
+  /**
    * Returns this rank's copy of a file that was shipped with {@link io.rankmesh.WorldSpec#withFile}
    * or {@code mesh run --file}.
    *

@@ -10,7 +10,6 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.compute.Communicator.Message;
 import io.rankmesh.compute.Compute.RankProcedure;
 import io.rankmesh.internal.compute.collective.Collective;
-import io.rankmesh.internal.compute.collective.Matching;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import io.rankmesh.topology.Selection;
@@ -320,13 +319,13 @@ class CollectivesTest {
   }
 
   @Test
-  @DisplayName("a sender continues beyond its buffer as the receiver catches up")
-  void sendsMoreThanTheBuffer() {
+  @DisplayName("a sender continues beyond its first credit")
+  void sendsMoreThanTheFirstCredit() {
     on(
         2,
         rank -> {
           byte[] part = new byte[4 << 20];
-          for (long sent = 0; sent < Matching.CREDIT_BYTES * 3 / 2; sent += part.length) {
+          for (long sent = 0; sent < 32 << 20; sent += part.length) {
             if (rank.index() == 0) {
               rank.send(part, 1);
             } else {

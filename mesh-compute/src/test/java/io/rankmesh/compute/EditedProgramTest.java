@@ -150,7 +150,7 @@ class EditedProgramTest {
 
   /** Each build has its code on other lines. */
   private Path build(Version version) throws IOException {
-    Path classes = Files.createTempDirectory(directory, "classes");
+    Path classes = Files.createTempDirectory(directory, "classes").resolve("out");
     String blankLines = "\n".repeat(PrivateDirectory.list(directory, "classes*").size());
     Path source =
         Files.writeString(

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.internal.link.Links;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
@@ -53,8 +52,7 @@ class LongSilenceTest {
     long killed = world.procs().get(0).pid();
     mesh.kill(world, 0);
     Waiting.until("a new proc", () -> world.procs().get(0).pid() != killed);
-    long before = returned(mesh);
-    Waiting.until("refused requests of the next attempt", () -> returned(mesh) >= before + 2);
+
     mesh.resume(world, 1);
 
     assertThat(get(job).values()).containsOnly(2);
@@ -64,22 +62,15 @@ class LongSilenceTest {
   void aMapWaitsForItsOnlyRank(TestMesh mesh) {
     World world = mesh.world(WorldSpec.named("map").withShape("slot=1").withJvmProcs());
     mesh.pause(world, 0);
-    long before = returned(mesh);
 
     CompletableFuture<List<Integer>> map =
         CompletableFuture.supplyAsync(
             () -> Compute.on(world).map(Stream.of(1, 2), (rank, item) -> 2 * item).toList(),
             task -> new Thread(task).start());
-    Waiting.until("many refused requests", () -> map.isDone() || returned(mesh) > before + 60);
+    get(world.actors("nobody", String.class).ask(String.class, replyTo -> "").gather());
+
     mesh.resume(world, 0);
 
     assertThat(get(map)).containsExactly(2, 4);
-  }
-
-  private static long returned(TestMesh mesh) {
-    return get(Links.get(mesh.system()).report()).links().stream()
-        .flatMap(link -> link.returned().values().stream())
-        .mapToLong(Long::longValue)
-        .sum();
   }
 }

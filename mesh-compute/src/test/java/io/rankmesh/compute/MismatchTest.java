@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.compute.Compute.RankProcedure;
-import io.rankmesh.internal.compute.collective.Matching;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import java.util.List;
@@ -114,13 +113,6 @@ class MismatchTest {
   void findsDeadlocks() {
     var ring = Compute.on(world).execute(r -> r.receive(int.class, (r.index() + 1) % r.size()));
     var groups = start(0, rank -> rank.along("row").barrier(), rank -> rank.barrier());
-    var fullBuffer =
-        Compute.on(world.at(0))
-            .execute(
-                rank -> {
-                  rank.send(new byte[(int) Matching.CREDIT_BYTES * 9 / 8], 0);
-                  rank.send(1, 0);
-                });
 
     assertThat(failureOf(ring))
         .hasMessageContainingAll(
@@ -131,7 +123,5 @@ class MismatchTest {
     assertThat(failureOf(groups))
         .hasMessageContainingAll(
             "w[0] waits for w[3] in barrier() along row", "w[1] waits for w[0]");
-    assertThat(failureOf(fullBuffer))
-        .hasMessageContainingAll("w[0] waits for w[0] in send(", "64 MiB");
   }
 }

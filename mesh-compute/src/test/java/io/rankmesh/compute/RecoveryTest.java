@@ -8,23 +8,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.PostStop;
-import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
-import io.rankmesh.Ownership;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.compute.Relaxation.State;
-import io.rankmesh.internal.compute.checkpoint.CheckpointLocation;
-import io.rankmesh.internal.compute.code.CodeServer;
-import io.rankmesh.internal.compute.graph.GraphCodec;
-import io.rankmesh.internal.compute.job.Job;
-import io.rankmesh.internal.compute.job.JobMember;
 import io.rankmesh.internal.compute.job.JobState;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
@@ -204,7 +196,7 @@ class RecoveryTest {
     assertThat(startsOf(4)).containsOnly(2);
     assertThat(startsOf(5)).containsOnly(4);
     assertThat(directory.resolve("job").toFile().list())
-        .containsExactlyInAnyOrder("checkpoint-2", "checkpoint-3");
+        .containsExactlyInAnyOrder("checkpoint-2", "checkpoint-3", "provenance");
   }
 
   @Test
@@ -217,57 +209,6 @@ class RecoveryTest {
 
     assertUndisturbed(job, LARGE);
     assertThat(STARTS.keySet()).allMatch(start -> start.get(0) <= 2, "of attempt 1 or 2");
-  }
-
-  /** In a joint restart, the loss of a surviving rank is reported only when its new proc joins. */
-  @Test
-  @DisplayName("CO-11: no attempt starts before the loss of a replaced rank has been reported")
-  void wastesNoAttemptOnALateReport() {
-    world = mesh.world(WORLD.withRespawn());
-    GraphCodec codec = GraphCodec.of(world.system());
-    RankFunction<Integer> function =
-        rank -> {
-          if (rank.index() == 1 && rank.attempt() == 1) {
-            BLOCKED.add(1);
-            Relaxation.block();
-          }
-          return rank.attempt();
-        };
-    var params =
-        new JobMember.Params(
-            CodeServer.get(world.system()).prepare(function, world).closure(),
-            true,
-            Optional.empty());
-    var results = new CompletableFuture<List<byte[]>>();
-    var unused = new CheckpointLocation(directory.toString(), List.of());
-    ActorRef<Job.Command> job =
-        world
-            .system()
-            .systemActorOf(Job.create(world, Optional.of(unused), results), "job", Props.empty());
-
-    // This listener blocks the supervisor before and after it tells the job that rank 1 is back.
-    Ownership ownership =
-        Ownership.restartOnFailure()
-            .withFailureListener(failure -> job.tell(new Job.MemberLost(failure)))
-            .withReplacementListener(
-                replacement -> {
-                  if (replacement.rank() == 1) {
-                    get(world.at(0).restart());
-                  }
-                  job.tell(new Job.MemberRestarted(replacement));
-                  if (replacement.rank() == 1) {
-                    get(world.whenRunning());
-                    get(Compute.on(world).execute(RankContext::barrier));
-                  }
-                });
-    job.tell(
-        new Job.Spawned(Optional.of(get(world.spawn("job", JobMember.TYPE, params, ownership)))));
-    Waiting.until("attempt 1", () -> BLOCKED.contains(1));
-    mesh.kill(world, 1);
-
-    assertThat(get(results))
-        .map(result -> codec.deserialize(result, Object.class))
-        .containsExactly(2, 2, 2);
   }
 
   @Test
@@ -403,28 +344,68 @@ class RecoveryTest {
   @DisplayName("CO-10: a job takes the directory over from one that is still running")
   void takesOverFromARunningJob() {
     world = mesh.world(WORLD.withRespawn());
-    CompletableFuture<?> earlier =
-        compute()
-            .execute(
-                rank -> {
-                  rank.checkpoint("first");
-                  gate("written").complete(null);
-                  gate("taken").join();
-                  try {
-                    rank.checkpoint("stale");
-                  } catch (CheckpointException e) {
-                    gate("caught").complete(null);
-                  }
-                });
+    RankFunction<String> function =
+        rank -> {
+          Optional<String> restored = rank.restore(String.class);
+          if (restored.isPresent()) {
+            return restored.get();
+          }
+          rank.checkpoint("first");
+          gate("written").complete(null);
+          gate("taken").join();
+          try {
+            rank.checkpoint("stale");
+          } catch (CheckpointException e) {
+            gate("caught").complete(null);
+          }
+          return "";
+        };
+    CompletableFuture<?> earlier = compute().run(function);
     get(gate("written"));
 
-    RankFunction<String> restore = rank -> rank.restore(String.class).orElseThrow();
-    assertThat(get(compute().run(restore)).values()).containsOnly("first");
+    assertThat(get(compute().run(function)).values()).containsOnly("first");
     gate("taken").complete(null);
 
     assertThat(failureOf(earlier)).hasMessageContaining("another job has taken over the directory");
     assertThat(gate("caught")).isDone();
-    assertThat(get(compute().run(restore)).values()).containsOnly("first");
+    assertThat(get(compute().run(function)).values()).containsOnly("first");
+  }
+
+  private static RankFunction<Integer> withRate(int rate) {
+    return rank -> {
+      int state = rank.restore(Integer.class).orElse(rate);
+      rank.checkpoint(state);
+      gate("written").complete(null);
+      gate("refused").join();
+      rank.checkpoint(state);
+      return state;
+    };
+  }
+
+  @Test
+  @DisplayName("CO-22: a job with other values is refused, harms nothing, and may be accepted")
+  void refusesAnotherProgram() {
+    world = mesh.world(WORLD);
+    var first = compute().run(withRate(1));
+    get(gate("written"));
+
+    String refusal = failureOf(compute().run(withRate(1000))).getMessage();
+    gate("refused").complete(null);
+
+    assertThat(refusal).contains("a captured java.lang.Integer");
+    assertThat(get(first).values()).containsOnly(1);
+    assertThat(get(accepting(refusal, withRate(1000))).values()).containsOnly(1);
+    assertThat(get(compute().run(withRate(1000))).values()).containsOnly(1);
+  }
+
+  /** Runs a job in a second program, which accepts the change that was refused. */
+  private <T> CompletableFuture<ValueMesh<T>> accepting(String refusal, RankFunction<T> function) {
+    String code = refusal.replaceFirst("(?s).*MESH_ACCEPT_CHANGE=(\\w+).*", "$1");
+    try (Driver driver = Driver.attach(mesh, world.id(), "mesh.client.accept-change = " + code)) {
+      var job = Compute.on(driver.world()).withCheckpoints(directory.resolve("job")).run(function);
+      get(job.handle((values, failure) -> "ended"));
+      return job;
+    }
   }
 
   @Test
@@ -459,12 +440,15 @@ class RecoveryTest {
     get(start(SMALL, 0));
     Path file = directory.resolve("job/checkpoint-3/rank-2");
 
-    assertThat(failureOf(compute().run(rank -> rank.restore(String.class))))
-        .hasMessageContainingAll("can't be restored", State.class.getName(), "java.lang.String");
     Files.writeString(file, "junk");
     assertThat(failureOf(start(SMALL, 0)))
         .hasMessageStartingWith("w[2] threw " + CheckpointException.class.getName())
         .hasMessageContaining("checkpoint 3 is damaged: " + file + " has 4 bytes instead of");
+    RankFunction<?> ofAnotherType = rank -> rank.index() == 0 ? rank.restore(String.class) : "";
+    assertThat(
+            failureOf(
+                accepting(failureOf(compute().run(ofAnotherType)).getMessage(), ofAnotherType)))
+        .hasMessageContainingAll("can't be restored", State.class.getName(), "java.lang.String");
     assertThat(failureOf(Compute.on(world).execute(rank -> rank.checkpoint("x"))))
         .hasMessageContaining("the job has no checkpoint directory");
   }

@@ -15,6 +15,8 @@ import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.SliceName;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -145,6 +147,66 @@ class SharedJvmsTest {
     assertOnlyTheSecondJvmIsNew(first, second);
     assertOnlyTheSecondJvmIsNew(second, pids(world));
     get(world.stop());
+  }
+
+  @Test
+  @Tag("slow")
+  @DisplayName("CO-7: many senders wait for a slow receiver, instead of filling its heap")
+  void sendersWait(TestMesh mesh) {
+    World world =
+        mesh.world(WorldSpec.named("small").withShape("slot=8").withSharedJvms("-Xmx128m"));
+
+    get(
+        Compute.on(world)
+            .execute(
+                rank -> {
+                  for (int source = 1; source < rank.size(); source++) {
+                    for (int i = 0; i < 60; i++) {
+                      if (rank.index() == 0) {
+                        rank.receive(byte[].class, source);
+                      } else if (rank.index() == source) {
+                        rank.send(new byte[1 << 20], 0);
+                      }
+                    }
+                  }
+                }));
+    Compute.RankProcedure neverReceives =
+        rank -> {
+          while (true) {
+            rank.send(new byte[1 << 20], 0);
+          }
+        };
+    assertThat(Failures.failureOf(Compute.on(world.at(0)).execute(neverReceives)))
+        .hasMessageContainingAll("small[0] waits for small[0] in send(", "-Xmx");
+    get(world.stop());
+  }
+
+  @Test
+  @Tag("slow")
+  @DisplayName(
+      "CO-22: shipped code, variables and properties are compared, but not -Xmx or secrets")
+  void comparesWhatTheWorldGivesItsRanks(TestMesh mesh, @TempDir Path directory, @TempDir Path code)
+      throws IOException {
+    Compute.RankProcedure job = rank -> rank.checkpoint(1);
+    WorldSpec spec = WorldSpec.named("given").withCode(code);
+    World first =
+        mesh.world(
+            spec.withJvmProcs("-Xmx100m", "-Drate=1")
+                .withVariable("SEED", "1")
+                .withVariable("HF_TOKEN", "old"));
+    get(Compute.on(first).withCheckpoints(directory).execute(job));
+    get(first.stop());
+    Files.writeString(code.resolve("resource"), "new");
+
+    World second =
+        mesh.world(
+            spec.withJvmProcs("-Xmx200m", "-Drate=2")
+                .withVariable("SEED", "2")
+                .withVariable("HF_TOKEN", "new"));
+
+    assertThat(Failures.failureOf(Compute.on(second).withCheckpoints(directory).execute(job)))
+        .hasMessageContaining("in option -Drate, shipped %s/, variable SEED.", code.getFileName());
+    get(second.stop());
   }
 
   private static void assertOnlyTheSecondJvmIsNew(List<Long> before, List<Long> after) {

@@ -29,7 +29,8 @@ import java.util.Optional;
  * @param restartsLostRanks whether the world was created with {@code withRespawn} or {@code
  *     withRestartAll}
  * @param gracePeriod how long each rank may take to stop
- * @param files the SHA-256 digests of the files that were shipped to its procs, by name
+ * @param inputs the digests of what the mesh gives its procs, by a description such as {@code file
+ *     model.onnx}: shipped files and jars, environment variables and system properties
  * @param isStopping whether it is being stopped or evicted. It keeps its status meanwhile.
  */
 @ApiMayChange
@@ -45,13 +46,13 @@ public record WorldSnapshot(
     WorldProblems problems,
     boolean restartsLostRanks,
     Duration gracePeriod,
-    Map<String, String> files,
+    Map<String, String> inputs,
     boolean isStopping) {
   public WorldSnapshot {
     hosts = List.copyOf(hosts);
     procs = List.copyOf(procs);
     pending = List.copyOf(pending);
-    files = Map.copyOf(files);
+    inputs = Map.copyOf(inputs);
   }
 
   /** Creates the state of a world that does not restart lost ranks. */
@@ -117,7 +118,7 @@ public record WorldSnapshot(
         WorldProblems.none(),
         restartsLostRanks,
         gracePeriod,
-        files,
+        inputs,
         isStopping);
   }
 
@@ -140,7 +141,7 @@ public record WorldSnapshot(
         otherProblems,
         restartsLostRanks,
         gracePeriod,
-        files,
+        inputs,
         isStopping);
   }
 

@@ -31,12 +31,12 @@ class TrainingTest {
   @Test
   void aSecondRunResumesAtTheLastCheckpointAndGivesTheSameBits(TestMesh mesh) {
     World world = mesh.world("slot=3");
-    train(world, "twice", 110);
+    Outcome whole = train(world, "twice", 120);
 
     Outcome resumed = train(world, "twice", 120);
 
     assertThat(resumed.firstStep()).isEqualTo(100);
-    assertThat(resumed.model().weights()).isEqualTo(train(world, "once", 120).model().weights());
+    assertThat(resumed.model().weights()).isEqualTo(whole.model().weights());
   }
 
   private Outcome train(World world, String checkpoints, int steps) {

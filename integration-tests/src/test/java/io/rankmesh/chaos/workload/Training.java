@@ -12,6 +12,7 @@ import io.rankmesh.compute.Op;
 import io.rankmesh.compute.RankContext;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -75,7 +76,8 @@ public final class Training implements Activity {
     mesh.stop(spec.id()).join();
     World world = mesh.createWorld(spec).join();
     String job = InstanceId.of("job");
-    var result = Compute.on(world).withCheckpoints(checkpoints).run(rank -> train(rank, job));
+    writeJobId(job);
+    var result = Compute.on(world).withCheckpoints(checkpoints).run(Training::train);
     isRunning = true;
     while (!result.isDone()) {
       Thread.sleep(STEP_MS);
@@ -116,8 +118,17 @@ public final class Training implements Activity {
     return FactLog.directory().resolve("progress");
   }
 
-  private static Model train(RankContext rank, String job)
-      throws InterruptedException, IOException {
+  /** A function that captured the id would not be the one that wrote the checkpoints. */
+  private static void writeJobId(String job) {
+    try {
+      Files.writeString(FactLog.directory().resolve("job"), job);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Model train(RankContext rank) throws InterruptedException, IOException {
+    String job = Files.readString(FactLog.directory().resolve("job"));
     FactLog.ofThisProcess().add(new Fact.Attempted(job, rank.attempt()));
     Model model = rank.restore(Model.class).orElse(Model.initial(rank.index()));
     while (rank.allReduce(Phase.now().isSending() ? 0 : 1, Op.SUM) == 0) {

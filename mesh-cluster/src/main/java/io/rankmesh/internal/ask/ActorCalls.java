@@ -241,6 +241,11 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
             ReplySink.gather(agents.size())));
   }
 
+  private static boolean isUnanswered(Reply<?> reply) {
+    return reply instanceof Reply.Failure<?> failure
+        && ProcUnavailableException.explains(failure.cause());
+  }
+
   private static boolean isProcStopping(Reply<GspawnResult> reply) {
     return reply.fold(
         result -> result instanceof GspawnResult.Error error && error.isProcStopping(),
@@ -263,9 +268,11 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
     }
     String text =
         "world %s: cannot spawn %s:%s".formatted(world.id(), name, ErrorText.indented(errors));
+    List<Reply<GspawnResult>> replies = results.replies().values();
+    boolean isStopping = replies.stream().anyMatch(ActorCalls::isProcStopping);
     MeshException failure =
-        results.replies().values().stream().anyMatch(ActorCalls::isProcStopping)
-            ? new MeshException(text, new ProcStoppingException())
+        isStopping || replies.stream().anyMatch(ActorCalls::isUnanswered)
+            ? new MeshException(text, new ProcUnavailableException(isStopping))
             : new MeshException(text);
     stopUnconfirmed(results);
     IntStream ranks = started.stream().mapToInt(actor -> actor.actorId().owner().rank().value());

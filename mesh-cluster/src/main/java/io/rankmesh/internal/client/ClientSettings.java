@@ -42,6 +42,7 @@ import java.util.Map;
  * @param code class path that JVM procs get if their world does not set one
  * @param files files that all worlds get in addition to their own
  * @param variables names of the variables of this process that all worlds get
+ * @param acceptedChanges the codes that let jobs and maps resume the work of a changed program
  * @param debugging how the worlds that the client creates are debugged
  */
 public record ClientSettings(
@@ -69,6 +70,7 @@ public record ClientSettings(
     List<Path> code,
     List<Path> files,
     List<String> variables,
+    List<String> acceptedChanges,
     Debugging debugging) {
   /**
    * Ratio of the total timeout to the idle timeout of a request whose replies arrive gradually. A
@@ -121,6 +123,7 @@ public record ClientSettings(
         in.texts("code").stream().map(Path::of).toList(),
         in.texts("files").stream().map(Path::of).toList(),
         in.texts("variables"),
+        List.of(in.text("accept-change").split("[, ]+")),
         Debugging.from(root));
   }
 

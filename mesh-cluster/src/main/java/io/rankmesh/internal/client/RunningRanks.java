@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * The goal that ranks run. It has no deadline, and fails as soon as a rank can't return. A world
  * that is stopping is judged by its end, which has the cause.
  */
-final class RunningRanks implements Goal<CachedWorld, Done> {
+public final class RunningRanks implements Goal<CachedWorld, Done> {
   private static final Logger LOG = LoggerFactory.getLogger(RunningRanks.class);
   private static final Duration LONG_WAIT = Duration.ofSeconds(30);
 
@@ -70,7 +70,8 @@ final class RunningRanks implements Goal<CachedWorld, Done> {
    *
    * @param healths those of the ranks that are not running
    */
-  static Optional<String> obstacle(WorldSnapshot world, Ranks ranks, Stream<ProcHealth> healths) {
+  public static Optional<String> obstacle(
+      WorldSnapshot world, Ranks ranks, Stream<ProcHealth> healths) {
     RankSet abandoned = RankSet.of(world.problems().abandoned().stream().filter(ranks::contains));
     if (!abandoned.isEmpty()) {
       return Optional.of(

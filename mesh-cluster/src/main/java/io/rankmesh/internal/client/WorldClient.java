@@ -7,16 +7,19 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ShutdownReport;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.time.WallClock;
+import io.rankmesh.protocol.system.Change;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueMesh;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldRef;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -97,6 +100,22 @@ public record WorldClient(WorldWatch watch, Router router) {
    */
   public CompletableFuture<Done> whenRunning(Ranks ranks) {
     return WorldWaiter.follow(watch, new RunningRanks(ranks, WallClock.now()));
+  }
+
+  /** Restarts ranks, as {@link io.rankmesh.WorldSlice#restart} does. */
+  public CompletableFuture<List<ProcInfo>> restart(Ranks ranks) {
+    return new Rollouts(controlPlaneClient()).restart(watch, ranks, Change.Restart::new);
+  }
+
+  /**
+   * Records the result of a job in the world's history, without affecting its ranks. A world whose
+   * last job has failed finishes as {@code FAILED} instead of {@code STOPPED}. Best effort: the
+   * report is sent once and not acknowledged, and is ignored while the world is being stopped.
+   *
+   * @param failure empty for a success
+   */
+  public void reportResult(WorldProblems failure) {
+    controlPlaneClient().reportResult(ref(), failure);
   }
 
   /** Completes when all programs have exited. */

@@ -3,7 +3,7 @@ package io.rankmesh.internal.supervision;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.MemberFailure;
 import io.rankmesh.MeshException;
-import io.rankmesh.internal.ask.ProcStoppingException;
+import io.rankmesh.internal.ask.ProcUnavailableException;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.supervision.MeshSupervisor.BackoffElapsed;
 import io.rankmesh.internal.supervision.MeshSupervisor.Command;
@@ -75,8 +75,9 @@ final class MemberRestarts {
     timers.startSingleTimer(proc, new BackoffElapsed(proc), settings.retry());
     String why =
         failure instanceof MeshException ? Throwables.message(failure) : failure.toString();
-    Optional<String> error =
-        failure.getCause() instanceof ProcStoppingException ? Optional.empty() : Optional.of(why);
+    boolean isStopping =
+        failure.getCause() instanceof ProcUnavailableException cause && cause.isStopping();
+    Optional<String> error = isStopping ? Optional.empty() : Optional.of(why);
     return mesh.restartFailed(proc, error);
   }
 }

@@ -14,7 +14,6 @@ import io.rankmesh.topology.ProcId.Incarnation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** All messages that a ProcAgent handles. */
@@ -106,10 +105,10 @@ public sealed interface ProcMessage extends ProtocolMessage
     /**
      * The endpoint is open.
      *
-     * @param address where its node accepts direct connections
-     * @param endpoints the ids of all open endpoints of that name on the node, by rank
+     * @param address where its node accepts direct connections; empty for a sender on that node
+     * @param endpoint the id of the endpoint on its node
      */
-    record Open(String address, Map<Integer, Long> endpoints) implements MemberState {}
+    record Open(String address, long endpoint) implements MemberState {}
 
     /**
      * The endpoint will receive nothing more.

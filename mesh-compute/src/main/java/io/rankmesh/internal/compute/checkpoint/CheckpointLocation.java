@@ -8,14 +8,29 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The directory of a job or a map, with the options of its user. */
-public record CheckpointLocation(String path, List<CheckpointOption> options)
+/**
+ * The directory of a job or a map.
+ *
+ * @param provenance the digests of what produces its content, by a description for the user
+ * @param acceptedChanges the codes with which the user accepts a change; see {@link ProvenanceFile}
+ */
+public record CheckpointLocation(
+    String path,
+    List<CheckpointOption> options,
+    Map<String, String> provenance,
+    List<String> acceptedChanges)
     implements MeshSerializable {
   /** {@code mesh run} shows this logger's messages. */
   private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
+
+  /** Returns the same directory for one function. */
+  public CheckpointLocation withProvenance(Map<String, String> digests) {
+    return new CheckpointLocation(path, options, digests, acceptedChanges);
+  }
 
   /** Creates the directory if necessary, and checks who can write to it. */
   Path create() {

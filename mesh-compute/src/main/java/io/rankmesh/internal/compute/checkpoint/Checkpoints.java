@@ -24,6 +24,7 @@ public final class Checkpoints {
   private final GroupCommunicator ranks;
   private final Endpoint endpoint;
   private final CheckpointDirectory directory;
+  private final ProvenanceFile provenance;
   private final Driver driver;
   private final String staging;
   private long number; // of the last committed checkpoint, or 0
@@ -46,8 +47,10 @@ public final class Checkpoints {
       GroupCommunicator ranks,
       Endpoint endpoint,
       CheckpointDirectory directory,
+      ProvenanceFile provenance,
       Driver driver,
       Start start) {
+    this.provenance = provenance;
     this.ranks = ranks;
     this.endpoint = endpoint;
     this.directory = directory;
@@ -61,17 +64,20 @@ public final class Checkpoints {
   public static Checkpoints open(
       GroupCommunicator ranks, Endpoint endpoint, CheckpointLocation location, Driver driver) {
     CheckpointDirectory directory = new CheckpointDirectory(Path.of(location.path()));
-    ranks.synchronize("the start of the job"); // no rank is still in an earlier attempt
+    ProvenanceFile provenance = new ProvenanceFile(location);
     List<Start> starts = List.of();
     if (ranks.index() == ROOT) {
       location.create();
+      provenance.check(false); // a job that is refused must not fence the one that is running
       Claim claim = directory.claim(ranks.size());
+      provenance.check(claim.number() > 0);
       driver.known().ifPresent(known -> directory.requireLast(known, claim));
       starts = starts(claim, ranks.size());
     }
     Start start = ranks.scatter(starts, ROOT);
     directory.requireShared(start.staging());
-    Checkpoints checkpoints = new Checkpoints(ranks, endpoint, directory, driver, start);
+    Checkpoints checkpoints =
+        new Checkpoints(ranks, endpoint, directory, provenance, driver, start);
     if (ranks.index() == ROOT) {
       checkpoints.report(start.number());
     }
@@ -133,6 +139,9 @@ public final class Checkpoints {
     Part part = directory.write(staging, next, ranks.index(), bytes);
     List<Part> parts = ranks.gather(part, ROOT);
     if (ranks.index() == ROOT) {
+      if (next == 1) {
+        provenance.create();
+      }
       directory.commit(staging, next, parts);
       driver.onCommitted().accept(directory.directory(next));
       report(next);

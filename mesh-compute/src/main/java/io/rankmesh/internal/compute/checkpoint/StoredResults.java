@@ -1,7 +1,6 @@
 package io.rankmesh.internal.compute.checkpoint;
 
 import io.rankmesh.compute.CheckpointException;
-import io.rankmesh.compute.Compute.CheckpointOption;
 import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -11,22 +10,16 @@ import java.io.DataOutputStream;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.UUID;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,21 +29,20 @@ import org.slf4j.LoggerFactory;
  * The results of a map in its checkpoint directory. Thread-safe; all methods may block, and throw
  * {@link CheckpointException}, as do the suppliers that they return.
  *
- * <p>Each run that computes something writes a file of its own, and next to it the provenance of
- * its results. A record has the index of an item, a digest of the item, a watermark, the result and
- * a checksum. Records are in the order in which they were finished, and no later one has an index
- * below the watermark. So a later run reads all files side by side, and never far ahead. A file
- * ends at its first incomplete or damaged record, so the items from there on are computed again.
+ * <p>Each run that computes something writes a file of its own. A record has the index of an item,
+ * a digest of the item, a watermark, the result and a checksum. Records are in the order in which
+ * they were finished, and no later one has an index below the watermark. So a later run reads all
+ * files side by side, and never far ahead. A file ends at its first incomplete or damaged record,
+ * so the items from there on are computed again.
  */
 public final class StoredResults {
   private static final Logger LOG = LoggerFactory.getLogger(StoredResults.class);
   private static final String RESULTS = ".results";
   private static final int HEADER_BYTES = 3 * Long.BYTES + 2 * Integer.BYTES;
   private static final int BUFFER_BYTES = 64 << 10;
-  private static final int MAX_NAMED_CHANGES = 5;
 
   private final CheckpointLocation location;
-  private final Properties provenance = new Properties();
+  private final ProvenanceFile provenance;
   private final List<Closeable> opened = new ArrayList<>();
   private @Nullable List<Reader> readers; // from the first item on
   private @Nullable Writer writer; // from the first new result on
@@ -116,7 +108,7 @@ public final class StoredResults {
 
     Writer() throws IOException {
       Path path = Path.of(location.path(), "map-" + UUID.randomUUID() + RESULTS);
-      writeProvenance(path);
+      provenance.create();
       this.out =
           keep(
               new DataOutputStream(
@@ -135,14 +127,10 @@ public final class StoredResults {
     }
   }
 
-  /**
-   * Does not touch the directory yet.
-   *
-   * @param provenance the digests of what produces the results, by a description for the user
-   */
-  public StoredResults(CheckpointLocation location, Map<String, String> provenance) {
+  /** Does not touch the directory yet. */
+  public StoredResults(CheckpointLocation location) {
     this.location = location;
-    this.provenance.putAll(provenance);
+    this.provenance = new ProvenanceFile(location);
   }
 
   /** Returns the stored result of an item. Call it in the order of the items. */
@@ -168,8 +156,9 @@ public final class StoredResults {
   private List<Reader> readers() throws IOException {
     if (readers == null) {
       List<Reader> all = new ArrayList<>();
-      for (Path file : PrivateDirectory.list(location.create(), "map-*" + RESULTS)) {
-        requireSameProvenance(file);
+      List<Path> files = PrivateDirectory.list(location.create(), "map-*" + RESULTS);
+      provenance.check(!files.isEmpty());
+      for (Path file : files) {
         all.add(new Reader(file));
       }
       if (!all.isEmpty()) {
@@ -178,48 +167,6 @@ public final class StoredResults {
       readers = all;
     }
     return readers;
-  }
-
-  private void requireSameProvenance(Path results) throws IOException {
-    Properties stored = new Properties();
-    if (Files.exists(provenanceOf(results))) {
-      try (InputStream in = Files.newInputStream(provenanceOf(results))) {
-        stored.load(in);
-      }
-    }
-    List<String> changes =
-        Stream.of(provenance, stored)
-            .flatMap(digests -> digests.stringPropertyNames().stream())
-            .distinct()
-            .filter(what -> !Objects.equals(stored.get(what), provenance.get(what)))
-            .sorted(
-                Comparator.<String, Boolean>comparing(
-                        what -> !stored.containsKey(what) || !provenance.containsKey(what))
-                    .thenComparing(what -> what.startsWith("class "))
-                    .thenComparing(Comparator.naturalOrder()))
-            .limit(MAX_NAMED_CHANGES)
-            .toList();
-    if (changes.isEmpty()) {
-      return;
-    }
-    if (!location.options().contains(CheckpointOption.KEEP_OLD_RESULTS)) {
-      throw new CheckpointException(
-          "%s has the results of a map that differs in %s; delete it or use another directory, or pass Compute.CheckpointOption.KEEP_OLD_RESULTS if they are still valid"
-              .formatted(location.path(), String.join(", ", changes)));
-    }
-    writeProvenance(results);
-  }
-
-  /** A file that a crash has cut short matches no map. */
-  private void writeProvenance(Path results) throws IOException {
-    try (FileOutputStream out = new FileOutputStream(provenanceOf(results).toFile())) {
-      provenance.store(out, null);
-      out.getFD().sync();
-    }
-  }
-
-  private static Path provenanceOf(Path results) {
-    return results.resolveSibling(results.getFileName() + ".provenance");
   }
 
   /**

@@ -1,19 +1,27 @@
 package io.rankmesh.internal.compute.code;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.rankmesh.internal.compute.graph.Digests;
+import java.io.File;
 import java.net.URL;
+import java.net.URLDecoder;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
@@ -32,6 +40,7 @@ final class ClassDigests {
               + "|com.(typesafe|fasterxml)"
               + "|org.(slf4j|apache.pekko|agrona|jline|objectweb|reactivestreams|HdrHistogram))[.]");
 
+  private static final Pattern IN_JAR = Pattern.compile("jar:file:([^!]*)!/[^!]*");
   private static final Pattern IN_DESCRIPTOR = Pattern.compile("L([\\w/$]+)[;<]");
   private static final Map<ClassLoader, Map<String, Optional<Entry>>> BY_LOADER =
       Collections.synchronizedMap(new WeakHashMap<>());
@@ -40,7 +49,8 @@ final class ClassDigests {
   private final Map<String, Optional<Entry>> entries;
 
   /** {@code source} is the class file if JShell may redefine it. */
-  private record Entry(long digest, Set<String> uses, byte[] source, boolean isReplaced) {}
+  private record Entry(
+      URL file, long digest, Set<String> uses, byte[] source, boolean isReplaced) {}
 
   ClassDigests(ClassLoader loader) {
     this.loader = loader;
@@ -51,13 +61,36 @@ final class ClassDigests {
     return !NOT_COMPARED.matcher(name).lookingAt();
   }
 
+  /**
+   * Returns whether a class belongs to the same application as {@code main}: whether its package is
+   * within the first two levels of that one's, such as {@code com.acme}.
+   */
+  static boolean isRelated(String name, String main) {
+    List<String> parts = List.of(main.split("[.]", -1));
+    return parts.size() == 1
+        ? !name.contains(".")
+        : name.startsWith(String.join(".", parts.subList(0, Math.min(2, parts.size() - 1))) + ".");
+  }
+
+  /** Returns the jar of a class; empty unless that is a plain file. */
+  Optional<Path> jarOf(String name) {
+    return entry(name)
+        .map(entry -> IN_JAR.matcher(entry.file().toString()))
+        .filter(Matcher::matches)
+        .map(jar -> new File(URLDecoder.decode(jar.group(1).replace("+", "%2B"), UTF_8)).toPath());
+  }
+
   /** Returns the digest of a class, or empty if the loader has no file for it. */
   Optional<Long> of(String name) {
     return entry(name).map(Entry::digest);
   }
 
-  /** Returns the digests of some classes, and of all that they use directly or indirectly. */
-  Map<String, Long> reachableFrom(Collection<String> roots) {
+  /**
+   * Returns the digests of some classes, and of all that they use directly or indirectly.
+   *
+   * @param isFollowed the classes in jars whose own uses count
+   */
+  Map<String, Long> reachableFrom(Collection<String> roots, Predicate<String> isFollowed) {
     Map<String, Long> digests = new HashMap<>();
     Set<String> seen = new HashSet<>(roots);
     Queue<String> open = new ArrayDeque<>(seen);
@@ -65,7 +98,9 @@ final class ClassDigests {
       Optional<Entry> entry = entry(name);
       if (entry.isPresent()) {
         digests.put(name, entry.get().digest());
-        entry.get().uses().stream().filter(seen::add).forEach(open::add);
+        if (!entry.get().file().getProtocol().equals("jar") || isFollowed.test(name)) {
+          entry.get().uses().stream().filter(seen::add).forEach(open::add);
+        }
       }
     }
     return digests;
@@ -109,7 +144,7 @@ final class ClassDigests {
     long digest = Digests.of(strip(bytes, isOfShell, uses)) + (isReplaced ? 1 : 0);
     uses.removeIf(used -> !isCompared(used));
     return Optional.of(
-        new Entry(digest, Set.copyOf(uses), isOfShell ? bytes : new byte[0], isReplaced));
+        new Entry(file, digest, Set.copyOf(uses), isOfShell ? bytes : new byte[0], isReplaced));
   }
 
   /** Rewrites a class without what an edit of other code would change, and adds its references. */

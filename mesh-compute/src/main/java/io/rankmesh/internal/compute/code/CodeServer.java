@@ -11,11 +11,20 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.compute.CheckpointException;
+import io.rankmesh.internal.code.ApplicationClassPath;
+import io.rankmesh.internal.code.CodeSettings;
+import io.rankmesh.internal.code.ManifestClassPath;
 import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.internal.compute.transport.LargeValues;
 import io.rankmesh.internal.link.LinkTransport;
+import io.rankmesh.internal.shell.NestedJars;
+import java.io.IOException;
 import java.lang.ref.WeakReference;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +32,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +50,8 @@ public final class CodeServer implements Extension {
   private final ActorRef<Command> actor;
   private final SessionLeases leases;
   private final Map<ClassLoader, String> sources = new ConcurrentHashMap<>();
+  private final Set<String> owners = ConcurrentHashMap.newKeySet(); // the classes with functions
+  private final Map<Class<?>, ProgramCode> classPaths = new ConcurrentHashMap<>(); // by owner
   private final Map<String, Initializer> initializers = new ConcurrentHashMap<>(); // by key
 
   @SuppressWarnings("UndefinedEquals") // futures are compared by identity
@@ -61,8 +73,10 @@ public final class CodeServer implements Extension {
       implements Command {
     enum Kind {
       CLASS,
-      /** Those of a class and of all that it uses, by name. */
+      /** The {@link Fingerprint} of a class, which does not follow the uses within libraries. */
       DIGESTS,
+      /** The same, but with all classes of the libraries that it uses. */
+      ALL_DIGESTS,
       INITIALIZER
     }
   }
@@ -70,18 +84,28 @@ public final class CodeServer implements Extension {
   /** The reply to {@link Fetch}; without bytes if the driver has none, or can't send them. */
   record Fetched(byte[] bytes) implements MeshSerializable {}
 
+  /**
+   * Identifies the code of a class.
+   *
+   * @param classes the digests of the class and of those that it uses, by name
+   * @param jars for each of these whose uses were not followed, the checksum of its jar
+   */
+  record Fingerprint(Map<String, Long> classes, Map<String, Long> jars) {}
+
   /** A rank has discarded the value of a key. The driver logs that once for all ranks. */
   record Discarded(String key, String why) implements Command {}
 
   /**
    * A function that is ready to be sent.
    *
+   * @param owner the top-level class that defines it
    * @param codec reads its results
    * @param states must stay reachable for as long as the function runs
    * @param variables the JShell variables that it and its initializers use
    */
   public record Prepared(
       Closure closure,
+      Class<?> owner,
       GraphCodec codec,
       List<StateKey> states,
       Set<ShellVariables.Value> variables) {}
@@ -93,6 +117,8 @@ public final class CodeServer implements Extension {
       long shellCode,
       List<StateKey> nested,
       Set<ShellVariables.Value> variables) {}
+
+  private record ProgramCode(List<Path> classPath, Map<String, Long> digests) {}
 
   private CodeServer(ActorSystem<?> system) {
     this.system = system;
@@ -127,6 +153,8 @@ public final class CodeServer implements Extension {
   public Prepared prepare(Object function, WorldSlice ranks) {
     ClassLoader loader = function.getClass().getClassLoader();
     String source = sources.computeIfAbsent(loader, first -> UUID.randomUUID().toString());
+    Class<?> owner = function.getClass().getNestHost();
+    owners.add(owner.getName());
     boolean isOfShell = ShellClasses.isLoaderOfShell(loader);
     List<StateKey> states = new ArrayList<>();
     ShellVariables variables = new ShellVariables(loader);
@@ -145,6 +173,7 @@ public final class CodeServer implements Extension {
     }
     return new Prepared(
         new Closure(bytes, actor, source, version(), isOfShell, leases.add(ranks)),
+        owner,
         codec.withLoader(loader),
         states,
         values);
@@ -162,7 +191,10 @@ public final class CodeServer implements Extension {
     nested.remove(key); // it would keep itself reachable
     long shellCode =
         ShellClasses.isOfShell(owner.getName())
-            ? digests(owner.getClassLoader(), owner.getName()).values().stream()
+            ? fingerprint(owner.getClassLoader(), owner.getName(), false)
+                .classes()
+                .values()
+                .stream()
                 .reduce(0L, Long::sum)
             : 0;
     initializers.putIfAbsent(
@@ -215,15 +247,52 @@ public final class CodeServer implements Extension {
   }
 
   /**
-   * Returns the digests of what the results of a function depend on, by a description such as
-   * {@code class Job}. They are the same in another run of the same program.
+   * Returns the digests of a function, its captured values and its program's class path, by a
+   * description such as {@code class Job}. They are the same in another run of the same program.
+   * May block.
+   *
+   * @param ofWorld the digests of what the world gives its ranks. Those of shipped code change with
+   *     each build, so they are left out if that code is on the class path.
    */
-  public Map<String, String> provenance(Prepared function) {
-    return new Provenance(
-            function.codec(),
-            loaderOf(function.closure().source()).orElseThrow(),
-            key -> Optional.ofNullable(initializers.get(key.id)))
-        .of(function.closure().bytes());
+  public Map<String, String> provenance(Prepared function, Map<String, String> ofWorld) {
+    Map<String, Long> digests =
+        new Provenance(
+                function.codec(),
+                function.owner().getClassLoader(),
+                key -> Optional.ofNullable(initializers.get(key.id)))
+            .of(function.closure().bytes());
+    ProgramCode code = classPaths.computeIfAbsent(function.owner(), this::classPathOf);
+    digests.putAll(code.digests());
+    Map<String, String> all = new HashMap<>(ofWorld);
+    for (Path entry : code.classPath()) {
+      String shipped = "shipped " + entry.getFileName();
+      all.keySet().removeAll(List.of(shipped, shipped + "/"));
+    }
+    digests.forEach((input, digest) -> all.put(input, Long.toHexString(digest)));
+    return all;
+  }
+
+  private ProgramCode classPathOf(Class<?> owner) {
+    try {
+      List<Path> classPath = ManifestClassPath.expand(files(owner.getClassLoader()));
+      return new ProgramCode(classPath, ClassPathDigests.of(classPath, owner));
+    } catch (IOException e) {
+      throw new CheckpointException(
+          "cannot record the class path for the checkpoints: %s; repair or remove that entry"
+              .formatted(e),
+          e);
+    }
+  }
+
+  /** A loader that compiles in memory has no files, but {@link Provenance} finds its classes. */
+  private List<Path> files(ClassLoader loader) {
+    NestedJars nested = new NestedJars(CodeSettings.from(system.settings().config()).cache());
+    try {
+      List<Path> files = new ApplicationClassPath(loader, nested).files();
+      return files.stream().filter(Files::exists).toList();
+    } catch (IOException unlisted) {
+      return files(loader.getParent());
+    }
   }
 
   /** Throws IllegalStateException if the ranks would get newer code than a function had. */
@@ -258,8 +327,12 @@ public final class CodeServer implements Extension {
   private Optional<byte[]> find(Fetch fetch) {
     return switch (fetch.kind()) {
       case CLASS -> loaderOf(fetch.source()).map(loader -> ClassFiles.read(loader, fetch.name()));
-      case DIGESTS ->
-          loaderOf(fetch.source()).map(loader -> codec.serialize(digests(loader, fetch.name())));
+      case DIGESTS, ALL_DIGESTS ->
+          loaderOf(fetch.source())
+              .map(
+                  loader ->
+                      fingerprint(loader, fetch.name(), fetch.kind() == Fetch.Kind.ALL_DIGESTS))
+              .map(codec::serialize);
       case INITIALIZER -> Optional.ofNullable(initializers.get(fetch.name())).flatMap(this::offer);
     };
   }
@@ -274,12 +347,24 @@ public final class CodeServer implements Extension {
   }
 
   /** A class of a shell is identified by those that can change. */
-  private static Map<String, Long> digests(ClassLoader loader, String name) {
-    Map<String, Long> digests = new ClassDigests(loader).reachableFrom(List.of(name));
+  private Fingerprint fingerprint(ClassLoader loader, String name, boolean followsLibraries) {
+    ClassDigests classes = new ClassDigests(loader);
+    Predicate<String> isFollowed =
+        used ->
+            followsLibraries || owners.stream().anyMatch(own -> ClassDigests.isRelated(used, own));
+    Map<String, Long> digests = classes.reachableFrom(List.of(name), isFollowed);
     if (ShellClasses.isOfShell(name)) {
       digests.keySet().removeIf(used -> !ShellClasses.isOfShell(used));
     }
-    return digests;
+    Map<String, Long> jars = new HashMap<>();
+    digests.keySet().stream()
+        .filter(isFollowed.negate())
+        .forEach(
+            used ->
+                classes
+                    .jarOf(used)
+                    .ifPresent(jar -> jars.put(used, ClassPathDigests.checksum(jar))));
+    return new Fingerprint(digests, jars);
   }
 
   private Optional<ClassLoader> loaderOf(String source) {

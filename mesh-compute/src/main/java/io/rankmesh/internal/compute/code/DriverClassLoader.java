@@ -5,12 +5,14 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.internal.compute.code.CodeServer.Fetch;
 import io.rankmesh.internal.compute.code.CodeServer.Fetched;
+import io.rankmesh.internal.compute.code.CodeServer.Fingerprint;
 import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.messaging.ReplyRefs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -59,25 +61,39 @@ final class DriverClassLoader extends ClassLoader {
 
   /**
    * The rank's own classes link to each other without this loader, so all that a class uses are
-   * checked with it. Throws an Error, because callers look for a missing class elsewhere.
+   * checked with it. A library is compared class by class only if its jar is not the driver's.
+   * Throws an Error, because callers look for a missing class elsewhere.
    */
   private void requireSame(String name) {
     ClassDigests own = new ClassDigests(getParent());
     if (checked.contains(name) || own.of(name).isEmpty()) {
       return;
     }
-    Map<String, Long> expected;
     try {
-      expected = digests(name);
+      Fingerprint expected = fingerprint(Fetch.Kind.DIGESTS, name);
+      requireSame(expected, own);
+      for (Map.Entry<String, Long> used : expected.jars().entrySet()) {
+        Optional<Long> checksum = own.jarOf(used.getKey()).map(ClassPathDigests::checksum);
+        if (own.of(used.getKey()).isPresent()
+            && !checked.contains(used.getKey())
+            && !checksum.equals(Optional.of(used.getValue()))) {
+          Fingerprint library = fingerprint(Fetch.Kind.ALL_DIGESTS, used.getKey());
+          requireSame(library, own);
+          checked.addAll(library.classes().keySet());
+        }
+      }
+      checked.add(name);
+      checked.addAll(expected.classes().keySet());
     } catch (ClassNotFoundException e) {
       throw new LinkageError(e.getMessage(), e);
     }
-    own.reachableFrom(List.of(name)); // remembers them as this JVM will have loaded them
+  }
+
+  private static void requireSame(Fingerprint expected, ClassDigests own) {
     List<String> different =
-        expected.keySet().stream()
-            .filter(
-                type ->
-                    own.of(type).filter(digest -> !digest.equals(expected.get(type))).isPresent())
+        expected.classes().entrySet().stream()
+            .filter(type -> !own.of(type.getKey()).orElse(type.getValue()).equals(type.getValue()))
+            .map(Map.Entry::getKey)
             .sorted()
             .limit(5)
             .toList();
@@ -86,8 +102,6 @@ final class DriverClassLoader extends ClassLoader {
           "the rank has another version of %s than the driver; create the world again with the driver's code, and restart hosts that have the old code on their class path"
               .formatted(String.join(", ", different)));
     }
-    checked.add(name);
-    checked.addAll(expected.keySet());
   }
 
   @Override
@@ -105,9 +119,12 @@ final class DriverClassLoader extends ClassLoader {
     return bytes;
   }
 
-  @SuppressWarnings("unchecked")
   Map<String, Long> digests(String name) throws ClassNotFoundException {
-    return GraphCodec.of(system).deserialize(await(Fetch.Kind.DIGESTS, name), Map.class);
+    return fingerprint(Fetch.Kind.DIGESTS, name).classes();
+  }
+
+  private Fingerprint fingerprint(Fetch.Kind kind, String name) throws ClassNotFoundException {
+    return GraphCodec.of(system).deserialize(await(kind, name), Fingerprint.class);
   }
 
   private byte[] await(Fetch.Kind kind, String name) throws ClassNotFoundException {

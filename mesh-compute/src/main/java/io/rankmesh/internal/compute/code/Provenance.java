@@ -14,11 +14,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Computes {@link CodeServer#provenance} for one function, from the bytes that its ranks get. */
+/**
+ * The part of {@link CodeServer#provenance} that comes from the bytes of one function: its name,
+ * its captured values, and the classes that it uses outside jars, such as those of JShell.
+ */
 final class Provenance {
   private final GraphCodec codec;
   private final ClassLoader loader;
@@ -37,18 +39,18 @@ final class Provenance {
     this.initializers = initializers;
   }
 
-  Map<String, String> of(byte[] function) {
+  Map<String, Long> of(byte[] function) {
     Map<String, Long> digests = new HashMap<>();
     digests.put("the captured values", digest(contents(function)));
     digests.put("the function", Digests.of(functions.toString().getBytes(UTF_8)));
     for (Object value : List.copyOf(captured)) { // only to tell the user which one has changed
       digests.merge("a captured " + ShellClasses.kindOf(value), digest(value), Long::sum);
     }
-    new ClassDigests(loader)
-        .reachableFrom(classes)
-        .forEach((name, digest) -> digests.merge(describe(name), digest, Long::sum));
-    return digests.entrySet().stream()
-        .collect(Collectors.toMap(Map.Entry::getKey, entry -> Long.toHexString(entry.getValue())));
+    ClassDigests code = new ClassDigests(loader);
+    Map<String, Long> used = code.reachableFrom(classes, inJar -> false);
+    used.keySet().removeIf(name -> code.jarOf(name).isPresent());
+    used.forEach((name, digest) -> digests.merge(describe(name), digest, Long::sum));
+    return digests;
   }
 
   private long digest(Object value) {
@@ -65,7 +67,7 @@ final class Provenance {
       received = RankScope.Received.of(bytes, codec);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "a map with checkpoints reads its function back to compare it, but %s; create that value on the rank, with a RankLocal"
+          "a job or map with checkpoints reads its function back to compare it, but %s; create that value on the rank, with a RankLocal"
               .formatted(e.getMessage()),
           e);
     }

@@ -8,6 +8,7 @@ import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.internal.compute.transport.LargeValues;
 import io.rankmesh.topology.ProcId;
 import java.lang.reflect.Field;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -118,6 +119,15 @@ public final class RankScope implements TaskContext, AutoCloseable {
   @Override
   public ProcId proc() {
     return site.spawn.proc();
+  }
+
+  @Override
+  public String address() {
+    return site.system
+        .address()
+        .getHost()
+        .map(host -> host.replaceAll("[\\[\\]]", ""))
+        .orElseGet(InetAddress.getLoopbackAddress()::getHostAddress);
   }
 
   @Override

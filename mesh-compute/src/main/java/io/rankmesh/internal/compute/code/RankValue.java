@@ -104,6 +104,11 @@ final class RankValue {
     }
 
     @Override
+    public String address() {
+      return scope.address();
+    }
+
+    @Override
     public Path file(String name) {
       return scope.file(name);
     }

@@ -9,6 +9,7 @@ import io.rankmesh.Reply;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.client.ClientSettings;
+import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.compute.transport.Connections;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +55,8 @@ public final class SessionLeases {
     List<?> key = List.of(ranks.ref(), ranks.slice());
     used.putIfAbsent(key, ranks);
     Connections.get(ranks.system()).keepOpenFor(key, () -> used.containsKey(key));
-    return ranks.defaultLease().multipliedBy(2);
+    WorldClient world = ranks.unwrap(WorldClient.class);
+    return world.controlPlaneClient().actorLease(ranks.ref()).multipliedBy(2);
   }
 
   void renew() {

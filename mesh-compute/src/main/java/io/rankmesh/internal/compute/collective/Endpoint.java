@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -47,6 +48,12 @@ public final class Endpoint {
 
   private static final long LONGEST_PROBE_NANOS = Duration.ofSeconds(1).toNanos();
 
+  /**
+   * The first interval grows with each so many ranks. Otherwise the probes of a large job on few
+   * cores slow it down, which causes more probes.
+   */
+  private static final int RANKS_PER_INTERVAL = 8;
+
   /** The first probe that looks for a deadlock; after that, those whose number is a power of 2. */
   private static final int FIRST_CHASE = 4;
 
@@ -54,6 +61,11 @@ public final class Endpoint {
   private static final long BACKLOG_BYTES = 8 << 20;
 
   private static final int PACKET_BYTES = 4 << 10;
+
+  /** The endpoints of this JVM share a quarter of its heap for their unreceived messages. */
+  private static final long ALL_BUDGETS_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
+  private static final AtomicInteger OPEN = new AtomicInteger();
 
   private final ProcId self;
   private final String name;
@@ -63,6 +75,7 @@ public final class Endpoint {
   private final Condition changed = lock.newCondition();
   private final Condition drained = lock.newCondition();
   private final boolean isSingleThreaded;
+  private final long firstProbeNanos;
   private final Matching matching;
   private final WaitTime waitTime = new WaitTime();
   private volatile boolean isClosing;
@@ -85,7 +98,15 @@ public final class Endpoint {
     this.codec = codec;
     this.executor = system.executionContext();
     this.isSingleThreaded = isSingleThreaded;
-    this.matching = new Matching(self, isSingleThreaded, this::signal);
+    this.firstProbeNanos =
+        FIRST_PROBE_NANOS * Math.max(1, spawn.members().size() / RANKS_PER_INTERVAL);
+    this.matching =
+        new Matching(
+            self,
+            isSingleThreaded,
+            spawn.members().size(),
+            () -> ALL_BUDGETS_BYTES / Math.max(1, OPEN.get()),
+            this::signal);
     this.peers = new Peers(system, spawn, name, this::onPacket);
   }
 
@@ -103,11 +124,13 @@ public final class Endpoint {
       boolean isSingleThreaded) {
     Endpoint endpoint = new Endpoint(system, spawn, codec, name, isSingleThreaded);
     endpoint.peers.open();
+    OPEN.incrementAndGet();
     Runnable withdraw = spawn.runtime().reportProgress(endpoint::progress);
     endpoint
         .peers
         .whenClosed()
         .thenRun(() -> endpoint.isClosing = true)
+        .thenRun(OPEN::decrementAndGet)
         .thenRun(withdraw)
         .thenRun(endpoint::onClosed);
     return endpoint;
@@ -119,6 +142,21 @@ public final class Endpoint {
 
   public GraphCodec codec() {
     return codec;
+  }
+
+  /**
+   * Returns where this endpoint receives.
+   *
+   * @param needsPort whether it has peers on other nodes
+   * @throws io.rankmesh.MeshException if the port can't be opened
+   */
+  public Location location(boolean needsPort) {
+    return peers.location(needsPort);
+  }
+
+  /** Tells it where all its peers receive, so that it need not look them up. */
+  public void use(LocationTable table) {
+    peers.use(table);
   }
 
   /** Counts a collective, and returns its number in its group, from 1. */
@@ -150,12 +188,12 @@ public final class Endpoint {
 
   private Admission admit(Call call, int rank, Stream stream, long bytes) {
     if (!call.isCollective()) {
-      await(call, new int[] {rank}, () -> matching.hasCredit(rank));
+      await(call, new int[] {rank}, false, matching.reserve(rank, stream, bytes));
     }
     awaitBacklog(call, BACKLOG_BYTES);
     long cost = bytes + PACKET_BYTES;
     backlogBytes += cost;
-    return new Admission(matching.onSent(rank, stream, bytes), cost);
+    return new Admission(matching.onSent(rank, stream), cost);
   }
 
   private void onOutcome(long cost, Optional<Peers.Loss> loss) {
@@ -172,7 +210,7 @@ public final class Endpoint {
     Stream stream = new Stream(call.group().rank(index), call.group().id(), call.tag());
     return locked(
         () -> {
-          await(call, new int[] {stream.source()}, () -> matching.mailbox().has(stream));
+          await(call, new int[] {stream.source()}, true, () -> matching.mailbox().has(stream));
           return matching.take(stream);
         });
   }
@@ -185,23 +223,23 @@ public final class Endpoint {
     return locked(
         () -> {
           int[] ranks = IntStream.of(sources).map(group::rank).toArray();
-          await(call, ranks, () -> oldest.get().isPresent());
+          await(call, ranks, true, () -> oldest.get().isPresent());
           return matching.take(oldest.get().orElseThrow());
         });
   }
 
-  private void await(Call call, int[] ranks, BooleanSupplier isOver) {
+  private void await(Call call, int[] ranks, boolean isReceive, BooleanSupplier isOver) {
     throwIfFailed(call);
     if (isOver.getAsBoolean()) {
       return;
     }
-    Wait wait = matching.begin(call, ranks, isOver, System.nanoTime());
+    Wait wait = matching.begin(call, ranks, isReceive, isOver, System.nanoTime());
     boolean isHeldUp = isSingleThreaded || call.isCollective(); // actors work during a receive
     if (isHeldUp) {
       waitTime.begin(wait.sinceNanos());
     }
     try {
-      long intervalNanos = FIRST_PROBE_NANOS;
+      long intervalNanos = firstProbeNanos;
       long remainingNanos = intervalNanos;
       int probes = 0;
       while (!matching.isOver(wait)) {
@@ -209,7 +247,8 @@ public final class Endpoint {
         if (remainingNanos <= 0) {
           probes++;
           matching.probe(wait, probes >= FIRST_CHASE && Integer.bitCount(probes) == 1);
-          intervalNanos = Math.min(2 * intervalNanos, LONGEST_PROBE_NANOS);
+          intervalNanos =
+              Math.max(firstProbeNanos, Math.min(2 * intervalNanos, LONGEST_PROBE_NANOS));
           remainingNanos = intervalNanos;
         }
         remainingNanos = changed.awaitNanos(remainingNanos);

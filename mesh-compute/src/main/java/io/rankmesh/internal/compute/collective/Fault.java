@@ -43,6 +43,11 @@ public record Fault(int rank, boolean isLoss, String text, Optional<Thrown> thro
     return new Fault(proc.rank().value(), true, proc + " was stopped on request", Optional.empty());
   }
 
+  /** Returns the fault for a rank that has returned after a silence. */
+  public static Fault silent(ProcId proc) {
+    return new Fault(proc.rank().value(), true, proc + " was unreachable", Optional.empty());
+  }
+
   /** Returns the fault for a connection that has failed between two running ranks. */
   static Fault unreachable(ProcId proc, ProcId from, String why) {
     String text = "%s can't be reached from %s: %s".formatted(proc, from, why);
@@ -63,13 +68,27 @@ public record Fault(int rank, boolean isLoss, String text, Optional<Thrown> thro
     return new Fault(proc.rank().value(), false, proc + " " + what, Optional.empty());
   }
 
+  /** Returns the name of the class of the exception, if the rank has thrown one. */
+  public Optional<String> exceptionClass() {
+    return thrown.map(exception -> exception.chain().get(0).className());
+  }
+
+  /** Returns whether the rank has only passed on the fault that its communicator had thrown. */
+  public boolean isEcho() {
+    return thrown.filter(exception -> exception.has(RankException.class)).isPresent();
+  }
+
   public RankException toException(String message) {
     return new RankException(message, rank, thrown.map(Thrown::toException).orElse(null));
   }
 
-  /** Returns the exception for the driver, whose own stack would only hide the remote one. */
   public RankException toException() {
-    RankException exception = toException(text);
+    return toDriverException(text);
+  }
+
+  /** Returns the exception for the driver, whose own stack would only hide the remote one. */
+  public RankException toDriverException(String message) {
+    RankException exception = toException(message);
     exception.setStackTrace(new StackTraceElement[0]);
     return exception;
   }

@@ -8,12 +8,15 @@ import io.rankmesh.internal.compute.collective.Peers.Loss;
 import io.rankmesh.topology.ProcId;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -23,14 +26,11 @@ import java.util.stream.IntStream;
  * <p>A rank that waits probes the peer that it waits for, and so learns that the peer has left,
  * failed or is gone. A failure also spreads to the first peers that a rank has talked to. Deadlocks
  * are found by edge chasing (Chandy, Misra and Haas, "Distributed Deadlock Detection", 1983): a
- * waiting rank forwards a probe if no packet is in flight to the rank that sent it.
+ * waiting rank forwards a probe if no packet is in flight between it and the rank that sent it.
  */
-public final class Matching {
-  /** Size of the messages that {@code send} buffers for one peer before it blocks. */
-  public static final long CREDIT_BYTES = 64 << 20;
-
-  /** Credit is returned in portions of this size. */
-  private static final long PORTION_BYTES = CREDIT_BYTES / 8;
+final class Matching {
+  /** What a sender may send beyond its limit to a rank that has left, which discards it. */
+  private static final long DISCARDED_BYTES = 64 << 20;
 
   /** Number of peers that are notified of a return or a failure without probing. */
   private static final int NOTIFIED = 16;
@@ -45,8 +45,10 @@ public final class Matching {
   private final boolean isSingleThreaded;
   private final BiConsumer<Integer, PeerMessage> signals;
   private final Mailbox mailbox = new Mailbox();
+  private final ReceiveBudget budget;
   private final Map<Integer, Peer> peers = new LinkedHashMap<>();
   private final List<Wait> waits = new ArrayList<>();
+  private final Set<Stream> overdrawn = new HashSet<>(); // until the message has arrived
   private Optional<Fault> fault = Optional.empty();
   private boolean hasLeft;
   private long lastWaitId;
@@ -55,17 +57,27 @@ public final class Matching {
    * A blocked call.
    *
    * @param peers the ranks of which any one can end the wait
+   * @param isReceive whether it waits for a message, rather than for credit
    * @param sinceNanos when it began, as a value of {@link System#nanoTime}
    */
-  record Wait(long id, Call call, int[] peers, BooleanSupplier isOver, long sinceNanos) {}
+  record Wait(
+      long id, Call call, int[] peers, boolean isReceive, BooleanSupplier isOver, long sinceNanos) {
+    boolean needs(Stream stream) {
+      return isReceive
+          && call.tag() == stream.tag()
+          && call.group().id().equals(stream.group())
+          && IntStream.of(peers).anyMatch(rank -> rank == stream.source())
+          && !isOver.getAsBoolean();
+    }
+  }
 
   private static final class Peer {
     private final Map<Sequence, Integer> numbered = new HashMap<>();
     private final Map<Sequence, Integer> expected = new HashMap<>();
-    private long sent; // packets that can end a wait: data and credit
+    private long sent; // packets that can end a wait: data, credit and requests for credit
     private long received;
-    private long bufferedBytes; // sent by this rank, and not credited yet
-    private long creditDue;
+    private long reservedBytes; // the total size of the messages to it
+    private long limitBytes;
     private boolean hasLeft;
     private boolean isProbed; // a probe has no outcome yet
     private Optional<Loss> loss = Optional.empty();
@@ -75,9 +87,19 @@ public final class Matching {
    * Creates the state of a rank.
    *
    * @param isSingleThreaded whether a rank that waits can't send, so that a cycle is a deadlock
+   * @param size the number of ranks that may send to it
+   * @param budgetBytes the memory for the messages that it has not received yet
    * @param signals sends a signal to a rank
    */
-  Matching(ProcId self, boolean isSingleThreaded, BiConsumer<Integer, PeerMessage> signals) {
+  Matching(
+      ProcId self,
+      boolean isSingleThreaded,
+      int size,
+      LongSupplier budgetBytes,
+      BiConsumer<Integer, PeerMessage> signals) {
+    this.budget =
+        new ReceiveBudget(
+            size, budgetBytes, (rank, limit) -> sendCounted(rank, new PeerMessage.Credit(limit)));
     this.self = self;
     this.isSingleThreaded = isSingleThreaded;
     this.signals = signals;
@@ -116,15 +138,43 @@ public final class Matching {
     return List.copyOf(waits);
   }
 
-  boolean hasCredit(int destination) {
-    return peer(destination).bufferedBytes < CREDIT_BYTES + PORTION_BYTES;
+  private void sendCounted(int rank, PeerMessage signal) {
+    peer(rank).sent++;
+    signals.accept(rank, signal);
+  }
+
+  /** Asks for room for a message if necessary. Returns the condition for sending it. */
+  BooleanSupplier reserve(int destination, Stream stream, long bytes) {
+    Peer peer = peer(destination);
+    peer.reservedBytes += bytes + OVERHEAD_BYTES;
+    long needed = peer.reservedBytes;
+    BooleanSupplier hasRoom =
+        () ->
+            needed
+                <= Math.max(peer.limitBytes, budget.initialLimit())
+                    + (peer.hasLeft ? DISCARDED_BYTES : 0);
+    if (!hasRoom.getAsBoolean()) {
+      sendCounted(destination, new PeerMessage.Blocked(stream, needed));
+    }
+    return hasRoom;
+  }
+
+  private void grant() {
+    if (!hasEnded()) {
+      budget.grant(stream -> isStarvedOf(stream) && overdrawn.add(stream));
+    }
+  }
+
+  /** Returns whether a receive needs a stream, and no message beyond the budget is on its way. */
+  private boolean isStarvedOf(Stream stream) {
+    return waits.stream()
+        .anyMatch(wait -> wait.needs(stream) && overdrawn.stream().noneMatch(wait::needs));
   }
 
   /** Counts a packet, and returns its number. */
-  int onSent(int destination, Stream stream, long bytes) {
+  int onSent(int destination, Stream stream) {
     Peer peer = peer(destination);
     peer.sent++;
-    peer.bufferedBytes += stream.tag() == Packet.COLLECTIVE ? 0 : bytes + OVERHEAD_BYTES;
     return peer.numbered.merge(Sequence.of(stream), 1, Integer::sum) - 1;
   }
 
@@ -135,7 +185,8 @@ public final class Matching {
     if (fault.isEmpty() && content.number() == peer.expected.getOrDefault(sequence, 0)) {
       peer.expected.put(sequence, content.number() + 1);
       peer.received++;
-      mailbox.add(content);
+      overdrawn.remove(content.stream());
+      mailbox.add(hasLeft ? content.withoutBody() : content);
     }
     if (sequence.isCollective()) {
       notifyIfEnded(content.stream().source());
@@ -146,13 +197,8 @@ public final class Matching {
   Content take(Stream stream) {
     Content content = mailbox.take(stream);
     if (stream.tag() != Packet.COLLECTIVE) {
-      Peer peer = peer(stream.source());
-      peer.creditDue += content.body().remaining() + OVERHEAD_BYTES;
-      if (peer.creditDue >= PORTION_BYTES) {
-        peer.sent++;
-        signals.accept(stream.source(), new PeerMessage.Credit(peer.creditDue));
-        peer.creditDue = 0;
-      }
+      budget.onReceived(stream.source(), content.body().remaining() + OVERHEAD_BYTES);
+      grant();
     }
     return content;
   }
@@ -161,14 +207,20 @@ public final class Matching {
     Peer peer = peer(source);
     if (signal instanceof PeerMessage.Credit credit) {
       peer.received++;
-      peer.bufferedBytes -= credit.bytes();
+      peer.limitBytes = Math.max(peer.limitBytes, credit.limit());
+    } else if (signal instanceof PeerMessage.Blocked blocked) {
+      peer.received++;
+      budget.onBlocked(blocked.stream(), blocked.limit());
+      grant();
+      notifyIfEnded(source);
     } else if (signal instanceof PeerMessage.Left) {
       peer.hasLeft = true;
     } else if (signal instanceof PeerMessage.Failed failed) {
       fail(failed.fault());
     } else if (signal instanceof PeerMessage.Probe probe) {
       notifyIfEnded(source);
-      probe.chain().filter(chain -> probe.received() == peer.sent).ifPresent(this::chase);
+      boolean isNothingInFlight = probe.received() == peer.sent && probe.sent() == peer.received;
+      probe.chain().filter(chain -> isNothingInFlight).ifPresent(this::chase);
     }
   }
 
@@ -184,8 +236,11 @@ public final class Matching {
         fail(
             Fault.of(
                 self,
-                "is in a deadlock: %s%s. Check that the calls of these ranks match, and that none sends more than %s MiB before it receives"
-                    .formatted(String.join("; ", chain.calls()), more, CREDIT_BYTES >> 20)));
+                "is in a deadlock: %s%s. Check that the calls of these ranks match. If one waits in send, send less than %s MiB ahead, or raise -Xmx"
+                    .formatted(
+                        String.join("; ", chain.calls()),
+                        more,
+                        Math.max(1, budget.poolBytes() >> 20))));
       }
     }
   }
@@ -219,7 +274,7 @@ public final class Matching {
   private void sendProbe(int rank, Optional<Chain> chain) {
     Peer peer = peer(rank);
     peer.isProbed = true;
-    signals.accept(rank, new PeerMessage.Probe(peer.received, chain));
+    signals.accept(rank, new PeerMessage.Probe(peer.received, peer.sent, chain));
   }
 
   /**
@@ -231,14 +286,15 @@ public final class Matching {
     if (signal instanceof PeerMessage.Probe) {
       peer.isProbed = false;
       peer.loss = peer.loss.or(() -> returned);
-    } else if (signal instanceof PeerMessage.Credit) {
+    } else if (signal instanceof PeerMessage.Credit || signal instanceof PeerMessage.Blocked) {
       returned.filter(why -> !why.isOrderly()).map(Loss::fault).ifPresent(this::fail);
     }
   }
 
-  Wait begin(Call call, int[] peers, BooleanSupplier isOver, long nowNanos) {
-    Wait wait = new Wait(++lastWaitId, call, peers, isOver, nowNanos);
+  Wait begin(Call call, int[] peers, boolean isReceive, BooleanSupplier isOver, long nowNanos) {
+    Wait wait = new Wait(++lastWaitId, call, peers, isReceive, isOver, nowNanos);
     waits.add(wait);
+    grant();
     return wait;
   }
 
@@ -267,6 +323,14 @@ public final class Matching {
               proc(wait.peers()[0]),
               "has returned from its function, but %s waits for it in %s"
                   .formatted(self, wait.call())));
+    } else if (isSingleThreaded
+        && wait.isReceive()
+        && IntStream.of(wait.peers()).allMatch(rank -> budget.blocks(rank) || peer(rank).hasLeft)) {
+      fail(
+          Fault.of(
+              self,
+              "is in a deadlock: it waits in %s, but has no room for the messages that its peers send first. Receive those earlier, send less than %s MiB ahead, or raise -Xmx"
+                  .formatted(wait.call(), Math.max(1, budget.poolBytes() >> 20))));
     }
     return false;
   }

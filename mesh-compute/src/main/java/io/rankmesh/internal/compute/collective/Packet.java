@@ -36,6 +36,10 @@ public record Packet(byte[] bytes, Optional<Body> shared) {
    * @param shared the sender's own array, in place of the body
    */
   record Content(Stream stream, int number, String call, ByteBuffer body, Optional<Object> shared) {
+    Content withoutBody() {
+      return new Content(stream, number, call, ByteBuffer.allocate(0), Optional.empty());
+    }
+
     /** Returns the elements as an array, which may be the sender's. */
     Object elements(Primitive type) {
       return shared.orElseGet(

@@ -11,9 +11,10 @@ sealed interface PeerMessage extends MeshSerializable {
    * receiver has left or failed; if it is gone, the probe is returned with the cause.
    *
    * @param received number of packets that the sender has got from the receiver
+   * @param sent number of packets that the sender has sent to the receiver
    * @param chain present if the probe looks for a deadlock
    */
-  record Probe(long received, Optional<Chain> chain) implements PeerMessage {}
+  record Probe(long received, long sent, Optional<Chain> chain) implements PeerMessage {}
 
   /**
    * Ranks of which each waits for the next.
@@ -30,6 +31,9 @@ sealed interface PeerMessage extends MeshSerializable {
   /** The sender's endpoint has failed, and so must the receiver's. */
   record Failed(Fault fault) implements PeerMessage {}
 
-  /** The sender has received messages of this total size, so that more may be sent. */
-  record Credit(long bytes) implements PeerMessage {}
+  /** The next message of a stream needs a {@link Credit} with at least this limit. */
+  record Blocked(Packet.Stream stream, long limit) implements PeerMessage {}
+
+  /** The receiver may send messages of this total size; see {@link ReceiveBudget}. */
+  record Credit(long limit) implements PeerMessage {}
 }

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.compute.collective;
 
-import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.Done;
 import akka.actor.typed.ActorSystem;
@@ -17,11 +17,9 @@ import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.proc.ProcMessage.FindMember;
 import io.rankmesh.protocol.proc.ProcMessage.MemberState;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,32 +37,28 @@ import org.jspecify.annotations.Nullable;
  * within a node, and otherwise over direct connections. Ranks are those of the world. Thread-safe;
  * no method blocks.
  *
- * <p>For each rank, it stays with the first endpoint that it learns of, so a restarted member is
- * never taken for its predecessor. When a packet does not arrive, the {@link Rendezvous} tells why.
+ * <p>The members of a job get a {@link LocationTable} from their driver. Other actors have no
+ * driver, so they look up each peer through the {@link Rendezvous}. Either way, a rank stays with
+ * its first endpoint, so a restarted member is never taken for its predecessor. When a packet does
+ * not arrive, the rendezvous tells why.
  */
-final class Peers {
-  /** The interval between the searches for a member that is late doubles up to the longest. */
+final class Peers implements Connections.Receiver {
+  /** The interval between the lookups of a member that is late doubles up to the longest. */
   private static final Duration FIRST_RETRY = Duration.ofMillis(1);
 
   private static final Duration LONGEST_RETRY = Duration.ofSeconds(1);
 
-  /** The open endpoints of this JVM. */
-  private static final Map<Key, Map<Integer, Peers>> OPEN = new ConcurrentHashMap<>();
-
   private final ActorSystem<?> system;
   private final Connections connections;
+  private final SpawnContext spawn;
   private final Optional<Rendezvous> rendezvous;
   private final ProcId self;
-  private final Key key;
+  private final String name;
   private final Consumer<Packet> receiver;
   private final Map<Integer, Route> routes = new ConcurrentHashMap<>();
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
   private volatile long id;
-  private volatile Map<Integer, Peers> siblings = Map.of(); // on this node
-
-  /** What the endpoints on a node that belong together have in common. */
-  private record Key(
-      Connections node, WorldId world, String actor, Optional<String> spawnId, String name) {}
+  private volatile @Nullable LocationTable table;
 
   /**
    * Why a packet has not arrived.
@@ -79,54 +73,44 @@ final class Peers {
   Peers(ActorSystem<?> system, SpawnContext spawn, String name, Consumer<Packet> receiver) {
     this.system = system;
     this.connections = Connections.get(system);
+    this.spawn = spawn;
     this.rendezvous = ActorPorts.rendezvous(spawn.ports());
     this.self = spawn.proc();
-    this.key =
-        new Key(
-            connections,
-            self.world(),
-            spawn.meshName(),
-            rendezvous.flatMap(Rendezvous::spawnId),
-            name);
+    this.name = name;
     this.receiver = receiver;
   }
 
   /** Begins to receive. Throws IllegalStateException if the actor has used the name before. */
   void open() {
-    int rank = self.rank().value();
-    if (rendezvous.isEmpty()) {
-      siblings = Map.of(rank, this);
-      return;
-    }
     connections.keepOpenFor(self);
-    id =
-        connections.register(
-            (sender, bytes) ->
-                accept(sender, new Packet(bytes, Optional.empty())) ? Connections.NO_BYTES : null);
+    id = connections.register(this);
     closed.thenRun(() -> connections.unregister(id));
+    route(spawn.rank()).settle(location(false));
     try {
-      closed.thenRun(rendezvous.get().open(key.name(), this::answer, this::close));
+      rendezvous.ifPresent(own -> closed.thenRun(own.open(name, this::answer, this::close)));
     } catch (IllegalStateException e) {
       close();
       throw e;
     }
-    siblings =
-        OPEN.compute(
-            key,
-            (same, known) -> {
-              Map<Integer, Peers> ranks = known == null ? new ConcurrentHashMap<>() : known;
-              ranks.put(rank, this);
-              return ranks;
-            });
-    closed.thenRun(
-        () ->
-            OPEN.computeIfPresent(
-                key, (same, ranks) -> ranks.remove(rank, this) && ranks.isEmpty() ? null : ranks));
+  }
+
+  /**
+   * Returns where this endpoint receives.
+   *
+   * @param needsPort whether it has peers on other nodes
+   * @throws MeshException if the port can't be opened
+   */
+  Location location(boolean needsPort) {
+    return new Location(needsPort ? connections.address() : "", id);
+  }
+
+  void use(LocationTable addresses) {
+    table = addresses;
   }
 
   /** Sends a packet. Its outcome is empty if it has arrived, and must not send in turn. */
   void send(int rank, Packet packet, Consumer<Optional<Loss>> outcome) {
-    route(rank).send(packet, outcome);
+    route(rank).send(new Waiting(packet, outcome));
   }
 
   /** Asks for the outcomes so far, which are otherwise delayed. */
@@ -149,7 +133,12 @@ final class Peers {
     return known == null ? routes.computeIfAbsent(rank, Route::new) : known;
   }
 
-  /** A rank that can't be answered is refused, so that it asks why instead of waiting. */
+  @Override
+  public byte @Nullable [] receive(long sender, byte[] bytes) {
+    return accept(sender, new Packet(bytes, Optional.empty())) ? Connections.NO_BYTES : null;
+  }
+
+  /** Refuses the packets of a peer that it can't reply to, which would otherwise wait for ever. */
   private boolean accept(long sender, Packet packet) {
     Route route = route(packet.source());
     boolean accepts = !closed.isDone() && route.pin(sender) && route.loss.isEmpty();
@@ -159,38 +148,31 @@ final class Peers {
     return accepts;
   }
 
-  /** A member on this node finds its siblings itself, so a job within one JVM opens no port. */
   private MemberState answer(FindMember request) {
     Fault disconnection = route(request.sender()).disconnection;
     if (disconnection != null) {
       return new MemberState.Gone(disconnection.text(), true);
     }
-    if (request.replyTo().path().address().hasLocalScope()
-        || !siblings.containsKey(self.rank().value())) {
-      return new MemberState.NotOpen();
-    }
-    Map<Integer, Long> ids = new HashMap<>();
-    siblings.forEach((rank, sibling) -> ids.put(rank, sibling.id));
     try {
-      return new MemberState.Open(connections.address(), ids);
+      Location own = location(!request.replyTo().path().address().hasLocalScope());
+      return new MemberState.Open(own.address(), own.id());
     } catch (MeshException e) {
       return new MemberState.Gone(Throwables.message(e), true);
     }
   }
 
-  /** The way to one rank. */
+  /** The way to one rank. A peer on this node reads its unguarded fields while it sends. */
   private final class Route {
     private final int rank;
     private final ProcId proc;
     private final AtomicLong peerId = new AtomicLong(); // 0 until it is known
-    private volatile @Nullable String address;
     private volatile @Nullable Fault disconnection; // of a peer that is still running
     private volatile Optional<Loss> loss = Optional.empty();
 
     // Guarded by "this".
     private final Queue<Waiting> waiting = new ArrayDeque<>();
-    private @Nullable Peers sibling;
-    private @Nullable CompletableFuture<Optional<Loss>> explanation;
+    private @Nullable Location location;
+    private @Nullable CompletableFuture<Loss> explanation;
 
     Route(int rank) {
       this.rank = rank;
@@ -204,48 +186,59 @@ final class Peers {
           || peerId.get() == endpoint;
     }
 
-    synchronized void send(Packet packet, Consumer<Optional<Loss>> outcome) {
-      boolean isSearching = !waiting.isEmpty();
-      waiting.add(new Waiting(packet, outcome));
-      if (!isSearching) {
-        search(FIRST_RETRY, AwakeClock.nanos(), false);
+    synchronized void send(Waiting next) {
+      waiting.add(next);
+      LocationTable known = table;
+      if (closed.isDone()) {
+        settle(stopped());
+      } else if (location != null || loss.isPresent()) {
+        drain();
+      } else if (known != null) {
+        settle(known.get(spawn.members().rankOf(rank)));
+      } else if (waiting.size() == 1) {
+        lookUp(FIRST_RETRY, AwakeClock.nanos(), false);
       }
     }
 
-    /** Sends the waiting packets if the peer is found or lost. Returns whether it has. */
-    private boolean drain() {
-      Peers found = sibling == null ? siblings.get(rank) : null;
-      if (found != null && pin(found.id)) {
-        sibling = found;
-      }
-      if (closed.isDone() && loss.isEmpty()) {
-        loss = Optional.of(new Loss(Fault.of(self, "was stopped"), true));
-      }
-      while (!waiting.isEmpty() && (loss.isPresent() || sibling != null || address != null)) {
-        Waiting next = waiting.remove();
-        transmit(next.packet(), next.outcome());
-      }
-      return waiting.isEmpty();
+    synchronized void settle(Location found) {
+      location = found;
+      loss = loss.or(() -> pin(found.id()) ? Optional.empty() : Optional.of(restarted()));
+      drain();
     }
 
-    private void transmit(Packet packet, Consumer<Optional<Loss>> outcome) {
-      if (loss.isPresent()) {
-        outcome.accept(loss);
-      } else if (sibling == null) {
+    private synchronized void settle(Loss why) {
+      loss = loss.or(() -> Optional.of(why));
+      drain();
+    }
+
+    private void drain() {
+      for (Waiting next = waiting.poll(); next != null; next = waiting.poll()) {
+        if (loss.isPresent() || location == null) {
+          next.outcome().accept(loss);
+        } else {
+          transmit(location, next.packet(), next.outcome());
+        }
+      }
+    }
+
+    private void transmit(Location to, Packet packet, Consumer<Optional<Loss>> outcome) {
+      Consumer<TransferException> onFailure =
+          failure -> explain(failure).thenApply(Optional::of).thenAccept(outcome);
+      if (!(connections.receiver(to.id()) instanceof Peers sibling)) {
         connections
-            .send(requireNonNull(address), peerId.get(), id, packet.serialize())
+            .send(to.address(), to.id(), id, packet.serialize())
             .whenComplete(
                 (response, failure) -> {
                   if (failure == null) {
                     outcome.accept(Optional.empty());
                   } else {
-                    explain((TransferException) failure).thenAccept(outcome);
+                    onFailure.accept((TransferException) failure);
                   }
                 });
       } else if (sibling.accept(id, packet)) {
         outcome.accept(Optional.empty());
       } else {
-        explain(TransferException.refused()).thenAccept(outcome);
+        onFailure.accept(TransferException.refused());
       }
     }
 
@@ -255,81 +248,57 @@ final class Peers {
      * @param wasReturned whether an earlier request was returned, which does not count, because it
      *     may have gone to the address of a predecessor
      */
-    private synchronized void search(Duration retry, long sinceNanos, boolean wasReturned) {
-      if (drain()) {
-        return;
-      }
-      boolean wasOpen = peerId.get() != 0;
+    private void lookUp(Duration retry, long sinceNanos, boolean wasReturned) {
+      boolean hasSent = peerId.get() != 0; // so an endpoint that is not open is its successor's
       find()
           .whenComplete(
               (state, failure) -> {
-                Optional<Loss> gone =
-                    failure == null
-                        ? onFound(state, wasOpen, AwakeClock.since(sinceNanos))
-                        : Optional.of(returned(failure))
-                            .filter(unused -> wasReturned && !mayReconnect(failure, sinceNanos));
-                if (!settle(gone)) {
+                boolean isOverdue =
+                    AwakeClock.since(sinceNanos).compareTo(connections.timeout()) > 0;
+                if (closed.isDone()) {
+                  settle(stopped());
+                } else if (state instanceof MemberState.Open open) {
+                  settle(new Location(open.address(), open.endpoint()));
+                } else if (state instanceof MemberState.Gone || (state != null && hasSent)) {
+                  settle(gone(state));
+                } else if (state instanceof MemberState.NotSpawned && isOverdue) {
+                  settle(
+                      lost(
+                          spawn.meshName() + " was not spawned within mesh.link.delivery-timeout"));
+                } else if (failure != null && wasReturned && (isOverdue || !isOutage(failure))) {
+                  settle(returned(failure));
+                } else {
                   Duration next = Collections.min(List.of(retry.multipliedBy(2), LONGEST_RETRY));
                   CompletableFuture.delayedExecutor(
                           retry.toNanos(), TimeUnit.NANOSECONDS, system.executionContext())
-                      .execute(() -> search(next, sinceNanos, wasReturned || failure != null));
+                      .execute(() -> lookUp(next, sinceNanos, wasReturned || failure != null));
                 }
               });
     }
 
     /** A link that is still down after an outage gets as much time as one that is silent. */
-    private boolean mayReconnect(Throwable failure, long sinceNanos) {
+    private static boolean isOutage(Throwable failure) {
       return failure instanceof UndeliverableException undeliverable
-          && undeliverable.returned().get(0).cause() instanceof FailureCause.NodeUnreachable
-          && AwakeClock.since(sinceNanos).compareTo(connections.timeout()) < 0;
+          && undeliverable.returned().get(0).cause() instanceof FailureCause.NodeUnreachable;
     }
 
     private CompletableFuture<MemberState> find() {
       return rendezvous
-          .map(own -> own.find(rank, key.name()))
+          .map(own -> own.find(rank, name))
           .orElseGet(
-              () ->
-                  CompletableFuture.completedFuture(
-                      new MemberState.Gone(self + " is not part of a mesh", true)));
-    }
-
-    private synchronized boolean settle(Optional<Loss> gone) {
-      loss = loss.or(() -> gone);
-      return drain();
-    }
-
-    private Optional<Loss> onFound(MemberState state, boolean wasOpen, Duration waited) {
-      if (state instanceof MemberState.Open open) {
-        open.endpoints().forEach((other, itsId) -> route(other).learn(open.address(), itsId));
-        return address == null ? Optional.of(gone(state)) : Optional.empty();
-      }
-      if (wasOpen || state instanceof MemberState.Gone) {
-        return Optional.of(gone(state));
-      }
-      boolean isOverdue =
-          state instanceof MemberState.NotSpawned && waited.compareTo(connections.timeout()) > 0;
-      return isOverdue
-          ? Optional.of(lost(key.actor() + " was not spawned within mesh.link.delivery-timeout"))
-          : Optional.empty();
-    }
-
-    private void learn(String node, long endpoint) {
-      if (pin(endpoint)) {
-        address = node;
-      }
+              () -> completedFuture(new MemberState.Gone(self + " is not part of a mesh", true)));
     }
 
     /** Asks once whether the peer is gone, which would be the real cause. */
-    private synchronized CompletableFuture<Optional<Loss>> explain(TransferException failure) {
+    private synchronized CompletableFuture<Loss> explain(TransferException failure) {
       if (failure.kind() == TransferException.Kind.TOO_LARGE) {
         Fault fault = Fault.of(self, "could not send to " + proc + ": " + failure.getMessage());
-        return CompletableFuture.completedFuture(Optional.of(new Loss(fault, false)));
+        return completedFuture(new Loss(fault, false));
       }
       if (explanation == null) {
         explanation =
             find()
-                .handle((state, unsent) -> unsent == null ? why(failure, state) : returned(unsent))
-                .thenApply(Optional::of);
+                .handle((state, unsent) -> unsent == null ? why(failure, state) : returned(unsent));
         explanation.thenAccept(this::settle);
       }
       return explanation;
@@ -338,7 +307,7 @@ final class Peers {
     private Loss why(TransferException failure, MemberState state) {
       if (failure.kind() == TransferException.Kind.DISCONNECTED
           && state instanceof MemberState.Open open
-          && open.endpoints().containsValue(peerId.get())) {
+          && open.endpoint() == peerId.get()) {
         Fault fault = Fault.unreachable(proc, self, Throwables.message(failure));
         disconnection = fault;
         return new Loss(fault, false);
@@ -349,9 +318,17 @@ final class Peers {
     private Loss gone(MemberState state) {
       return state instanceof MemberState.Gone gone
           ? new Loss(Fault.lost(proc, gone.cause()), !gone.isFailure())
-          : lost(
-              "it or %s was restarted; let all members open a communicator with a new name"
-                  .formatted(self));
+          : restarted();
+    }
+
+    private Loss restarted() {
+      return lost(
+          "it or %s was restarted; let all members open a communicator with a new name"
+              .formatted(self));
+    }
+
+    private Loss stopped() {
+      return new Loss(Fault.of(self, "was stopped"), true);
     }
 
     private Loss returned(Throwable failure) {

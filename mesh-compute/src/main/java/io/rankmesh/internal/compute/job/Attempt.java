@@ -1,5 +1,6 @@
 package io.rankmesh.internal.compute.job;
 
+import akka.Done;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.compute.Compute.RankProcedure;
@@ -15,71 +16,124 @@ import io.rankmesh.internal.compute.collective.GroupCommunicator;
 import io.rankmesh.internal.compute.collective.Packet;
 import io.rankmesh.internal.compute.job.JobMember.Outcome;
 import io.rankmesh.internal.compute.job.JobMember.Params;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** One call of a job's function on one rank. */
+/** One call of a job's function on one rank. Thread-safe. */
 final class Attempt {
-  private final int number;
+  /** The functions that are running in this JVM. One may outlive its actor, and even its proc. */
+  private static final Map<Key, Attempt> RUNNING = new ConcurrentHashMap<>();
+
+  private final SpawnContext spawn;
   private final Params params;
-  private final Checkpoints.Driver driver;
+  private final Key key;
+  private final Group group;
   private final RankScope.Site site;
   private final Endpoint endpoint;
-  private final Group group;
-  private volatile boolean hasBegun;
+  private final AtomicBoolean hasBegun = new AtomicBoolean();
+  private final CompletableFuture<Done> ended = new CompletableFuture<>();
+  private volatile @Nullable Future<?> thread;
+  private volatile boolean isInterrupted;
+  private volatile Optional<Fault> ownException = Optional.empty();
 
-  Attempt(
-      ActorSystem<?> system,
-      SpawnContext spawn,
-      Params params,
-      RankScope.Site site,
-      int number,
-      Checkpoints.Driver driver) {
-    this.number = number;
+  private record Key(String job, int rank) {}
+
+  /** Opens the endpoint, so that faster peers can send before the function has started here. */
+  Attempt(ActorSystem<?> system, SpawnContext spawn, Params params) {
+    this.spawn = spawn;
     this.params = params;
-    this.driver = driver;
-    this.site = site;
-    this.endpoint = Endpoint.open(system, spawn, site.codec(), "attempt-" + number, true);
+    this.key = new Key(params.job().id(), spawn.rank());
     this.group = Group.of(spawn.members(), spawn.rank());
+    this.site =
+        new RankScope.Site(system, spawn, params.job().function(), group.index(), group.size());
+    this.endpoint = Endpoint.open(system, spawn, site.codec(), "attempt-" + params.attempt(), true);
   }
 
-  int number() {
-    return number;
+  Endpoint endpoint() {
+    return endpoint;
   }
 
-  boolean hasBegun() {
-    return hasBegun;
+  /** Interrupts the function of an earlier attempt on this rank. Completes when it has ended. */
+  CompletableFuture<Done> endPredecessor() {
+    Attempt earlier = RUNNING.get(key);
+    if (earlier == null) {
+      return CompletableFuture.completedFuture(Done.getInstance());
+    }
+    earlier.endpoint.fail(Fault.of(spawn.proc(), "is resuming from the last checkpoint"));
+    earlier.interrupt();
+    return earlier.ended.copy();
+  }
+
+  /** Calls the function on a thread of its own, which then passes on the outcome. */
+  void start(Checkpoints.Driver driver, Consumer<Outcome> onEnd) {
+    RUNNING.put(key, this);
+    ended.thenRun(() -> RUNNING.remove(key, this));
+    Runnable call =
+        () -> {
+          if (hasBegun.compareAndSet(false, true)) {
+            try {
+              onEnd.accept(run(driver));
+            } finally {
+              ended.complete(Done.getInstance());
+            }
+          }
+        };
+    thread = spawn.runtime().runBlocking("its function", call);
+  }
+
+  /** Interrupts the function, or keeps it from beginning. */
+  void interrupt() {
+    isInterrupted = true;
+    if (hasBegun.compareAndSet(false, true)) {
+      ended.complete(Done.getInstance());
+    }
+    Optional.ofNullable(thread).ifPresent(running -> running.cancel(true));
+  }
+
+  /** Returns the first fault that this rank knows of, and any exception of the function's own. */
+  List<Fault> faults() {
+    return Stream.concat(endpoint.fault().stream(), ownException.stream()).toList();
   }
 
   /** Calls the function. A fault is the outcome even if the function has caught its exception. */
-  Outcome run() {
-    hasBegun = true;
+  private Outcome run(Checkpoints.Driver driver) {
     try {
-      byte[] result = call();
+      byte[] result = call(driver);
       endpoint.flush(new Call(group, "the end of the function", Packet.COLLECTIVE));
       endpoint.leave();
       return new JobMember.Returned(result);
     } catch (Throwable e) {
-      endpoint.fail(Fault.threw(endpoint.proc(), e));
+      Fault thrown = Fault.threw(endpoint.proc(), e);
+      ownException = Optional.of(thrown).filter(own -> !isInterrupted && !own.isEcho());
+      endpoint.fail(thrown);
       return new JobMember.Failed(endpoint.fault().orElseThrow());
     }
   }
 
-  private byte[] call() throws Exception {
+  private byte[] call(Checkpoints.Driver driver) throws Exception {
     RankScope.Received function = site.function();
     GroupCommunicator ranks =
         new GroupCommunicator(endpoint, group, Optional.of(Thread.currentThread()));
     Optional<Checkpoints> checkpoints =
-        params.checkpoints().map(where -> Checkpoints.open(ranks, endpoint, where, driver));
+        params.job().checkpoints().map(where -> Checkpoints.open(ranks, endpoint, where, driver));
     try (RankScope scope = new RankScope(site, function)) {
-      byte[] result =
-          apply(function.code(), new JobContext(endpoint, group, scope, number, checkpoints));
+      JobContext rank = new JobContext(endpoint, group, scope, params.attempt(), checkpoints);
+      byte[] result = apply(function.code(), rank);
       checkpoints.ifPresent(Checkpoints::close);
       return result;
     }
   }
 
   private byte[] apply(Object function, RankContext rank) throws Exception {
-    if (!params.hasResult()) {
+    if (!params.job().hasResult()) {
       ((RankProcedure) function).run(rank);
       return new byte[0];
     }
@@ -93,13 +147,5 @@ final class Attempt {
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("the result can't be sent: " + e.getMessage(), e);
     }
-  }
-
-  void abort(Fault fault) {
-    endpoint.fail(fault);
-  }
-
-  void close() {
-    endpoint.close();
   }
 }

@@ -39,6 +39,11 @@ final class JobContext extends GroupCommunicator implements RankContext, RankSco
   }
 
   @Override
+  public String address() {
+    return scope.address();
+  }
+
+  @Override
   public Path file(String name) {
     return scope.file(name);
   }

@@ -1,126 +1,171 @@
 package io.rankmesh.internal.compute.job;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import akka.Done;
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.Props;
+import io.rankmesh.Gathered;
 import io.rankmesh.MeshException;
+import io.rankmesh.OwnedActorMesh;
 import io.rankmesh.Ownership;
 import io.rankmesh.Reply;
 import io.rankmesh.WorldSlice;
-import io.rankmesh.internal.compute.collective.Fault;
+import io.rankmesh.internal.ask.ProcUnavailableException;
+import io.rankmesh.internal.cache.CachedRank;
+import io.rankmesh.internal.cache.CachedWorld;
+import io.rankmesh.internal.client.Ranks;
+import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.compute.collective.Location;
+import io.rankmesh.internal.compute.collective.LocationTable;
+import io.rankmesh.internal.compute.job.JobMember.Readiness;
+import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.protocol.Timeouts;
+import io.rankmesh.topology.RankSet;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Spawns the members of a job, and then its {@link Job}. A spawn fails if a rank is missing, so the
- * job waits for ranks that are being restarted, and tries again.
+ * One try to get the members of an attempt ready. Waits until the world's copy shows all ranks,
+ * spawns a {@link JobMember} on each, and collects their addresses. A member answers only when the
+ * function of the previous attempt has ended on its rank.
  */
-public final class JobLaunch {
-  /** So high that the world's own restart limit decides. */
-  private static final Ownership RESTARTING =
-      Ownership.restartOnFailure(100, Duration.ofMinutes(5));
+final class JobLaunch {
+  private static final Logger LOG = LoggerFactory.getLogger(Job.class);
 
-  private static final int MAX_RETRIES = 3;
+  /** The supervisor leaves failures to the job, which finds them in the world's copy. */
+  private static final Ownership OWNERSHIP =
+      Ownership.continueOnFailure().withFailureListener(failure -> LOG.debug("{}", failure));
 
-  /** Gives the control plane time to learn of the loss that has failed a spawn. */
-  private static final Executor LATER = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+  sealed interface Result {}
+
+  /** The members are waiting for {@link JobMember.Run}, on the procs that {@code world} shows. */
+  record Ready(OwnedActorMesh<JobMember.Command> members, CachedWorld world, LocationTable table)
+      implements Result {}
+
+  /** No member is left, and another try may succeed; see {@link FailedStarts#add}. */
+  record Failed(String cause, boolean isUnavailable) implements Result {}
 
   private final WorldSlice ranks;
-  private final JobMember.Params params;
-  private final boolean recovers;
-  private final CompletableFuture<List<byte[]>> results = new CompletableFuture<>();
+  private final WorldClient world;
+  private final CompletableFuture<Done> running;
+  private final CompletableFuture<Result> result;
+  private volatile boolean isCancelled;
 
-  private JobLaunch(WorldSlice ranks, JobMember.Params params) {
+  JobLaunch(WorldSlice ranks, JobMember.Params params) {
     this.ranks = ranks;
-    this.params = params;
-    this.recovers = params.checkpoints().isPresent();
+    this.world = ranks.unwrap(WorldClient.class);
+    CachedWorld copy = world.watch().state();
+    boolean areAllAlive =
+        copy.end().isEmpty()
+            && !copy.summary().isStopping()
+            && ownRanks(copy).allMatch(CachedRank::isHealthy);
+    this.running = areAllAlive ? completedFuture(Done.getInstance()) : ranks.whenRunning();
+    this.result = running.thenCompose(done -> spawn(params));
   }
 
-  /** Returns the serialized result of each rank. Cancelling the future stops the job. */
-  public static CompletableFuture<List<byte[]>> start(WorldSlice ranks, JobMember.Params params) {
-    JobLaunch launch = new JobLaunch(ranks, params);
-    launch.spawn(MAX_RETRIES);
-    return launch.results;
+  /** Returns the result. It fails if the job can't continue, such as when a rank can't return. */
+  CompletableFuture<Result> result() {
+    return result;
   }
 
-  private void spawn(int retries) {
-    String name = "job-" + UUID.randomUUID().toString().substring(0, 8);
-    ActorRef<Job.Command> job;
-    try {
-      job =
-          ranks
-              .system()
-              .systemActorOf(
-                  Job.create(ranks, params.checkpoints(), results), "mesh-" + name, Props.empty());
-    } catch (IllegalStateException terminating) {
-      results.completeExceptionally(
-          new MeshException(ranks + ": the ActorSystem of the job's caller was terminated"));
-      return;
-    }
-    Ownership ownership =
-        (recovers ? RESTARTING : Ownership.continueOnFailure())
-            .withFailureListener(failure -> job.tell(new Job.MemberLost(failure)))
-            .withReplacementListener(replacement -> job.tell(new Job.MemberRestarted(replacement)));
-    ranks
-        .spawn(name, JobMember.TYPE, params, ownership)
-        .whenComplete(
-            (members, failure) -> {
-              job.tell(new Job.Spawned(Optional.ofNullable(members)));
-              if (failure != null) {
-                onFailure(name, failure, retries);
-              }
-            });
-  }
-
-  private void onFailure(String name, Throwable failure, int retries) {
-    if (!(failure.getCause() instanceof MeshException)) {
-      results.completeExceptionally(failure);
-      return;
-    }
-    isAnyStoppedOnRequest(name)
-        .thenAccept(
-            isPlanned -> {
-              if (isPlanned || (retries > 0 && ranks.restartsLostRanks())) {
-                LATER.execute(() -> spawnWhenRunning(isPlanned ? retries : retries - 1));
-              } else {
-                results.completeExceptionally(failure);
-              }
-            });
-  }
-
-  /** A request to the missing members shows why they are missing. */
-  private CompletableFuture<Boolean> isAnyStoppedOnRequest(String name) {
-    Fault none = Fault.of(ranks.id().proc(0), "has not started");
-    return ranks
-        .actors(name, JobMember.Command.class)
-        .ask(JobMember.Acknowledged.class, replyTo -> new JobMember.Abort(0, none, replyTo))
-        .gather()
-        .handle(
-            (gathered, unsent) ->
-                unsent == null
-                    && gathered.replies().values().stream()
-                        .anyMatch(JobLaunch::isStoppedOnRequest));
-  }
-
-  private static boolean isStoppedOnRequest(Reply<?> reply) {
-    return reply instanceof Reply.Failure<?> failure && failure.cause().isPlanned();
-  }
-
-  private void spawnWhenRunning(int retries) {
-    CompletableFuture<Done> running = ranks.whenRunning();
-    results.whenComplete((values, failure) -> running.cancel(false));
-    running.whenComplete(
-        (done, failure) -> {
-          if (failure == null) {
-            spawn(retries);
-          } else {
-            results.completeExceptionally(failure);
+  /** Ends the wait for the ranks. Members that become ready after this call are stopped. */
+  void cancel() {
+    isCancelled = true;
+    running.cancel(false);
+    result.thenAccept(
+        late -> {
+          if (late instanceof Ready ready) {
+            ready.members().stop();
           }
         });
+  }
+
+  private Stream<CachedRank> ownRanks(CachedWorld copy) {
+    return ranks.slice().baseRanks().mapToObj(copy::rank);
+  }
+
+  private CompletableFuture<Result> spawn(JobMember.Params params) {
+    String name = "job-" + UUID.randomUUID().toString().substring(0, 8);
+    return ranks
+        .spawn(name, JobMember.TYPE, params, OWNERSHIP)
+        .handle(
+            (members, failure) ->
+                failure == null ? prepare(members) : completedFuture(unspawned(failure)))
+        .thenCompose(next -> next);
+  }
+
+  private static Result unspawned(Throwable failure) {
+    Throwable error = Throwables.unwrap(failure);
+    return new Failed(
+        Throwables.message(error), error.getCause() instanceof ProcUnavailableException);
+  }
+
+  /** A job within one JVM opens no port. */
+  private CompletableFuture<Result> prepare(OwnedActorMesh<JobMember.Command> members) {
+    CachedWorld copy = world.watch().state();
+    boolean needsPort =
+        ownRanks(copy).map(rank -> rank.proc().orElseThrow().node()).distinct().count() > 1;
+    Duration patience = copy.summary().gracePeriod();
+    return members
+        .ask(Readiness.class, replyTo -> new JobMember.Prepare(needsPort, patience, replyTo))
+        .withTimeout(Timeouts.limited(FailedStarts.patience(ranks)))
+        .gather()
+        .thenCompose(answers -> judge(members, copy, answers))
+        .whenComplete(
+            (ready, failure) -> {
+              if (!(ready instanceof Ready)) {
+                members.stop();
+              }
+            });
+  }
+
+  private CompletableFuture<Result> judge(
+      OwnedActorMesh<JobMember.Command> members, CachedWorld copy, Gathered<Readiness> answers) {
+    List<Location> locations = new ArrayList<>();
+    List<Integer> busy = new ArrayList<>();
+    for (int index = 0; index < members.size(); index++) {
+      Reply<Readiness> reply = answers.replies().get(index);
+      if (reply instanceof Reply.Failure<Readiness> failure) {
+        return completedFuture(
+            new Failed(failure.message(), ProcUnavailableException.explains(failure.cause())));
+      }
+      Readiness answer = ((Reply.Value<Readiness>) reply).value();
+      if (answer instanceof Readiness.NoPort error) {
+        return completedFuture(new Failed(error.why(), false));
+      } else if (answer instanceof Readiness.Ready ready) {
+        locations.add(ready.location());
+      } else {
+        busy.add(ranks.slice().baseRank(index));
+      }
+    }
+    return busy.isEmpty()
+        ? completedFuture(new Ready(members, copy, LocationTable.of(locations)))
+        : restart(busy, copy);
+  }
+
+  /** Only the exit of its JVM ends a function that ignores interrupts, as native code does. */
+  private CompletableFuture<Result> restart(List<Integer> busy, CachedWorld copy) {
+    String problem =
+        "%s[%s] is still running the function of the previous attempt, %d s after its interrupt"
+            .formatted(ranks.id(), RankSet.of(busy), copy.summary().gracePeriod().toSeconds());
+    boolean haveOwnJvms =
+        busy.stream()
+            .map(rank -> copy.rank(rank).proc())
+            .flatMap(Optional::stream)
+            .allMatch(proc -> proc.address().hasOwnNode());
+    if (!haveOwnJvms || isCancelled) {
+      throw new MeshException(
+          problem
+              + ", and the mesh can't restart the JVM of a host. Give the world JVMs of its own"
+              + " with withSharedJvms() or withJvmProcs(), or more time with withGracePeriod()");
+    }
+    LOG.warn("{}, so its JVM is restarted", problem);
+    return world.restart(new Ranks(busy)).thenApply(restarted -> new Failed(problem, true));
   }
 }

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.compute.job;
 
+import akka.Done;
 import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -7,7 +8,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.MeshException;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
@@ -16,69 +16,103 @@ import io.rankmesh.compute.Compute.RankProcedure;
 import io.rankmesh.internal.compute.checkpoint.CheckpointLocation;
 import io.rankmesh.internal.compute.checkpoint.Checkpoints;
 import io.rankmesh.internal.compute.code.Closure;
-import io.rankmesh.internal.compute.code.RankScope;
 import io.rankmesh.internal.compute.collective.Fault;
+import io.rankmesh.internal.compute.collective.Location;
+import io.rankmesh.internal.compute.collective.LocationTable;
 import io.rankmesh.internal.compute.transport.LargeValues;
 import io.rankmesh.internal.compute.transport.TransferException;
+import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.time.Timers;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.Slice;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Future;
 
-/** Runs the function of a job on one rank, one attempt at a time, each with its own endpoint. */
+/** Runs one {@link Attempt} of a job on one rank, for the {@link Job} on the caller's node. */
 public final class JobMember {
-  public static final ActorType<Command, Params> TYPE =
+  static final ActorType<Command, Params> TYPE =
       ActorType.of("compute-job", Command.class, Params.class, JobMember::create);
 
   /** Time in which the function of an aborted attempt may notice that before it is interrupted. */
   static final Duration INTERRUPT_AFTER = Duration.ofSeconds(1);
 
-  private static final Duration REMINDER = Duration.ofSeconds(30);
+  /** An abort is answered after this time, even if the function is still running. */
+  private static final Duration ANSWER_AFTER = INTERRUPT_AFTER.multipliedBy(3).dividedBy(2);
 
   /**
-   * {@code function} is a {@link RankFunction} if it has a result, else a {@link RankProcedure}.
+   * What all attempts of a job have in common.
+   *
+   * @param id unique in the mesh
+   * @param function a {@link RankFunction} if it has a result, else a {@link RankProcedure}
    */
-  public record Params(
-      Closure function, boolean hasResult, Optional<CheckpointLocation> checkpoints)
-      implements MeshSerializable {}
+  public record Spec(
+      String id, Closure function, boolean hasResult, Optional<CheckpointLocation> checkpoints) {}
+
+  /** {@code checkpoint} is the last one that an earlier attempt has reported. */
+  record Params(Spec job, int attempt, Optional<Long> checkpoint) implements MeshSerializable {}
 
   sealed interface Command extends MeshSerializable, DeadLetterSuppression {}
 
   /**
-   * Starts an attempt once the previous one has ended, and replies with its next report. If the
-   * {@link Job} repeats it, only the last one gets the reply.
+   * Asks for the member's location. It replies when the function of the previous attempt has ended
+   * on its rank, or after {@code patience}.
    *
-   * @param checkpoint the last {@link AtCheckpoint} that the job has received
+   * @param needsPort whether the job has members on other nodes
    */
-  record Run(int attempt, Optional<Long> checkpoint, ActorRef<Report> replyTo) implements Command {}
+  record Prepare(boolean needsPort, Duration patience, ActorRef<Readiness> replyTo)
+      implements Command {}
 
-  /** Fails the communication of an attempt, and then interrupts its function. Replies at once. */
-  record Abort(int attempt, Fault fault, ActorRef<Acknowledged> replyTo) implements Command {}
+  /** The reply to {@link Prepare}. */
+  sealed interface Readiness extends MeshSerializable {
+    record Ready(Location location) implements Readiness {}
 
-  record Acknowledged() implements MeshSerializable {}
+    /** The function of the previous attempt is still running. */
+    record Busy() implements Readiness {}
 
-  private record Interrupt() implements Command {}
+    /** The node can't open its port. */
+    record NoPort(String why) implements Readiness {}
+  }
 
-  private record Remind() implements Command {}
+  /** Starts the function, and replies when it has ended. Only the last repetition gets a reply. */
+  record Run(LocationTable table, ActorRef<Outcome> replyTo) implements Command {}
 
-  private record Ended(Outcome outcome) implements Command {}
+  /**
+   * Confirms a checkpoint to the first member, which replies when it has reached another one.
+   *
+   * @param known the last {@link AtCheckpoint} that the job has received
+   */
+  record AwaitCheckpoint(Optional<Long> known, ActorRef<AtCheckpoint> replyTo) implements Command {}
+
+  /**
+   * The first member has found or committed this checkpoint, or 0 for none. The attempt continues
+   * when the job has confirmed the number, so the job knows it even if all ranks are then lost.
+   */
+  record AtCheckpoint(long number) implements MeshSerializable {}
+
+  /**
+   * Fails the communication of the function, and then interrupts it. Replies when it has ended, or
+   * soon after the interrupt.
+   */
+  record Abort(Fault fault, ActorRef<Aborted> replyTo) implements Command {}
+
+  /** The reply to {@link Abort}, with {@link Attempt#faults}. */
+  record Aborted(List<Fault> faults) implements MeshSerializable {}
+
+  private record Prepared(Prepare request, boolean isBusy) implements Command {}
 
   /** The function waits for {@code confirmed} until the job knows of its checkpoint. */
   private record Confirm(long checkpoint, CountDownLatch confirmed) implements Command {}
 
-  sealed interface Report extends MeshSerializable {}
+  private record Ended(Outcome outcome) implements Command {}
 
-  /**
-   * The first rank has found or committed this checkpoint, or 0 for none. The attempt continues
-   * when a {@link Run} confirms the number, so the job knows it even if all ranks are then lost.
-   */
-  record AtCheckpoint(long number) implements Report {}
+  private record Interrupt() implements Command {}
+
+  private record AnswerAbort() implements Command {}
 
   /** How an attempt has ended on one rank. */
-  public sealed interface Outcome extends Report {
+  public sealed interface Outcome extends MeshSerializable {
     /** Returns the form for a message, which is valid for as long as this one is reachable. */
     default Outcome offer(ActorSystem<?> system, ProcId rank) {
       try {
@@ -118,57 +152,93 @@ public final class JobMember {
   public record Failed(Fault fault) implements Outcome {}
 
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final SpawnContext spawn;
   private final Params params;
-  private final RankScope.Site site;
+  private final Attempt attempt;
+  private boolean isPrepared;
+  private Optional<Run> run = Optional.empty();
+  private Optional<Outcome> outcome = Optional.empty();
+  private Optional<AwaitCheckpoint> checkpointRequest = Optional.empty(); // until it is answered
   private Optional<Confirm> unconfirmed = Optional.empty();
+  private Optional<Abort> abort = Optional.empty(); // until it is answered
 
   private JobMember(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
-      SpawnContext spawn,
-      Params params) {
-    context.setLoggerName(JobMember.class);
+      ActorContext<Command> context, Timers<Command> timers, SpawnContext spawn, Params params) {
     this.context = context;
     this.timers = timers;
     this.spawn = spawn;
     this.params = params;
-    Slice members = spawn.members();
-    this.site =
-        new RankScope.Site(
-            context.getSystem(),
-            spawn,
-            params.function(),
-            members.rankOf(spawn.rank()),
-            members.size());
+    this.attempt = new Attempt(context.getSystem(), spawn, params);
   }
 
   private static Behavior<Command> create(SpawnContext spawn, Params params) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(timers -> new JobMember(context, timers, spawn, params).idle()));
+            Timers.withTimers(timers -> new JobMember(context, timers, spawn, params).behavior()));
   }
 
-  private Behavior<Command> idle() {
+  private Behavior<Command> behavior() {
     return Behaviors.receive(Command.class)
-        .onMessage(Run.class, this::start)
-        .onMessage(Abort.class, JobMember::acknowledge)
-        .onAnyMessage(stale -> Behaviors.same())
+        .onMessage(Prepare.class, this::onPrepare)
+        .onMessage(Prepared.class, this::onPrepared)
+        .onMessage(Run.class, this::onRun)
+        .onMessage(AwaitCheckpoint.class, this::onAwaitCheckpoint)
+        .onMessage(Confirm.class, this::onConfirm)
+        .onMessage(Ended.class, ended -> onEnded(ended.outcome()))
+        .onMessage(Abort.class, this::onAbort)
+        .onMessage(Interrupt.class, interrupt -> onInterrupt())
+        .onMessage(AnswerAbort.class, due -> answerAbort())
+        .onSignal(PostStop.class, signal -> onPostStop())
         .build();
   }
 
-  private Behavior<Command> start(Run run) {
+  private Behavior<Command> onPrepare(Prepare request) {
+    CompletableFuture<Done> predecessor = attempt.endPredecessor();
+    if (predecessor.isDone()) {
+      return onPrepared(new Prepared(request, false));
+    }
     ActorRef<Command> self = context.getSelf();
-    Checkpoints.Driver driver =
-        new Checkpoints.Driver(
-            run.checkpoint(),
-            number -> confirm(self, number),
-            path -> spawn.runtime().reportCheckpoint(path.toString()));
-    Attempt attempt = new Attempt(context.getSystem(), spawn, params, site, run.attempt(), driver);
-    Future<?> thread =
-        spawn.runtime().runBlocking("its function", () -> self.tell(new Ended(attempt.run())));
-    return running(attempt, thread, run);
+    predecessor.thenRun(() -> self.tell(new Prepared(request, false)));
+    timers.startSingleTimer(Prepared.class, new Prepared(request, true), request.patience());
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onPrepared(Prepared prepared) {
+    if (!isPrepared) {
+      isPrepared = true;
+      Prepare request = prepared.request();
+      request.replyTo().tell(prepared.isBusy() ? new Readiness.Busy() : ready(request));
+    }
+    return Behaviors.same();
+  }
+
+  private Readiness ready(Prepare request) {
+    try {
+      return new Readiness.Ready(attempt.endpoint().location(request.needsPort()));
+    } catch (MeshException e) {
+      return new Readiness.NoPort(spawn.proc() + ": " + Throwables.message(e));
+    }
+  }
+
+  private Behavior<Command> onRun(Run request) {
+    if (run.isEmpty()) {
+      ActorRef<Command> self = context.getSelf();
+      attempt.endpoint().use(request.table());
+      attempt.start(
+          new Checkpoints.Driver(
+              params.checkpoint(),
+              number -> confirm(self, number),
+              path -> spawn.runtime().reportCheckpoint(path.toString())),
+          ended -> self.tell(new Ended(ended)));
+    }
+    run = Optional.of(request);
+    outcome.ifPresent(this::reply);
+    return Behaviors.same();
+  }
+
+  private void reply(Outcome ended) {
+    run.orElseThrow().replyTo().tell(ended.offer(context.getSystem(), spawn.proc()));
   }
 
   /** Runs on the thread of the function. */
@@ -178,116 +248,69 @@ public final class JobMember {
     return confirmed;
   }
 
-  /** {@code latest} is the last request, which may be for a later attempt. */
-  private Behavior<Command> running(Attempt attempt, Future<?> thread, Run latest) {
-    return Behaviors.receive(Command.class)
-        .onMessage(Run.class, run -> onRunDuring(attempt, thread, latest, run))
-        .onMessage(Abort.class, abort -> onAbort(attempt, abort))
-        .onMessage(Confirm.class, confirm -> onConfirm(attempt, latest, confirm))
-        .onMessage(Interrupt.class, interrupt -> onInterrupt(attempt, thread))
-        .onMessage(Remind.class, remind -> onRemind())
-        .onMessage(Ended.class, ended -> onEnded(attempt, ended.outcome(), latest))
-        .onSignal(PostStop.class, signal -> onPostStop(attempt))
-        .build();
+  private Behavior<Command> onAwaitCheckpoint(AwaitCheckpoint request) {
+    checkpointRequest = Optional.of(request);
+    return reportCheckpoint();
   }
 
-  /** A later attempt aborts this one, whose {@link Abort} may have come before it started. */
-  private Behavior<Command> onRunDuring(Attempt attempt, Future<?> thread, Run latest, Run run) {
-    if (run.attempt() > attempt.number()) {
-      abort(attempt, Fault.of(spawn.proc(), "is resuming from the last checkpoint"));
-    }
-    reportCheckpoint(attempt, run);
-    return running(attempt, thread, run.attempt() < latest.attempt() ? latest : run);
-  }
-
-  private Behavior<Command> onConfirm(Attempt attempt, Run latest, Confirm confirm) {
+  private Behavior<Command> onConfirm(Confirm confirm) {
     unconfirmed = Optional.of(confirm);
-    reportCheckpoint(attempt, latest);
-    return Behaviors.same();
+    return reportCheckpoint();
   }
 
-  /** Lets the function continue if the request has its checkpoint, and otherwise reports that. */
-  private void reportCheckpoint(Attempt attempt, Run run) {
-    if (unconfirmed.isEmpty() || run.attempt() != attempt.number()) {
-      return;
+  /** Lets the function continue if the job knows its checkpoint, and otherwise reports that. */
+  private Behavior<Command> reportCheckpoint() {
+    if (unconfirmed.isEmpty() || checkpointRequest.isEmpty()) {
+      return Behaviors.same();
     }
-    Confirm confirm = unconfirmed.get();
-    if (run.checkpoint().equals(Optional.of(confirm.checkpoint()))) {
-      confirm.confirmed().countDown();
+    long number = unconfirmed.get().checkpoint();
+    if (checkpointRequest.get().known().equals(Optional.of(number))) {
+      unconfirmed.get().confirmed().countDown();
       unconfirmed = Optional.empty();
     } else {
-      run.replyTo().tell(new AtCheckpoint(confirm.checkpoint()));
-    }
-  }
-
-  private Behavior<Command> onAbort(Attempt attempt, Abort abort) {
-    if (abort.attempt() == attempt.number()) {
-      abort(attempt, abort.fault());
-    }
-    return acknowledge(abort);
-  }
-
-  private static Behavior<Command> acknowledge(Abort abort) {
-    abort.replyTo().tell(new Acknowledged());
-    return Behaviors.same();
-  }
-
-  private void abort(Attempt attempt, Fault fault) {
-    attempt.abort(fault);
-    timers.startTimerWithFixedDelay(new Interrupt(), INTERRUPT_AFTER);
-    timers.startTimerWithFixedDelay(new Remind(), REMINDER);
-  }
-
-  /** A task that is cancelled before it has begun would never report its end. */
-  private Behavior<Command> onInterrupt(Attempt attempt, Future<?> thread) {
-    if (attempt.hasBegun()) {
-      thread.cancel(true);
+      checkpointRequest.get().replyTo().tell(new AtCheckpoint(number));
+      checkpointRequest = Optional.empty();
     }
     return Behaviors.same();
-  }
-
-  private Behavior<Command> onRemind() {
-    timers.cancel(new Remind());
-    context
-        .getLog()
-        .warn(
-            "{}: the job can't resume until its function has ended; make the function respond to"
-                + " interrupts, or restart the rank",
-            spawn.proc());
-    return Behaviors.same();
-  }
-
-  /**
-   * The interrupt that follows is part of a loss, and must not look like a fault of the program.
-   */
-  private Behavior<Command> onPostStop(Attempt attempt) {
-    attempt.abort(Fault.lost(spawn.proc(), "it was stopped"));
-    return Behaviors.same();
-  }
-
-  private Behavior<Command> onEnded(Attempt attempt, Outcome outcome, Run latest) {
-    timers.cancelAll();
-    unconfirmed = Optional.empty();
-    return onRunAfter(attempt, outcome, latest);
   }
 
   /** The endpoint stays open, to tell peers that wait for this rank why it will not come. */
-  private Behavior<Command> ended(Attempt attempt, Outcome outcome) {
-    return Behaviors.receive(Command.class)
-        .onMessage(Run.class, run -> onRunAfter(attempt, outcome, run))
-        .onMessage(Abort.class, JobMember::acknowledge)
-        .onAnyMessage(stale -> Behaviors.same())
-        .build();
+  private Behavior<Command> onEnded(Outcome ended) {
+    outcome = Optional.of(ended);
+    reply(ended);
+    return answerAbort();
   }
 
-  private Behavior<Command> onRunAfter(Attempt attempt, Outcome outcome, Run run) {
-    if (run.attempt() > attempt.number()) {
-      attempt.close();
-      return start(run);
+  private Behavior<Command> onAbort(Abort request) {
+    abort = Optional.of(request);
+    if (outcome.isPresent() || run.isEmpty()) {
+      return answerAbort();
     }
-    if (run.attempt() == attempt.number()) {
-      run.replyTo().tell(outcome.offer(context.getSystem(), spawn.proc()));
+    attempt.endpoint().fail(request.fault());
+    unconfirmed.ifPresent(waiting -> waiting.confirmed().countDown());
+    timers.startSingleTimer(new Interrupt(), INTERRUPT_AFTER);
+    timers.startSingleTimer(new AnswerAbort(), ANSWER_AFTER);
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onInterrupt() {
+    attempt.interrupt();
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> answerAbort() {
+    timers.cancelAll();
+    abort.ifPresent(request -> request.replyTo().tell(new Aborted(attempt.faults())));
+    abort = Optional.empty();
+    return Behaviors.same();
+  }
+
+  /** Records a loss first, so that the peers do not blame the InterruptedException. */
+  private Behavior<Command> onPostStop() {
+    if (outcome.isEmpty()) {
+      attempt.endpoint().fail(Fault.lost(spawn.proc(), "it was stopped"));
+      attempt.interrupt();
     }
-    return ended(attempt, outcome);
+    return Behaviors.same();
   }
 }

@@ -1,66 +1,106 @@
 package io.rankmesh.internal.compute.job;
 
+import io.rankmesh.Reply;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.internal.cache.CachedRank;
+import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.compute.collective.Fault;
 import io.rankmesh.internal.compute.job.JobMember.Outcome;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * The decisions of a {@link Job}. Members are identified by their index. Not thread-safe.
  *
  * <pre>
- * RUNNING -- all have returned --------------------------------> SUCCEEDED
+ * STARTING -- all members are ready --------------------> RUNNING, with the next attempt
+ * RUNNING --- all have returned ------------------------> SUCCEEDED
  *    | first fault
- * ABORTING -- all have ended, or the grace period has passed --> FAILED
- *    | the same, if the fault is a loss, and the job recovers and is not stuck
- * RECOVERING -- all procs and members are running -------------> RUNNING, with the next attempt
+ * ABORTING -- the cause is known -----------------------> FAILED
+ *    | the same, if the cause is a loss, and the job recovers and is not stuck
+ * STARTING
  * </pre>
+ *
+ * <p>A library with sockets of its own throws on the survivors before the mesh has noticed a lost
+ * rank. So an exception is the cause only after every member has answered the abort, which proves
+ * that it has outlived the exception.
  */
 public final class JobState {
   /** A world's restart limit misses failed connections, and crashes that are far apart. */
   public static final int MAX_ATTEMPTS_WITHOUT_CHECKPOINT = 10;
 
+  private static final int MAX_ATTACHED = 8;
+
   enum Phase {
+    STARTING,
     RUNNING,
     ABORTING,
-    RECOVERING,
     SUCCEEDED,
     FAILED
   }
 
-  private final int size;
+  /** The kinds of causes. Each explains those that follow it. */
+  private enum Kind {
+    /** The world's copy shows that a rank has crashed, or was given up. */
+    LOST,
+    /** A rank was restarted, moved or drained. */
+    PLANNED,
+    /** A connection or a request has failed, or a rank was replaced for an unknown reason. */
+    SUSPECTED,
+    /** A rank has been unreachable since the last checkpoint, so a library may have timed out. */
+    SILENT,
+    /** The program has thrown an exception, or its calls don't match. */
+    PROGRAM
+  }
+
+  private final List<ProcId> procs;
+  private final Map<Integer, Integer> indices = new HashMap<>(); // by rank in the world
   private final boolean recovers;
-  private final byte[][] results;
-  private final BitSet ended = new BitSet();
-  private final BitSet down = new BitSet();
-  private Phase phase = Phase.RUNNING;
-  private int attempt = 1;
-  private Optional<Fault> fault = Optional.empty();
+  private Phase phase = Phase.STARTING;
+  private int attempt;
+  private int attemptsWithoutCheckpoint; // in a row, before this one
   private Optional<Long> checkpoint = Optional.empty();
-  private boolean hasLostMember; // in this attempt
-  private boolean hasStoppedMember; // on request, in this attempt
-  private boolean hasSilentMember; // that the mesh has given up, in this attempt
+  private boolean isWorldEnding;
+
+  // The state of the latest attempt, which is kept until the next one begins.
+  private final long[] incarnations;
+  private final byte[][] results;
+  private final BitSet returned = new BitSet();
+  private final BitSet aborted = new BitSet();
+  private final Map<Kind, Fault> causes = new EnumMap<>(Kind.class); // the first of each kind
+  private final Map<Integer, Fault> exceptions = new LinkedHashMap<>(); // by rank in the world
+  private boolean hasFault;
+  private boolean hasProgressed;
+  private boolean isLostToSilence;
   private boolean isGraceOver;
-  private boolean canResume;
-  private int attemptsWithoutCheckpoint = 1; // in a row, always including this one
 
   /**
-   * Creates the state of a job whose first attempt is running.
+   * Creates the state of a job before its first attempt.
    *
-   * @param recovers whether lost members are restarted, and the function may run again
+   * @param recovers whether the function may run again
    */
-  JobState(int size, boolean recovers) {
-    this.size = size;
+  JobState(List<ProcId> procs, boolean recovers) {
+    this.procs = procs;
     this.recovers = recovers;
-    this.results = new byte[size][];
+    this.incarnations = new long[procs.size()];
+    this.results = new byte[procs.size()][];
+    procs.forEach(proc -> indices.put(proc.rank().value(), indices.size()));
   }
 
   Phase phase() {
     return phase;
   }
 
+  /** Returns the number of the latest attempt, or 0 before the first. */
   int attempt() {
     return attempt;
   }
@@ -70,140 +110,166 @@ public final class JobState {
     return checkpoint;
   }
 
-  /** Returns the root cause, once the attempt has one. */
-  Fault fault() {
-    return fault.orElseThrow();
-  }
-
   List<byte[]> results() {
     return Arrays.asList(results);
   }
 
-  boolean hasFault() {
-    return fault.isPresent();
+  /** Returns the root cause, if the latest attempt has failed. */
+  Optional<Fault> cause() {
+    return causes.values().stream().findFirst().filter(first -> hasFault);
+  }
+
+  /** Returns the first few exceptions that ranks have thrown, except the {@link #cause}. */
+  List<Fault> otherExceptions() {
+    return exceptions.values().stream()
+        .filter(fault -> !cause().map(Fault::text).equals(Optional.of(fault.text())))
+        .limit(MAX_ATTACHED)
+        .toList();
+  }
+
+  /** Returns whether the world's copy shows a lost rank. */
+  boolean hasLostRank() {
+    return causes.containsKey(Kind.LOST);
+  }
+
+  /** Returns whether a planned change, and no loss, has ended the attempt. */
+  boolean isPlanned() {
+    return causes.containsKey(Kind.PLANNED) && !hasLostRank();
   }
 
   /** Returns whether the job would recover from its fault, if it had made progress. */
   boolean isStuck() {
-    return isRecoverable()
-        && isCounted()
-        && attemptsWithoutCheckpoint >= MAX_ATTEMPTS_WITHOUT_CHECKPOINT;
+    return isRecoverable() && countWithThisAttempt() >= MAX_ATTEMPTS_WITHOUT_CHECKPOINT;
   }
 
-  private boolean isCounted() {
-    return !isPlanned() && !hasSilentMember;
-  }
+  /** An attempt does not count after a planned change, or if a silent rank was given up. */
+  private int countWithThisAttempt() {
 
-  /**
-   * Returns whether a planned change has ended this attempt, which then counts against no limit.
-   */
-  boolean isPlanned() {
-    return hasStoppedMember && !hasLostMember;
-  }
-
-  /**
-   * Returns whether the job is recovering, and has the cause or will resume without it. Peers may
-   * notice a planned change long before it is reported, and can't tell it from a loss.
-   */
-  boolean isRecoveryExplained() {
-    return phase == Phase.RECOVERING && (hasLostMember || hasStoppedMember || canResume);
-  }
-
-  /** Returns whether the fault is a missing rank that the supervisor has not reported as lost. */
-  boolean isLossUnconfirmed() {
-    return fault.filter(Fault::isLoss).isPresent() && !hasLostMember;
+    boolean isCounted = attempt > 0 && !isPlanned() && !isLostToSilence;
+    return hasProgressed ? 0 : attemptsWithoutCheckpoint + (isCounted ? 1 : 0);
   }
 
   private boolean isRecoverable() {
-    return recovers && fault().isLoss();
+    return recovers && cause().filter(Fault::isLoss).isPresent();
   }
 
-  /** Returns whether no member is waiting to be restarted. */
-  boolean hasAllMembers() {
-    return down.isEmpty();
-  }
-
-  /** Returns whether the outcome of a member in the given attempt is still of interest. */
+  /** Returns whether the result of a member in the given attempt is still of interest. */
   boolean awaits(int ofAttempt, int index) {
-    return ofAttempt == attempt
-        && !ended.get(index)
-        && (phase == Phase.RUNNING || phase == Phase.ABORTING);
+    return ofAttempt == attempt && phase == Phase.RUNNING && !returned.get(index);
   }
 
-  void onOutcome(int ofAttempt, int index, Outcome outcome) {
-    if (!awaits(ofAttempt, index)) {
+  /** Begins the next attempt, on the procs that this copy shows. */
+  void begin(CachedWorld world) {
+    attemptsWithoutCheckpoint = countWithThisAttempt();
+    attempt++;
+    phase = Phase.RUNNING;
+    Arrays.setAll(
+        incarnations,
+        index ->
+            world
+                .rank(procs.get(index).rank().value())
+                .proc()
+                .orElseThrow()
+                .incarnation()
+                .number());
+    Arrays.fill(results, null);
+    returned.clear();
+    aborted.clear();
+    causes.clear();
+    exceptions.clear();
+    hasFault = false;
+    hasProgressed = false;
+    isLostToSilence = false;
+    isGraceOver = false;
+  }
+
+  /**
+   * Compares the latest attempt with a copy of the world, in which these ranks may have changed.
+   */
+  void observe(CachedWorld world, RankSet ranks) {
+    isWorldEnding |= world.end().isPresent() || world.summary().isStopping();
+    ranks.stream()
+        .filter(rank -> attempt > 0 && indices.containsKey(rank))
+        .forEach(rank -> observe(indices.getOrDefault(rank, 0), world.rank(rank)));
+  }
+
+  /** The attempt goes on if it loses a member that has returned its result. */
+  private void observe(int index, CachedRank rank) {
+    ProcId proc = rank.id();
+    Optional<ProcHealth> end = rank.endOf(incarnations[index]);
+    if (end.isEmpty()) {
+      rank.proc()
+          .filter(live -> recovers && live.health() instanceof ProcHealth.Unreachable)
+          .ifPresent(live -> causes.putIfAbsent(Kind.SILENT, Fault.silent(proc)));
       return;
     }
-    ended.set(index);
-    if (outcome instanceof JobMember.Returned returned) {
-      results[index] = returned.result();
-    } else if (outcome instanceof JobMember.Failed failed) {
-      fault = fault.or(() -> Optional.of(failed.fault()));
+    ProcHealth how = end.get();
+    Fault loss = Fault.lost(proc, "proc " + proc + " " + how);
+    if (how.isStoppedOnRequest()) {
+      causes.putIfAbsent(Kind.PLANNED, Fault.stoppedOnRequest(proc));
+    } else if (how instanceof ProcHealth.Superseded) {
+      causes.putIfAbsent(Kind.SUSPECTED, loss);
+    } else if (causes.putIfAbsent(Kind.LOST, loss) == null) {
+      isLostToSilence = how.isLostToSilence();
+    }
+    aborted.set(index);
+    hasFault |= !returned.get(index);
+  }
+
+  /** Records the outcome of a member that the attempt {@link #awaits}. */
+  void onOutcome(int index, Outcome outcome) {
+    if (outcome instanceof JobMember.Failed failed) {
+      add(failed.fault());
+    } else if (outcome instanceof JobMember.Returned own) {
+      returned.set(index);
+      results[index] = own.result();
+    }
+  }
+
+  /** Records how a member has answered the abort of an attempt. */
+  void onAborted(int ofAttempt, int index, Reply<JobMember.Aborted> reply) {
+    if (ofAttempt != attempt || phase != Phase.ABORTING) {
+      return;
+    }
+    aborted.set(index);
+    if (reply instanceof Reply.Failure<?> failure) {
+      onNoAnswer(index, failure);
+    } else if (reply instanceof Reply.Value<JobMember.Aborted> answer) {
+      answer.value().faults().forEach(this::add);
+    }
+  }
+
+  /** Records that a request to a member of the latest attempt has failed. */
+  void onNoAnswer(int index, Reply.Failure<?> failure) {
+    ProcId proc = procs.get(index);
+    if (failure.cause().isPlanned()) {
+      hasFault = true;
+      causes.putIfAbsent(Kind.PLANNED, Fault.stoppedOnRequest(proc));
+    } else if (failure.cause() instanceof FailureCause.InvalidReply) {
+      add(Fault.of(proc, "has no result: " + failure.message()));
+    } else {
+      add(Fault.lost(proc, failure.message()));
+    }
+  }
+
+  private void add(Fault fault) {
+    hasFault = true;
+    causes.putIfAbsent(fault.isLoss() ? Kind.SUSPECTED : Kind.PROGRAM, fault);
+    if (fault.thrown().isPresent()) {
+      exceptions.putIfAbsent(fault.rank(), fault);
     }
   }
 
   /**
-   * The supervisor's report of a loss has the best cause, so it replaces those of the peers. The
-   * attempt no longer needs a member that has returned.
+   * Records the checkpoint that the attempt has found or committed. All ranks have taken part, so
+   * an earlier silence has done no harm.
    */
-  void onMemberLost(int index, Fault loss) {
-    down.set(index);
-    if (results[index] == null) {
-      ended.set(index);
-      fault = fault.filter(first -> hasLostMember || !first.isLoss()).or(() -> Optional.of(loss));
-      hasLostMember = true;
-    }
-  }
-
-  /** Records a member that the mesh has given up for its silence. The attempt does not count. */
-  void onMemberSilent(int index, Fault loss) {
-    onMemberLost(index, loss);
-    hasSilentMember = true;
-  }
-
-  /** Records a member that was replaced without a cause of its own, as in a joint restart. */
-  void onMemberSuperseded(int index, Fault loss) {
-    down.set(index);
-    if (results[index] == null) {
-      ended.set(index);
-      fault = fault.or(() -> Optional.of(loss));
-    }
-  }
-
-  /**
-   * Records a restart, move or drain of a member's rank, which explains what its peers have seen.
-   * The next attempt waits for the new member, because a proc that is stopping counts as running.
-   */
-  void onStoppedOnRequest(int index, Fault stop) {
-    down.set(index);
-    if (results[index] == null) {
-      ended.set(index);
-      fault =
-          fault
-              .filter(first -> hasLostMember || hasStoppedMember || !first.isLoss())
-              .or(() -> Optional.of(stop));
-      hasStoppedMember = true;
-    }
-  }
-
-  /** Records the checkpoint that the attempt has found or committed. */
   void onCheckpoint(long number) {
-    if (number > checkpoint.orElse(number)) {
-      attemptsWithoutCheckpoint = 0;
-    }
+    hasProgressed |= number > checkpoint.orElse(number);
     checkpoint = Optional.of(number);
-  }
-
-  void onMemberRestarted(int index) {
-    down.clear(index);
-  }
-
-  /**
-   * Records that the control plane considers all procs to be running. Peers may notice a lost host
-   * long before its members are reported, and another attempt would then fail in the same way.
-   */
-  void onProcsRunning() {
-    canResume = phase == Phase.RECOVERING && hasAllMembers();
+    if (!hasFault) {
+      causes.remove(Kind.SILENT);
+    }
   }
 
   void onGraceExpired(int ofAttempt) {
@@ -212,40 +278,26 @@ public final class JobState {
 
   /** Enters the next phase, if it is due. Returns whether it was. */
   boolean advance() {
-    Phase next = next();
-    if (next == phase) {
-      return false;
+    Phase before = phase;
+    if (phase == Phase.RUNNING && hasFault) {
+      phase = Phase.ABORTING;
+    } else if (phase == Phase.RUNNING && returned.cardinality() == procs.size()) {
+      phase = Phase.SUCCEEDED;
+    } else if (phase == Phase.ABORTING && isCauseKnown()) {
+      phase = isRecoverable() && !isStuck() && !isWorldEnding ? Phase.STARTING : Phase.FAILED;
     }
-    phase = next;
-    if (next == Phase.RUNNING) {
-      attemptsWithoutCheckpoint += isCounted() || attemptsWithoutCheckpoint == 0 ? 1 : 0;
-      attempt++;
-      fault = Optional.empty();
-      hasLostMember = false;
-      hasStoppedMember = false;
-      hasSilentMember = false;
-      isGraceOver = false;
-      canResume = false;
-      ended.clear();
-      Arrays.fill(results, null);
-    }
-    return true;
+    return phase != before;
   }
 
-  private Phase next() {
-    boolean haveAllEnded = ended.cardinality() == size;
-    return switch (phase) {
-      case RUNNING -> fault.isPresent() ? Phase.ABORTING : haveAllEnded ? Phase.SUCCEEDED : phase;
-      case ABORTING -> {
-        boolean isCauseKnown = hasLostMember || hasStoppedMember || !fault().isLoss();
-        yield isGraceOver || (haveAllEnded && isCauseKnown) ? afterAbort() : phase;
-      }
-      case RECOVERING -> canResume ? Phase.RUNNING : phase;
-      case SUCCEEDED, FAILED -> phase;
-    };
-  }
-
-  private Phase afterAbort() {
-    return isRecoverable() && !isStuck() ? Phase.RECOVERING : Phase.FAILED;
+  /**
+   * Returns whether the abort is over. That takes the answers of all members, and for a suspected
+   * loss also its explanation. After the grace period, either of the two is enough.
+   */
+  private boolean isCauseKnown() {
+    boolean haveAllAnswered = aborted.cardinality() == procs.size();
+    boolean isExplained = hasLostRank() || isPlanned() || isWorldEnding;
+    return isGraceOver
+        ? haveAllAnswered || isExplained
+        : haveAllAnswered && (isExplained || !causes.containsKey(Kind.SUSPECTED));
   }
 }

@@ -1,114 +1,97 @@
 package io.rankmesh.internal.compute.task;
 
-import static java.util.Objects.requireNonNull;
-
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.internal.cache.CachedWorld;
+import io.rankmesh.internal.cache.WorldDiff;
+import io.rankmesh.internal.client.Ranks;
+import io.rankmesh.internal.client.RunningRanks;
+import io.rankmesh.internal.compute.job.FailedStarts;
+import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
- * The workers of a {@link TaskFarm} that are down, by index. Decides when to try each again, and
- * when to give up. The wait for a lost proc needs no limit, because its world tells whether the
- * rank can return. Not thread-safe.
+ * The workers of a {@link TaskFarm} that are down, by index. Compares them with the client's copy
+ * of the world, which tells when a rank is back and whether it can return. Not thread-safe.
  */
 final class Outages {
-  private static final Duration PROBE_INTERVAL = Duration.ofMillis(250);
-  private static final Duration FIRST_BACKOFF = Duration.ofMillis(10);
-
-  /** These take 40 s, which allows for a proc that is exiting but not yet known to be lost. */
-  private static final int MAX_SPAWNS = 12;
-
-  /** If no worker has ever replied, the ranks probably lack the code. */
-  private static final int MAX_FIRST_SPAWNS = 2;
-
-  /** {@code spawns} counts the replacements of the worker since its proc was last lost. */
-  private record Outage(String cause, int spawns, boolean isHopeless) {}
-
-  private final int workers;
-  private final boolean areRanksRestarted;
+  private final List<ProcId> procs;
   private final Duration patience;
-  private final Map<Integer, Long> unreachableSinceNanos = new HashMap<>();
-  private final Map<Integer, Outage> outages = new HashMap<>();
-  private final Map<Integer, String> abandoned = new HashMap<>(); // why the rank can't return
-  private int maxSpawns = MAX_FIRST_SPAWNS;
+  private final Map<ProcId, FailedStarts> down = new HashMap<>();
+  private final Set<Integer> due = new TreeSet<>(); // down, and neither starting nor backing off
 
   /**
-   * @param patience how long a worker may be unreachable
+   * Creates the state of workers that have not failed.
+   *
+   * @param patience how long a proc may be unavailable while the copy shows it as alive
    */
-  Outages(int workers, boolean areRanksRestarted, Duration patience) {
+  Outages(List<ProcId> procs, Duration patience) {
+    this.procs = procs;
     this.patience = patience;
-    this.workers = workers;
-    this.areRanksRestarted = areRanksRestarted;
   }
 
   boolean isDown(int worker) {
-    return outages.containsKey(worker);
-  }
-
-  String cause(int worker) {
-    return requireNonNull(outages.get(worker)).cause();
-  }
-
-  boolean isNoRankLeft() {
-    return outages.size() == workers && outages.values().stream().allMatch(Outage::isHopeless);
-  }
-
-  /** Returns whether the end of the map may depend on whether the rank of a worker can return. */
-  boolean dependsOn(int worker) {
-    return outages.size() == workers && !requireNonNull(outages.get(worker)).isHopeless();
-  }
-
-  /** Records that a rank can't return. That takes effect when its worker has been asked again. */
-  void onAbandoned(int worker, String why) {
-    if (isDown(worker)) {
-      abandoned.put(worker, why);
-    }
+    return down.containsKey(procs.get(worker));
   }
 
   void onReply(int worker) {
-    abandoned.remove(worker);
-    outages.remove(worker);
-    unreachableSinceNanos.remove(worker);
-    maxSpawns = MAX_SPAWNS;
+    down.remove(procs.get(worker));
   }
 
-  void onSpawnFailed(int worker, String cause) {
-    outages.merge(
-        worker,
-        new Outage(cause, 0, false),
-        (known, failed) -> new Outage(cause, known.spawns(), known.isHopeless()));
+  /** Records that a worker was lost or has not started. Returns the time until it is due. */
+  Duration onFailure(int worker, String cause, boolean isUnavailable, long nowNanos) {
+    FailedStarts starts = down.computeIfAbsent(procs.get(worker), up -> new FailedStarts(patience));
+    starts.add(cause, isUnavailable, nowNanos);
+    return starts.backoff();
   }
 
-  /** Returns the time until the worker is asked again. */
-  Duration onProcLost(int worker, String cause) {
-    return awaitProc(worker, cause, areRanksRestarted);
+  void onDue(int worker) {
+    due.add(worker);
   }
 
-  /** Like {@link #onProcLost}, but the rank returns even in a world that restarts no lost ranks. */
-  Duration onStoppedOnRequest(int worker, String cause) {
-    return awaitProc(worker, cause, true);
+  /** Forgets the failed starts on the procs that have ended. */
+  void observe(WorldDiff diff) {
+    diff.ends()
+        .forEach(end -> Optional.ofNullable(down.get(end.proc())).ifPresent(FailedStarts::reset));
   }
 
-  private Duration awaitProc(int worker, String cause, boolean isRestarted) {
-    boolean isHopeless = !isRestarted || abandoned.containsKey(worker);
-    String why = isRestarted ? abandoned.getOrDefault(worker, cause) : cause;
-    outages.put(worker, new Outage(why, 0, isHopeless));
-    unreachableSinceNanos.remove(worker);
-    return PROBE_INTERVAL;
+  /** Returns the workers to spawn now, each once. */
+  List<Integer> takeDue(CachedWorld world) {
+    List<Integer> ready =
+        due.stream()
+            .filter(worker -> world.rank(procs.get(worker).rank().value()).isHealthy())
+            .filter(worker -> obstacle(procs.get(worker), world).isEmpty())
+            .toList();
+    ready.forEach(due::remove);
+    return ready;
   }
 
-  /** Records that a worker's rank can't be reached. Returns the time until it is probed again. */
-  Duration onUnreachable(int worker, String cause, long nowNanos) {
-    long sinceNanos = unreachableSinceNanos.computeIfAbsent(worker, first -> nowNanos);
-    outages.put(worker, new Outage(cause, 0, nowNanos - sinceNanos >= patience.toNanos()));
-    return PROBE_INTERVAL;
+  /** Returns why the map can't continue, if no worker is running and none can return. */
+  Optional<String> deadEnd(CachedWorld world) {
+    boolean isNoRankLeft =
+        down.size() == procs.size()
+            && procs.stream().allMatch(proc -> obstacle(proc, world).isPresent());
+    return isNoRankLeft
+        ? obstacle(procs.get(0), world).map("no rank is left: "::concat)
+        : Optional.empty();
   }
 
-  /** Returns the time until the worker is replaced. An earlier cause explains more. */
-  Duration onWorkerLost(int worker, String cause) {
-    Outage known = outages.getOrDefault(worker, new Outage(cause, 0, false));
-    int spawns = Math.min(known.spawns(), MAX_SPAWNS);
-    outages.put(worker, new Outage(known.cause(), spawns + 1, spawns >= maxSpawns));
-    return FIRST_BACKOFF.multipliedBy(1L << spawns);
+  private Optional<String> obstacle(ProcId proc, CachedWorld world) {
+    int rank = proc.rank().value();
+    Optional<ProcHealth> loss = world.rank(rank).loss();
+    String lost = loss.map(how -> "proc " + proc + " " + how + "\n  and ").orElse("");
+    return RunningRanks.obstacle(world.summary(), new Ranks(List.of(rank)), loss.stream())
+        .map(why -> lost + "world " + world.id() + ": " + why)
+        .or(() -> world.end().map(end -> "world " + world.id() + " " + end.how()))
+        .or(
+            () ->
+                Optional.ofNullable(down.get(proc))
+                    .filter(FailedStarts::isHopeless)
+                    .map(FailedStarts::cause));
   }
 }

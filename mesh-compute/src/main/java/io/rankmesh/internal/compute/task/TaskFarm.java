@@ -18,15 +18,19 @@ import io.rankmesh.Reply;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.compute.Compute.TaskProgress;
-import io.rankmesh.internal.client.ClientSettings;
+import io.rankmesh.internal.ask.ProcUnavailableException;
+import io.rankmesh.internal.cache.CachedWorld;
+import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.client.UnfinishedWork;
+import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.compute.code.Closure;
 import io.rankmesh.internal.compute.code.CodeServer;
 import io.rankmesh.internal.compute.code.SessionLeases;
 import io.rankmesh.internal.compute.collective.Fault;
+import io.rankmesh.internal.compute.job.FailedStarts;
 import io.rankmesh.internal.compute.job.JobMember.Outcome;
 import io.rankmesh.internal.compute.task.TaskWorker.Report;
-import io.rankmesh.internal.compute.transport.Connections;
 import io.rankmesh.internal.compute.transport.LargeValues;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.time.AwakeClock;
@@ -65,7 +69,7 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
   private final TaskMap.Run run;
   private final CompletableFuture<Done> ended;
 
-  private record BackoffElapsed(int worker, boolean needsSpawn) {}
+  private record BackoffElapsed(int worker) {}
 
   private record ProgressDue() {}
 
@@ -92,15 +96,13 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
     private final ActorMesh<TaskWorker.Command> workers =
         ranks.actors(name, TaskWorker.Command.class);
     private final Closure closure = map.function().closure().offer(ranks.system());
-    private final Outages outages =
-        new Outages(workers.size(), ranks.restartsLostRanks(), patience());
-    private final TaskScheduler scheduler =
-        new TaskScheduler(
-            ranks.slice().baseRanks().mapToObj(ranks.id()::proc).toList(),
-            map.isOrdered(),
-            run::store);
+    private final WorldWatch world = ranks.unwrap(WorldClient.class).watch();
+    private final List<ProcId> procs =
+        ranks.slice().baseRanks().mapToObj(ranks.id()::proc).toList();
+    private final Outages outages = new Outages(procs, FailedStarts.patience(ranks));
+    private final TaskScheduler scheduler = new TaskScheduler(procs, map.isOrdered(), run::store);
     private final AsyncCallback<Runnable> onStage = createAsyncCallback(this::continueWith);
-    private Optional<CompletableFuture<Done>> awaitedRank = Optional.empty();
+    private final WorldWatch.Listener listener = diff -> onStage.invoke(() -> onChanged(diff));
     private Optional<Task> last = Optional.empty(); // the failure that follows the window
     private TaskProgress reported = scheduler.progress(total);
     private boolean hasSpawned;
@@ -142,17 +144,9 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
               ended,
               ranks
                   + ": the mesh is closing before a map has finished; consume or close its stream");
+      world.add(listener);
       scheduleWithFixedDelay(new ProgressDue(), PROGRESS_INTERVAL, PROGRESS_INTERVAL);
       pull(in);
-    }
-
-    /**
-     * Returns the time within which the mesh reports a silent rank as lost, even without a quorum.
-     */
-    private Duration patience() {
-      return ClientSettings.from(ranks.system().settings().config())
-          .controlPlaneGrace()
-          .plus(Connections.get(ranks.system()).timeout());
     }
 
     private CompletableFuture<?> stopAtExit() {
@@ -168,7 +162,7 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
       } else {
         if (task.result == null && !hasSpawned) {
           hasSpawned = true;
-          awaitSpawn(spawn(ranks), IntStream.range(0, workers.size()).boxed().toList());
+          spawnAll();
         }
         scheduler.add(task);
       }
@@ -213,7 +207,7 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
     @Override
     public void onTimer(Object timer) {
       if (timer instanceof BackoffElapsed elapsed) {
-        continueWith(() -> onBackoffElapsed(elapsed));
+        continueWith(() -> onDue(elapsed.worker()));
       } else {
         reportProgress(total);
       }
@@ -227,21 +221,35 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
           .thenAccept(spawned -> ended.thenRun(spawned::stop));
     }
 
-    /** After a failure the workers are asked too, because that shows whether their rank is lost. */
+    /** One spawn is cheaper than one for each rank, but it fails if any rank is missing. */
+    private void spawnAll() {
+      List<Integer> all = IntStream.range(0, workers.size()).boxed().toList();
+      CachedWorld copy = world.state();
+      List<ProcId> missing =
+          procs.stream().filter(proc -> !copy.rank(proc.rank().value()).isHealthy()).toList();
+      awaitSpawn(
+          missing.isEmpty()
+              ? spawn(ranks)
+              : CompletableFuture.failedFuture(
+                  new MeshException(
+                      missing.get(0) + " is not running", new ProcUnavailableException(false))),
+          all);
+    }
+
     private void awaitSpawn(CompletableFuture<Void> spawn, List<Integer> on) {
       then(
           spawn,
-          (done, failure) -> {
-            failure.ifPresent(cause -> onSpawnFailed(on, describe(cause)));
-            on.forEach(scheduler::onStarted);
-          });
+          (done, failure) ->
+              failure.ifPresentOrElse(
+                  cause -> onSpawnFailed(on, cause), () -> on.forEach(scheduler::onStarted)));
     }
 
-    private void onSpawnFailed(List<Integer> on, String cause) {
+    private void onSpawnFailed(List<Integer> on, Throwable cause) {
       if (!outages.isDown(on.get(0))) {
-        LOG.warn("{}\nThe map will use the ranks on which it can start", cause);
+        LOG.warn("{}\nThe map will use the ranks on which it can start", describe(cause));
       }
-      on.forEach(worker -> outages.onSpawnFailed(worker, cause));
+      boolean isUnavailable = cause.getCause() instanceof ProcUnavailableException;
+      on.forEach(worker -> onDown(worker, describe(cause), isUnavailable));
     }
 
     private void dispatch() {
@@ -282,7 +290,7 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
         onFetched(worker, number, report);
         return;
       }
-      ProcId rank = ranks.id().proc(ranks.slice().baseRank(worker));
+      ProcId rank = procs.get(worker);
       List<CompletableFuture<Outcome>> all =
           report.outcomes().stream().map(outcome -> outcome.fetch(ranks.system(), rank)).toList();
       then(
@@ -333,7 +341,7 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
       } else if (scheduler.hasItems(worker)) {
         scheduler.onUnsent(worker, describe(cause));
       } else {
-        onLost(worker, false, describe(cause));
+        onLost(worker, describe(cause), false);
       }
     }
 
@@ -346,62 +354,46 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
       } else if (cause instanceof FailureCause.InvalidReply && scheduler.hasItems(worker)) {
         scheduler.onInvalidReply(worker, failure.message());
       } else if (cause.isPlanned()) {
-        // Spawns right away, because the new proc reports the planned stop until it has a worker.
         scheduler.onStoppedOnRequest(worker);
-        tryAgain(
-            new BackoffElapsed(worker, true),
-            outages.onStoppedOnRequest(worker, failure.message()));
-      } else if (cause instanceof FailureCause.NodeUnreachable && outages.isDown(worker)) {
-        scheduler.onLost(worker, failure.message());
-        tryAgain(
-            new BackoffElapsed(worker, false),
-            outages.onUnreachable(worker, failure.message(), AwakeClock.nanos()));
+        onDown(worker, failure.message(), true);
       } else {
-        onLost(worker, cause instanceof FailureCause.ProcLost, failure.message());
+        onLost(worker, failure.message(), ProcUnavailableException.explains(cause));
       }
     }
 
-    private void onLost(int worker, boolean isProcLost, String cause) {
+    private void onLost(int worker, String cause, boolean isUnavailable) {
       if (!outages.isDown(worker)) {
         LOG.warn("{}: retrying the tasks of a lost worker: {}", workers, cause);
       }
       scheduler.onLost(worker, cause);
-      Duration backoff =
-          isProcLost ? outages.onProcLost(worker, cause) : outages.onWorkerLost(worker, cause);
-      tryAgain(new BackoffElapsed(worker, !isProcLost), backoff);
+      onDown(worker, cause, isUnavailable);
     }
 
-    private void tryAgain(BackoffElapsed elapsed, Duration backoff) {
-      scheduleOnce(elapsed, backoff);
-      if (outages.isNoRankLeft()) {
-        abort("no rank is left: " + outages.cause(elapsed.worker()));
-      }
+    private void onDown(int worker, String cause, boolean isUnavailable) {
+      scheduleOnce(
+          new BackoffElapsed(worker),
+          outages.onFailure(worker, cause, isUnavailable, AwakeClock.nanos()));
+    }
+
+    private void onDue(int worker) {
+      outages.onDue(worker);
+      replaceWorkers();
+    }
+
+    private void onChanged(WorldDiff diff) {
+      outages.observe(diff);
+      replaceWorkers();
     }
 
     /** Stops what is left of a worker before it spawns the next one. */
-    private void onBackoffElapsed(BackoffElapsed elapsed) {
-      int worker = elapsed.worker();
-      if (awaitedRank.isEmpty() && outages.dependsOn(worker)) {
-        awaitRank(worker);
-      }
-      if (elapsed.needsSpawn()) {
+    private void replaceWorkers() {
+      CachedWorld copy = world.state();
+      for (int worker : outages.takeDue(copy)) {
         awaitSpawn(
             workers.at(worker).stop().thenCompose(stopped -> spawn(ranks.at(worker))),
             List.of(worker));
-      } else {
-        scheduler.onStarted(worker);
       }
-    }
-
-    /** One rank at a time is enough, because the map goes on while any rank can return. */
-    private void awaitRank(int worker) {
-      awaitedRank = Optional.of(ranks.at(worker).whenRunning());
-      then(
-          awaitedRank.get(),
-          (done, obstacle) -> {
-            awaitedRank = Optional.empty();
-            obstacle.ifPresent(why -> outages.onAbandoned(worker, describe(why)));
-          });
+      outages.deadEnd(copy).ifPresent(this::abort);
     }
 
     private void reportProgress(OptionalLong items) {
@@ -434,7 +426,7 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
 
     @Override
     public void postStop() {
-      awaitedRank.ifPresent(awaited -> awaited.cancel(false));
+      world.remove(listener);
       ended.complete(Done.getInstance());
     }
   }

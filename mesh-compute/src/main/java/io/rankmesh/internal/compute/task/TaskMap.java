@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Spliterator;
@@ -48,13 +47,11 @@ import org.jspecify.annotations.Nullable;
  * block, so the first passes on each item at once. The second passes on chunks of bounded size.
  *
  * @param directory where the results are stored, if anywhere
- * @param provenance what produces the results, if they are stored
  */
 public record TaskMap<T, R>(
     WorldSlice ranks,
     Prepared function,
     Optional<CheckpointLocation> directory,
-    Map<String, String> provenance,
     boolean isOrdered,
     Consumer<TaskProgress> listener) {
   private static final long CHUNK_BYTES = 256 << 10;
@@ -126,7 +123,7 @@ public record TaskMap<T, R>(
 
     Run(TaskMap<?, ?> map) {
       this.map = map;
-      this.stored = map.directory.map(where -> new StoredResults(where, map.provenance));
+      this.stored = map.directory.map(StoredResults::new);
     }
 
     /** Serializes an item before the next is read, because the source may reuse its object. */
@@ -142,7 +139,11 @@ public record TaskMap<T, R>(
         return Task.failed(
             index, new IllegalArgumentException("item " + index + ": " + e.getMessage(), e));
       }
-      Task task = new Task(index, bytes, stored.isPresent() ? Digests.of(bytes) : 0);
+      Task task =
+          new Task(
+              index,
+              bytes,
+              stored.isPresent() ? Digests.ofValue(item, bytes, map.function.codec()) : 0);
       stored
           .flatMap(results -> results.find(index, task.digest))
           .ifPresent(

@@ -131,11 +131,12 @@ public final class Connections implements Extension {
    * Sends a frame, without blocking. Frames from one thread to one address arrive in order, unless
    * one of them fails. The caller must limit the bytes in flight, and not change them.
    *
+   * @param to an {@link #address}, or empty for this node
    * @return the response, up to 0.1 s late if it is empty; or a {@link TransferException}. It
    *     completes on a thread of the connection, so its continuations must not block.
    */
   public CompletableFuture<byte[]> send(String to, long receiver, long sender, byte[] bytes) {
-    if (!to.equals(address)) {
+    if (!to.isEmpty() && !to.equals(address)) {
       return outbound.computeIfAbsent(to, this::connect).send(receiver, sender, bytes);
     }
     return Optional.ofNullable(receiver(receiver))
@@ -184,7 +185,8 @@ public final class Connections implements Extension {
     wires.forEach(Wire::close);
   }
 
-  @Nullable Receiver receiver(long id) {
+  /** Returns the receiver with this id, if it is on this node. */
+  public @Nullable Receiver receiver(long id) {
     return receivers.get(id);
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import akka.actor.typed.ActorSystem;
+import io.rankmesh.internal.time.AwakeClock;
 import java.lang.ref.Cleaner;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
@@ -22,6 +23,7 @@ public final class LargeValues {
   private static final byte REFERENCE = -1;
 
   private static final int HEADER_BYTES = 1 + Long.BYTES;
+  private static final int MAX_FETCHES = 3;
   private static final Cleaner CLEANER = Cleaner.create();
 
   private LargeValues() {}
@@ -52,14 +54,38 @@ public final class LargeValues {
     return offered.length > HEADER_BYTES && offered[0] == REFERENCE;
   }
 
-  /** Returns the value for a result of {@link #offer}. Completes like {@link Connections#send}. */
+  /**
+   * Returns the value for a result of {@link #offer}. Completes like {@link Connections#send}, but
+   * tries again on a new connection after a reset.
+   */
   public static CompletableFuture<byte[]> fetch(ActorSystem<?> system, byte[] offered) {
     if (!isReference(offered)) {
       return CompletableFuture.completedFuture(offered);
     }
     String address = new String(offered, HEADER_BYTES, offered.length - HEADER_BYTES, UTF_8);
     long id = ByteBuffer.wrap(offered).getLong(1);
-    return Connections.get(system).send(address, id, 0, Connections.NO_BYTES);
+    CompletableFuture<byte[]> value = new CompletableFuture<>();
+    fetch(Connections.get(system), address, id, MAX_FETCHES, value);
+    return value;
+  }
+
+  /** A fetch that has timed out is not repeated, because it has had all the tolerated time. */
+  private static void fetch(
+      Connections node, String address, long id, int tries, CompletableFuture<byte[]> value) {
+    long sinceNanos = AwakeClock.nanos();
+    node.send(address, id, 0, Connections.NO_BYTES)
+        .whenComplete(
+            (bytes, failure) -> {
+              if (failure == null) {
+                value.complete(bytes);
+              } else if (tries > 1
+                  && ((TransferException) failure).kind() == TransferException.Kind.DISCONNECTED
+                  && AwakeClock.since(sinceNanos).compareTo(node.timeout()) < 0) {
+                fetch(node, address, id, tries - 1, value);
+              } else {
+                value.completeExceptionally(failure);
+              }
+            });
   }
 
   /** Waits for the result of {@link #fetch}, and throws its {@link TransferException}. */

@@ -27,7 +27,7 @@ class StoredResultsTest {
 
   private StoredResults open(Map<String, String> provenance, CheckpointOption... options) {
     return new StoredResults(
-        new CheckpointLocation(directory.toString(), List.of(options)), provenance);
+        new CheckpointLocation(directory.toString(), List.of(options), provenance, List.of()));
   }
 
   /** Stores the index of each item as its result, in this order. */
@@ -60,7 +60,7 @@ class StoredResultsTest {
   }
 
   @Test
-  @DisplayName("CO-22: the results of another program are refused, until the user keeps them")
+  @DisplayName("CO-22: the results of another program are refused")
   void refusesAnotherProvenance() {
     store(0);
     Map<String, String> fixed = Map.of("class A", "3", "file f", "2");
@@ -69,8 +69,6 @@ class StoredResultsTest {
         .isInstanceOf(CheckpointException.class)
         .hasMessageContaining("class A")
         .hasMessageNotContaining("file f");
-    assertThat(found(open(fixed, CheckpointOption.KEEP_OLD_RESULTS))).containsExactly(0);
-    assertThat(found(open(fixed))).containsExactly(0);
   }
 
   @Test

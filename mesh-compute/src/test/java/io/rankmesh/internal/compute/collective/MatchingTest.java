@@ -13,12 +13,15 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class MatchingTest {
   private static final Slice RANKS = Slice.all(Shape.of(3));
+
+  private static final long BUDGET = 16 << 20;
 
   private final Queue<Runnable> signalsInFlight = new ArrayDeque<>();
   private final List<Matching> ranks = IntStream.range(0, 3).mapToObj(this::rank).toList();
@@ -27,6 +30,8 @@ class MatchingTest {
     return new Matching(
         new WorldId("w").proc(rank),
         true,
+        3,
+        () -> BUDGET,
         (to, signal) -> signalsInFlight.add(() -> ranks.get(to).onSignal(rank, signal)));
   }
 
@@ -34,7 +39,7 @@ class MatchingTest {
     Matching own = ranks.get(rank);
     Call call = new Call(Group.of(RANKS, rank), "receive", 0);
     return own.begin(
-        call, new int[] {source}, () -> own.mailbox().has(new Stream(source, "", 0)), 0);
+        call, new int[] {source}, true, () -> own.mailbox().has(new Stream(source, "", 0)), 0);
   }
 
   private void arrive(int rank, int source) {
@@ -47,6 +52,10 @@ class MatchingTest {
 
   private void probe(int rank, Wait wait) {
     ranks.get(rank).probe(wait, true);
+    deliverSignals();
+  }
+
+  private void deliverSignals() {
     while (!signalsInFlight.isEmpty()) {
       signalsInFlight.remove().run();
     }
@@ -55,7 +64,7 @@ class MatchingTest {
   @Test
   @DisplayName("CO-6: a cycle of waits is no deadlock while a message is in flight or unread")
   void waitsForAMessageInFlight() {
-    ranks.get(2).onSent(1, new Stream(2, "", 0), 0);
+    ranks.get(2).onSent(1, new Stream(2, "", 0));
     Wait first = receive(0, 1);
     receive(1, 2);
     receive(2, 0);
@@ -99,7 +108,7 @@ class MatchingTest {
 
   private static void returnProbe(Matching own, int rank, boolean isFailure) {
     var why = new Peers.Loss(Fault.lost(new WorldId("w").proc(rank), "it has ended"), !isFailure);
-    own.onOutcome(rank, new PeerMessage.Probe(0, Optional.empty()), Optional.of(why));
+    own.onOutcome(rank, new PeerMessage.Probe(0, 0, Optional.empty()), Optional.of(why));
   }
 
   @Test
@@ -111,7 +120,7 @@ class MatchingTest {
       Call call = new Call(Group.of(RANKS, rank), "receiveAny", 0);
       returnProbe(own, 2, rank == 1);
 
-      own.isOver(own.begin(call, new int[] {1 - rank, 2}, () -> false, 0));
+      own.isOver(own.begin(call, new int[] {1 - rank, 2}, true, () -> false, 0));
 
       assertThat(own.fault().isPresent()).isEqualTo(rank == 1);
     }
@@ -150,13 +159,75 @@ class MatchingTest {
     assertThat(ranks.get(0).mailbox().has(stream)).isFalse();
   }
 
+  private BooleanSupplier reserve(int sender, int tag) {
+    BooleanSupplier hasRoom = ranks.get(sender).reserve(0, new Stream(sender, "", tag), BUDGET);
+    deliverSignals();
+    return hasRoom;
+  }
+
   @Test
-  void buffersTheWholeCreditAfterEarlierMessages() {
-    Stream stream = new Stream(0, "", 0);
-    ranks.get(0).onSent(1, stream, 7 << 20); // received, but too little to be credited
+  @DisplayName("CO-7: a rank with a full budget makes room for the message that it waits for")
+  void admitsAnAwaitedMessage() {
+    assertThat(reserve(1, 0).getAsBoolean()).isTrue();
+    BooleanSupplier ofAnotherTag = reserve(1, 7);
+    BooleanSupplier awaited = reserve(2, 0);
+    assertThat(awaited.getAsBoolean()).isFalse();
 
-    ranks.get(0).onSent(1, stream, Matching.CREDIT_BYTES - 1000);
+    receive(0, 2);
+    BooleanSupplier next = reserve(2, 0);
 
-    assertThat(ranks.get(0).hasCredit(1)).isTrue();
+    assertThat(awaited.getAsBoolean()).isTrue();
+    assertThat(next.getAsBoolean()).isFalse();
+    assertThat(ofAnotherTag.getAsBoolean()).isFalse();
+  }
+
+  private Wait receiveAny(int tag) {
+    Call call = new Call(Group.of(RANKS, 0), "receiveAny", tag);
+    return ranks.get(0).begin(call, new int[] {1, 2}, true, () -> false, 0);
+  }
+
+  @Test
+  @DisplayName("CO-7: successive receives admit only one message at a time beyond the budget")
+  void admitsNoSecondMessageWhileOneIsOnItsWay() {
+    reserve(1, 7);
+    BooleanSupplier first = reserve(1, 0);
+    BooleanSupplier second = reserve(2, 0);
+
+    ranks.get(0).end(receiveAny(0));
+    receiveAny(0);
+    deliverSignals();
+
+    assertThat(first.getAsBoolean()).isTrue();
+    assertThat(second.getAsBoolean()).isFalse();
+  }
+
+  @Test
+  @DisplayName("CO-6: a receive fails if all its senders wait for room for other messages")
+  void findsADeadlockOfReceiveAny() {
+    Wait wait = receiveAny(7);
+    reserve(1, 0);
+    reserve(1, 0);
+    ranks.get(0).isOver(wait);
+    assertThat(ranks.get(0).fault()).isEmpty();
+
+    reserve(2, 0);
+    ranks.get(0).isOver(wait);
+
+    assertThat(ranks.get(0).fault().orElseThrow().text()).contains("deadlock", "-Xmx");
+  }
+
+  @Test
+  @DisplayName("CO-6: a cycle of waits is no deadlock while a request for credit is in flight")
+  void waitsForARequestInFlight() {
+    Call send = new Call(Group.of(RANKS, 0), "send", 0);
+    BooleanSupplier hasRoom = ranks.get(0).reserve(1, new Stream(0, "", 0), BUDGET);
+    signalsInFlight.clear();
+    Wait first = ranks.get(0).begin(send, new int[] {1}, false, hasRoom, 0);
+    receive(1, 2);
+    receive(2, 0);
+
+    probe(0, first);
+
+    assertThat(ranks).allMatch(rank -> rank.fault().isEmpty());
   }
 }

@@ -2,59 +2,89 @@ package io.rankmesh.internal.compute.job;
 
 import static io.rankmesh.internal.compute.job.JobState.Phase.ABORTING;
 import static io.rankmesh.internal.compute.job.JobState.Phase.FAILED;
-import static io.rankmesh.internal.compute.job.JobState.Phase.RECOVERING;
 import static io.rankmesh.internal.compute.job.JobState.Phase.RUNNING;
+import static io.rankmesh.internal.compute.job.JobState.Phase.STARTING;
 import static io.rankmesh.internal.compute.job.JobState.Phase.SUCCEEDED;
+import static io.rankmesh.internal.compute.job.WorldCopy.KILLED;
+import static io.rankmesh.internal.compute.job.WorldCopy.PROCS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.Reply;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.compute.collective.Fault;
-import io.rankmesh.topology.ProcId;
+import java.io.EOFException;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** A job with two members. */
 class JobStateTest {
-  private static final ProcId SECOND = ProcId.parse("w[1]");
-  private static final Fault KILLED = Fault.lost(SECOND, "killed");
-  private static final Fault LINK_FAILED = Fault.lost(SECOND, "the link failed");
-  private static final Fault THREW = Fault.of(ProcId.parse("w[0]"), "threw");
+  private static final Fault LINK_FAILED = Fault.lost(PROCS.get(1), "the link failed");
+  private static final Fault THREW = Fault.threw(PROCS.get(0), new EOFException());
+  private static final ProcHealth GIVEN_UP = new ProcHealth.Expired(Optional.empty(), true);
 
-  private JobState job = new JobState(2, true);
+  private final WorldCopy world = new WorldCopy();
+  private JobState job = start(true);
+
+  private JobState start(boolean recovers) {
+    JobState state = new JobState(PROCS, recovers);
+    state.begin(world.state());
+    return state;
+  }
 
   private JobState.Phase phase() {
     return job.advance() ? phase() : job.phase();
   }
 
+  private String cause() {
+    return job.cause().orElseThrow().text();
+  }
+
+  private void shows(int rank, ProcHealth health) {
+    WorldDiff diff = world.set(rank, health);
+    job.observe(diff.after(), diff.ranks());
+  }
+
   private void returns(int index, int result) {
-    job.onOutcome(job.attempt(), index, new JobMember.Returned(new byte[] {(byte) result}));
+    job.onOutcome(index, new JobMember.Returned(new byte[] {(byte) result}));
   }
 
   private void fails(int index, Fault fault) {
-    job.onOutcome(job.attempt(), index, new JobMember.Failed(fault));
+    job.onOutcome(index, new JobMember.Failed(fault));
+    assertThat(phase()).isEqualTo(ABORTING);
+  }
+
+  private void answersAbort(int index, Fault... faults) {
+    assertThat(phase()).isEqualTo(ABORTING);
+    job.onAborted(job.attempt(), index, new Reply.Value<>(new JobMember.Aborted(List.of(faults))));
   }
 
   private void resume() {
-    assertThat(phase()).isEqualTo(RECOVERING);
-    job.onMemberRestarted(1);
-    job.onProcsRunning();
-    assertThat(phase()).isEqualTo(RUNNING);
+    assertThat(phase()).isEqualTo(STARTING);
+    world.replace(1);
+    job.begin(world.state());
   }
 
-  private void loseAMember() {
-    job.onMemberLost(1, KILLED);
-    fails(0, LINK_FAILED);
+  private void endSecondRank(ProcHealth how) {
+    shows(1, how);
+    answersAbort(0);
   }
 
   private void failByALink() {
     fails(0, LINK_FAILED);
-    fails(1, LINK_FAILED);
+    answersAbort(0);
+    answersAbort(1);
     assertThat(phase()).isEqualTo(ABORTING);
     job.onGraceExpired(job.attempt());
   }
 
   @Test
-  void succeedsWhenAllHaveReturned() {
+  void succeedsWhenAllHaveReturnedEvenIfOneIsLostAfterwards() {
     returns(1, 11);
+    shows(1, KILLED);
     assertThat(phase()).isEqualTo(RUNNING);
     returns(0, 10);
 
@@ -63,29 +93,70 @@ class JobStateTest {
   }
 
   @Test
-  void succeedsIfAMemberIsLostAfterItHasReturned() {
-    job = new JobState(2, false);
-    returns(1, 11);
-    job.onMemberLost(1, KILLED);
-    assertThat(phase()).isEqualTo(RUNNING);
-    returns(0, 10);
-
-    assertThat(phase()).isEqualTo(SUCCEEDED);
-  }
-
-  @Test
-  void doesNotRecoverFromAnExceptionEvenIfALossFollows() {
+  @DisplayName("CO-12: an exception fails the job as soon as all ranks have outlived it")
+  void failsWithAnExceptionInAHealthyWorld() {
     fails(0, THREW);
-    assertThat(phase()).isEqualTo(ABORTING);
-    job.onMemberLost(1, KILLED);
+    answersAbort(0, THREW);
+    answersAbort(1, THREW);
 
     assertThat(phase()).isEqualTo(FAILED);
-    assertThat(job.fault()).isEqualTo(THREW);
+    assertThat(job.cause()).hasValue(THREW);
+    assertThat(job.otherExceptions()).isEmpty();
   }
 
   @Test
-  void doesNotWaitLongerThanTheGracePeriodForAMember() {
+  @DisplayName("CO-12: a loss is the cause of an earlier exception, however late it is reported")
+  void waitsForARankThatDoesNotAnswer() {
+    for (boolean recovers : List.of(false, true)) {
+      world.replace(1);
+      job = start(recovers);
+      fails(0, THREW);
+      answersAbort(0, THREW);
+      job.onGraceExpired(1);
+      assertThat(phase()).isEqualTo(ABORTING);
+      shows(1, GIVEN_UP);
+
+      assertThat(phase()).isEqualTo(recovers ? STARTING : FAILED);
+      assertThat(cause()).startsWith("w[1] is lost");
+      assertThat(job.otherExceptions()).containsExactly(THREW);
+    }
+  }
+
+  @Test
+  @DisplayName("CO-12: a planned change is the cause of an exception, before the copy shows it")
+  void resumesAfterAnExceptionDuringAMove() {
     fails(0, THREW);
+    answersAbort(0, THREW);
+    var moved = new FailureCause.ProcLost(PROCS.get(1), "is moving", true);
+    job.onAborted(1, 1, new Reply.Failure<>(1, moved, "moved"));
+
+    assertThat(phase()).isEqualTo(STARTING);
+    assertThat(job.isPlanned()).isTrue();
+  }
+
+  @Test
+  @DisplayName("CO-12: a silence explains an exception, unless a checkpoint lies between them")
+  void resumesAfterAnExceptionThatFollowsASilence() {
+    for (boolean hasCheckpoint : List.of(false, true)) {
+      job = start(true);
+      shows(1, new ProcHealth.Unreachable());
+      shows(1, new ProcHealth.Alive());
+      assertThat(phase()).isEqualTo(RUNNING);
+      if (hasCheckpoint) {
+        job.onCheckpoint(1);
+      }
+      fails(0, THREW);
+      answersAbort(0);
+      answersAbort(1);
+
+      assertThat(phase()).isEqualTo(hasCheckpoint ? FAILED : STARTING);
+    }
+  }
+
+  @Test
+  void reportsALossWithoutWaitingForSilentSurvivors() {
+    job = start(false);
+    shows(1, KILLED);
     assertThat(phase()).isEqualTo(ABORTING);
     job.onGraceExpired(1);
 
@@ -93,125 +164,58 @@ class JobStateTest {
   }
 
   @Test
+  @DisplayName("neither a failed link nor a rank that was restarted with the others is the cause")
   void waitsForTheRealCauseOfALoss() {
-    job = new JobState(2, false);
     fails(0, LINK_FAILED);
-    fails(1, LINK_FAILED);
+    shows(0, new ProcHealth.Superseded());
+    answersAbort(1);
     assertThat(phase()).isEqualTo(ABORTING);
-    job.onMemberLost(1, KILLED);
-    job.onMemberLost(0, Fault.lost(ProcId.parse("w[0]"), "stopped with the other"));
+    shows(1, KILLED);
 
-    assertThat(phase()).isEqualTo(FAILED);
-    assertThat(job.fault()).isEqualTo(KILLED);
-  }
-
-  @Test
-  @DisplayName("a rank that was only restarted with the others is not the cause")
-  void doesNotBlameASupersededMember() {
-    job = new JobState(2, false);
-    job.onMemberSuperseded(0, Fault.lost(ProcId.parse("w[0]"), "replaced"));
-    fails(1, LINK_FAILED);
-    assertThat(phase()).isEqualTo(ABORTING);
-    job.onMemberLost(1, KILLED);
-
-    assertThat(phase()).isEqualTo(FAILED);
-    assertThat(job.fault()).isEqualTo(KILLED);
-  }
-
-  @Test
-  void resumesOnlyWhenAllMembersAndThenAllProcsAreRunning() {
-    job.onMemberLost(1, KILLED);
-    fails(0, LINK_FAILED);
-    job.onProcsRunning();
-    assertThat(phase()).isEqualTo(RECOVERING);
-    job.onMemberLost(0, KILLED);
-    job.onMemberRestarted(1);
-    job.onProcsRunning();
-    assertThat(phase()).isEqualTo(RECOVERING);
-    job.onMemberRestarted(0);
-    assertThat(phase()).isEqualTo(RECOVERING);
-    job.onProcsRunning();
-
-    assertThat(phase()).isEqualTo(RUNNING);
-    assertThat(job.attempt()).isEqualTo(2);
+    assertThat(phase()).isEqualTo(STARTING);
+    assertThat(cause()).startsWith("w[1] is lost: proc w[1] was killed");
   }
 
   @Test
   void ignoresEverythingFromAnEarlierAttempt() {
     returns(0, 10);
-    job.onMemberLost(1, KILLED);
+    endSecondRank(KILLED);
     resume();
 
-    job.onOutcome(1, 1, new JobMember.Failed(THREW));
+    assertThat(job.awaits(1, 0)).isFalse();
     returns(1, 21);
     assertThat(phase()).isEqualTo(RUNNING);
-    fails(0, LINK_FAILED);
-    job.onGraceExpired(1);
+    fails(0, THREW);
+    answersAbort(0);
+    job.onAborted(1, 1, new Reply.Value<>(new JobMember.Aborted(List.of())));
     assertThat(phase()).isEqualTo(ABORTING);
   }
 
   @Test
-  @DisplayName("an attempt that a planned change ends is not counted, even as the tenth")
-  void countsNoPlannedStop() {
-    Fault stopped = Fault.stoppedOnRequest(SECOND);
+  @DisplayName("planned changes and silence end attempts that are not counted, even as the tenth")
+  void countsNoPlannedStopAndNoSilence() {
     for (int i = 0; i < 9; i++) {
       failByALink();
       resume();
-      fails(0, LINK_FAILED);
-      job.onStoppedOnRequest(1, stopped);
-      assertThat(phase()).isEqualTo(RECOVERING);
-      assertThat(job.fault()).isEqualTo(stopped);
-      job.onProcsRunning();
-      assertThat(phase()).as("without the new member").isEqualTo(RECOVERING);
+      endSecondRank(new ProcHealth.Restarting());
+      resume();
+      endSecondRank(GIVEN_UP);
       resume();
     }
 
-    loseAMember();
+    endSecondRank(KILLED);
 
     assertThat(phase()).isEqualTo(FAILED);
-  }
-
-  @Test
-  @DisplayName("an attempt is not counted if the mesh has given up a silent member")
-  void countsNoSilence() {
-    for (int i = 0; i < 9; i++) {
-      failByALink();
-      resume();
-      fails(0, LINK_FAILED);
-      job.onMemberSilent(1, KILLED);
-      resume();
-    }
-
-    loseAMember();
-
-    assertThat(phase()).isEqualTo(FAILED);
-  }
-
-  @Test
-  @DisplayName("a stop of the world explains a planned change, but not a reported loss")
-  void aStopExplainsNoReportedLoss() {
-    job.onStoppedOnRequest(1, Fault.stoppedOnRequest(SECOND));
-    assertThat(job.isLossUnconfirmed()).isTrue();
-
-    job.onMemberLost(0, KILLED);
-    assertThat(job.isLossUnconfirmed()).isFalse();
   }
 
   @Test
   @DisplayName("a planned change that is reported late is not taken for a loss")
-  void waitsForTheCauseOfARecovery() {
+  void learnsTheCauseUntilTheNextAttempt() {
     failByALink();
-    assertThat(phase()).isEqualTo(RECOVERING);
-    assertThat(job.isRecoveryExplained()).isFalse();
-    job.onStoppedOnRequest(1, Fault.stoppedOnRequest(SECOND));
-    assertThat(job.isRecoveryExplained()).isTrue();
-    assertThat(job.fault().text()).isEqualTo("w[1] was stopped on request");
-    resume();
+    assertThat(phase()).isEqualTo(STARTING);
+    shows(1, new ProcHealth.Restarting());
 
-    failByALink();
-    assertThat(phase()).isEqualTo(RECOVERING);
-    job.onProcsRunning();
-    assertThat(job.isRecoveryExplained()).isTrue();
+    assertThat(cause()).isEqualTo("w[1] was stopped on request");
   }
 
   @Test
@@ -224,11 +228,11 @@ class JobStateTest {
     }
     job.onCheckpoint(4);
     for (int i = 0; i < 10; i++) {
-      loseAMember();
+      endSecondRank(KILLED);
       resume();
       job.onCheckpoint(4);
     }
-    loseAMember();
+    endSecondRank(KILLED);
 
     assertThat(phase()).isEqualTo(FAILED);
     assertThat(job.isStuck()).isTrue();

@@ -27,6 +27,7 @@ import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import io.rankmesh.topology.ValueMesh;
 import java.io.Serializable;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -192,6 +193,29 @@ class JobsOnConnectionsTest {
     IS_OVER.set(true);
 
     assertThat(get(steady).values()).containsExactly(4L, 4L);
+  }
+
+  @Test
+  @DisplayName("CO-13: a reset while a result is fetched costs nothing")
+  void fetchesAResultAgain() {
+    get(onTwoRanks().execute(RankContext::barrier)); // keeps the ports open
+    ActorSystem<?> node = NODES.get(NODES.get(0).equals(world.system()) ? 1 : 0);
+    Connections rank = Connections.get(node);
+    AtomicInteger requests = new AtomicInteger();
+    byte[] reference = LargeValues.offer(node, new byte[LARGE]);
+    long id =
+        rank.register(
+            (sender, request) -> {
+              if (requests.incrementAndGet() == 1) {
+                rank.disconnect();
+              }
+              return new byte[LARGE];
+            });
+    ByteBuffer.wrap(reference).putLong(1, id);
+
+    assertThat(get(LargeValues.fetch(world.system(), reference))).hasSize(LARGE);
+    assertThat(requests).hasValue(2);
+    rank.unregister(id);
   }
 
   /** When a rank first reads it, closes the port at which the driver has offered the item. */

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.controlplane.core.health;
 
-import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
@@ -19,13 +19,19 @@ import io.rankmesh.protocol.system.SystemMessage.ProcSupervisionState;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.UUID;
+import java.util.regex.Pattern;
 
 /** Creates snapshots of the worlds for users and tools. */
 public record Snapshots(MeshState state) {
+  private static final Pattern SECRET =
+      Pattern.compile("(?i)passw(or)?d|secret|credential|(token|(api|access|private).?key)$");
 
   public List<WorldSnapshot> matching(SnapshotFilter filter) {
     return state.worlds().stream()
@@ -81,10 +87,30 @@ public record Snapshots(MeshState state) {
         Causes.of(state, world),
         world.respawns(),
         state.gracePeriod(world),
-        world.request().stream()
-            .flatMap(request -> request.environment().files().stream())
-            .collect(Collectors.toMap(CodeJar::name, CodeJar::sha256, String::concat)),
+        world.request().map(request -> inputs(request.environment())).orElse(Map.of()),
         world.isStopping());
+  }
+
+  /** Leaves out the options that only tune a JVM, so that a job can resume with a larger heap. */
+  private static Map<String, String> inputs(Environment environment) {
+    Map<String, String> inputs = new HashMap<>();
+    environment.files().forEach(file -> inputs.put("file " + file.name(), file.sha256()));
+    if (environment instanceof Environment.Jvm jvm) {
+      jvm.classPath()
+          .forEach(code -> inputs.merge("shipped " + code.name(), code.sha256(), String::concat));
+      jvm.variables().forEach((name, value) -> inputs.put("variable " + name, digest(name, value)));
+      jvm.options().stream()
+          .filter(option -> option.startsWith("-D"))
+          .map(option -> (option + "=").split("=", 2))
+          .forEach(option -> inputs.put("option " + option[0], digest(option[0], option[1])));
+    }
+    return inputs;
+  }
+
+  /** Leaves out a secret, which could be guessed from its digest, and may be rotated. */
+  private static String digest(String name, String value) {
+    String text = SECRET.matcher(name).find() ? name : name + "=" + value;
+    return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();
   }
 
   /**

@@ -48,7 +48,7 @@ final class LastStates {
         problems(shutdown, after),
         state.restartsLostRanks(),
         state.gracePeriod(),
-        state.files(),
+        state.inputs(),
         false);
   }
 

@@ -1,0 +1,90 @@
+package io.rankmesh.internal.compute.job;
+
+import io.rankmesh.WorldSlice;
+import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.compute.transport.Connections;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * The failures in a row to start actors on ranks that the world's copy shows as alive. Decides when
+ * to try again, and when to give up. Not thread-safe.
+ *
+ * <p>The copy lags behind a crash, and shows a stopping proc as alive. So a proc that is
+ * unavailable gets much more time than one that answers with an error.
+ */
+public final class FailedStarts {
+  private static final int MAX_REFUSALS = 3;
+  private static final Duration FIRST_BACKOFF = Duration.ofMillis(10);
+  private static final Duration LONGEST_BACKOFF = Duration.ofSeconds(1);
+
+  private final Duration patience;
+  private Duration backoff = Duration.ZERO;
+  private Duration duration = Duration.ZERO;
+  private long sinceNanos;
+  private int refusals;
+  private String cause = "";
+
+  /**
+   * Creates an empty series.
+   *
+   * @param patience how long a proc may be unavailable
+   */
+  public FailedStarts(Duration patience) {
+    this.patience = patience;
+  }
+
+  /**
+   * Returns how long the copy may take to show the end of a proc: the control plane may be down,
+   * the proc may use its grace period, and its host may be silent.
+   */
+  public static Duration patience(WorldSlice ranks) {
+    WorldClient world = ranks.unwrap(WorldClient.class);
+    return world
+        .settings()
+        .controlPlaneGrace()
+        .plus(world.watch().state().summary().gracePeriod())
+        .plus(Connections.get(ranks.system()).timeout());
+  }
+
+  /**
+   * Records a failure.
+   *
+   * @param isUnavailable whether the proc is stopping or has not answered
+   */
+  public void add(String why, boolean isUnavailable, long nowNanos) {
+    sinceNanos = backoff.isZero() ? nowNanos : sinceNanos;
+    duration = Duration.ofNanos(nowNanos - sinceNanos);
+    backoff =
+        Collections.min(List.of(backoff.multipliedBy(2).plus(FIRST_BACKOFF), LONGEST_BACKOFF));
+    cause = refusals == 0 ? why : cause; // a proc whose actor has failed refuses all others
+    refusals += isUnavailable ? 0 : 1;
+  }
+
+  /** Begins a new series, after a success or with a new proc. */
+  public void reset() {
+    backoff = Duration.ZERO;
+    duration = Duration.ZERO;
+    refusals = 0;
+  }
+
+  /** Returns the time to wait after the last failure. */
+  public Duration backoff() {
+    return backoff;
+  }
+
+  /** Returns the time between the first failure and the last. */
+  Duration duration() {
+    return duration;
+  }
+
+  public boolean isHopeless() {
+    return refusals >= MAX_REFUSALS || duration.compareTo(patience) >= 0;
+  }
+
+  /** Returns the first refusal, or else the last failure. */
+  public String cause() {
+    return cause;
+  }
+}

@@ -1,0 +1,76 @@
+package io.rankmesh.internal.compute.checkpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.rankmesh.compute.CheckpointException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ProvenanceFileTest {
+  private static final Map<String, String> FIRST = Map.of("class A", "1", "jar a-1.jar", "secret");
+  private static final Map<String, String> FIXED = Map.of("class A", "2", "jar a-1.jar", "secret");
+
+  @TempDir Path directory;
+
+  private ProvenanceFile of(Map<String, String> program, String... accepted) {
+    return new ProvenanceFile(
+        new CheckpointLocation(directory.toString(), List.of(), program, List.of(accepted)));
+  }
+
+  private static String refusal(ProvenanceFile file) {
+    CheckpointException refusal =
+        catchThrowableOfType(CheckpointException.class, () -> file.check(true));
+    return Objects.requireNonNull(refusal, "it has not refused").getMessage();
+  }
+
+  private static String code(String refusal) {
+    return refusal.replaceFirst(".*MESH_ACCEPT_CHANGE=(\\w+).*", "$1");
+  }
+
+  @Test
+  @DisplayName("CO-22: a change is named, and its code accepts that change, once")
+  void acceptsAChangeOnce() {
+    of(FIRST).create();
+    String refusal = refusal(of(FIXED));
+    String code = code(refusal);
+    assertThat(refusal).contains("class A").doesNotContain("a-1.jar");
+    refusal(of(Map.of("class A", "2", "jar a-1.jar", "other"), code));
+
+    of(FIXED, code).check(true);
+
+    of(FIXED).check(true);
+    refusal(of(FIRST, code));
+  }
+
+  @Test
+  void letsAnyProgramUseADirectoryWithoutWork() {
+    of(FIRST).check(false);
+
+    of(FIXED).create();
+
+    assertThat(catchThrowableOfType(CheckpointException.class, of(FIRST)::create)).isNotNull();
+  }
+
+  @Test
+  void refusesWorkWithoutARecord() {
+    of(FIRST, code(refusal(of(FIRST)))).check(true);
+
+    of(FIRST).check(true);
+  }
+
+  @Test
+  void ignoresTheNameOfAJarAndStoresOnlySaltedDigests() throws IOException {
+    of(FIRST).create();
+
+    of(Map.of("class A", "1", "jar a-2.jar", "secret")).check(true);
+    assertThat(Files.readString(directory.resolve("provenance"))).doesNotContain("secret");
+  }
+}
