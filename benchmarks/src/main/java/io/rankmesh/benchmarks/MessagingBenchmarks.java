@@ -5,10 +5,12 @@ import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.compute.Compute;
 import io.rankmesh.compute.Op;
+import io.rankmesh.compute.RankContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 
 /** Measures calls, casts and collectives. */
@@ -46,7 +48,7 @@ final class MessagingBenchmarks {
         });
   }
 
-  /** Measures a world in two shared JVMs. */
+  /** Measures worlds with many ranks in shared JVMs. */
   static void growth(Results results) throws Exception {
     try (MeshJvms nodes = new MeshJvms(1, 2)) {
       for (int ranks : List.of(4, 64, 512)) {
@@ -69,7 +71,31 @@ final class MessagingBenchmarks {
         results.print(of + "call to all", List.of(Workload.calls(spawn(world), 8, 2 * times)));
         world.stop().join();
       }
+      for (int ranks : List.of(128, 512)) {
+        allToAll(results, nodes, ranks);
+      }
     }
+  }
+
+  /** The first collective of a world opens its connections, and runs before any compilation. */
+  private static void allToAll(Results results, MeshJvms nodes, int ranks) {
+    WorldSpec spec =
+        WorldSpec.named("exchange").withShape("host=2,slot=" + ranks / 2).withSharedJvms(ranks / 8);
+    World world = nodes.mesh().createWorld(spec).join();
+    List<Duration> times =
+        Compute.on(world).run(rank -> List.of(allToAll(rank), allToAll(rank))).join().get(0);
+    results.print(ranks + " ranks in 8 JVMs: first `allToAll`", times.subList(0, 1));
+    results.print(ranks + " ranks in 8 JVMs: next `allToAll`", times.subList(1, 2));
+    world.stop().join();
+  }
+
+  private static Duration allToAll(RankContext rank) {
+    rank.barrier();
+    return Results.time(
+        () -> {
+          rank.allToAll(Collections.nCopies(rank.size(), rank.index()));
+          rank.barrier();
+        });
   }
 
   private static long residentKibibytes() throws IOException {
