@@ -27,7 +27,7 @@ public record CheckpointLocation(
   /** {@code mesh run} shows this logger's messages. */
   private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
 
-  /** Returns the same directory for one function. */
+  /** Returns a copy with the provenance of the function that will use the directory. */
   public CheckpointLocation withProvenance(Map<String, String> digests) {
     return new CheckpointLocation(path, options, digests, acceptedChanges);
   }

@@ -96,7 +96,10 @@ final class ProvenanceFile {
         "keeping the work in {}, although it is that of a program that {}", location.path(), how);
   }
 
-  /** Lists the changed inputs first. Code that was only renamed has not changed. */
+  /**
+   * Returns the inputs that differ between two records: the modified ones, and then those that were
+   * added or removed. A jar that was only renamed does not count.
+   */
   private static List<String> changes(Properties stored, Properties own) {
     return Stream.of(stored, own)
         .flatMap(inputs -> inputs.stringPropertyNames().stream())

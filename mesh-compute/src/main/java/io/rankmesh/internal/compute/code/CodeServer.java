@@ -73,7 +73,7 @@ public final class CodeServer implements Extension {
       implements Command {
     enum Kind {
       CLASS,
-      /** The {@link Fingerprint} of a class, which does not follow the uses within libraries. */
+      /** The {@link Fingerprint} of a class, with a checksum for each library that it uses. */
       DIGESTS,
       /** The same, but with all classes of the libraries that it uses. */
       ALL_DIGESTS,

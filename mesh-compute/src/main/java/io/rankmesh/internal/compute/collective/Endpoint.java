@@ -49,8 +49,8 @@ public final class Endpoint {
   private static final long LONGEST_PROBE_NANOS = Duration.ofSeconds(1).toNanos();
 
   /**
-   * The first interval grows with each so many ranks. Otherwise the probes of a large job on few
-   * cores slow it down, which causes more probes.
+   * A group waits one {@link #FIRST_PROBE_NANOS} for every this many members before it probes.
+   * Otherwise the probes of a large job on few cores slow it down, which causes more probes.
    */
   private static final int RANKS_PER_INTERVAL = 8;
 

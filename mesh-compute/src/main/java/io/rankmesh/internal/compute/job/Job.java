@@ -367,7 +367,10 @@ public final class Job {
     }
   }
 
-  /** Adds the first exception of another kind, which may be what has really gone wrong. */
+  /**
+   * Describes why the attempt has failed. Appends the first exception of a different class that a
+   * rank has thrown, because that may be the root cause.
+   */
   private String describeCause() {
     Fault cause = state.cause().orElseThrow();
     return cause.text()

@@ -137,7 +137,7 @@ public final class JobState {
     return causes.containsKey(Kind.PLANNED) && !hasLostRank();
   }
 
-  /** Returns whether the job would recover from its fault, if it had made progress. */
+  /** Returns whether the job must give up, because too many attempts had no new checkpoint. */
   boolean isStuck() {
     return isRecoverable() && countWithThisAttempt() >= MAX_ATTEMPTS_WITHOUT_CHECKPOINT;
   }
@@ -290,8 +290,8 @@ public final class JobState {
   }
 
   /**
-   * Returns whether the abort is over. That takes the answers of all members, and for a suspected
-   * loss also its explanation. After the grace period, either of the two is enough.
+   * Returns whether the cause of an aborted attempt can be named. All members must have answered,
+   * and a suspected loss must be confirmed. After the grace period, either condition is enough.
    */
   private boolean isCauseKnown() {
     boolean haveAllAnswered = aborted.cardinality() == procs.size();
