@@ -57,7 +57,10 @@
     <mesh.test.forks>2</mesh.test.forks>
     <!-- These JVMs are short-lived, and spend much of their time loading classes. -->
     <mesh.test.jvm>-Dfile.encoding=UTF-8 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xlog:cds*=off
-      -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</mesh.test.jvm>
+      -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
+      -XX:ActiveProcessorCount=${mesh.test.cores}</mesh.test.jvm>
+    <!-- The JDK and Akka choose other thread pools with two cores than on the machines of users. -->
+    <mesh.test.cores>8</mesh.test.cores>
     <mesh.test.agent/>
     <mesh.test.groups/>
     <mesh.test.excludedGroups>faults,slow,ecosystem,nightly</mesh.test.excludedGroups>

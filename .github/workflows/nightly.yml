@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        step: [variants, chaos, operations, pekko, coverage_on_jdk_25]
+        step: [variants, chaos, operations, pekko, cores, coverage_on_jdk_25]
     runs-on: ubuntu-latest
     timeout-minutes: 120
     container: # as in ci.yml

@@ -6,7 +6,6 @@ import akka.Done;
 import akka.NotUsed;
 import akka.actor.typed.ActorRef;
 import akka.stream.javadsl.Flow;
-import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.StatusMesh;
@@ -17,6 +16,7 @@ import io.rankmesh.internal.ask.AskMessages;
 import io.rankmesh.internal.ask.AskTimeout;
 import io.rankmesh.internal.ask.Recipients;
 import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.messaging.Cast;
 import io.rankmesh.internal.messaging.Receivers;
@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -73,9 +74,16 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
    * @param supervisor present if the actor mesh was spawned, and not looked up by name
    */
   record Shared(
-      String name, Consumer<Undeliverable> onReturned, Optional<SupervisorHandle> supervisor) {
+      String name,
+      Consumer<Undeliverable> onReturned,
+      Executor returns,
+      Optional<SupervisorHandle> supervisor) {
+    Shared(String name, Consumer<Undeliverable> log, Optional<SupervisorHandle> supervisor) {
+      this(name, log, Runnable::run, supervisor);
+    }
+
     Shared withReturnHandler(Consumer<Undeliverable> handler) {
-      return new Shared(name, requireNonNull(handler, "handler"), supervisor);
+      return new Shared(name, requireNonNull(handler, "handler"), new Callbacks(), supervisor);
     }
   }
 
@@ -162,7 +170,7 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
    *     it exceeds {@code mesh.max-message-size}
    */
   public void cast(M message) {
-    toAll(message).send(shared.onReturned());
+    toAll(message).send(shared.onReturned(), shared.returns());
   }
 
   /**
@@ -178,7 +186,7 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
    * @throws IllegalArgumentException as {@link #cast}
    */
   public CompletableFuture<Done> deliver(M message) {
-    return toAll(message).deliver(shared.onReturned());
+    return toAll(message).deliver(shared.onReturned(), shared.returns());
   }
 
   /**
@@ -188,14 +196,14 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
    * @throws IllegalArgumentException as {@link #cast}; no message is sent in this case
    */
   public void scatter(IntFunction<M> messageOf) {
-    toEach(messageOf).send(shared.onReturned());
+    toEach(messageOf).send(shared.onReturned(), shared.returns());
   }
 
   /**
    * Scatters messages as {@link #scatter} does, and returns their outcome as {@link #deliver} does.
    */
   public CompletableFuture<Done> deliverEach(IntFunction<M> messageOf) {
-    return toEach(messageOf).deliver(shared.onReturned());
+    return toEach(messageOf).deliver(shared.onReturned(), shared.returns());
   }
 
   private Cast toAll(M message) {
@@ -225,9 +233,10 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
         .<T, Done>flow(
             message -> {
               Cast cast = toAll(message);
-              return new StreamWindow.Sent<>(cast.sizeBytes(), cast.deliver(shared.onReturned()));
+              return new StreamWindow.Sent<>(
+                  cast.sizeBytes(), cast.deliver(shared.onReturned(), shared.returns()));
             })
-        .toMat(Sink.ignore(), Keep.right());
+        .toMat(Sink.ignore(), (unused, done) -> Callbacks.forCaller(done.toCompletableFuture()));
   }
 
   /**
@@ -297,7 +306,8 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
    * limited rate.
    *
    * @param handler called once for each message and member, on any thread, possibly during the
-   *     send. It must not block, nor send the message again: a lost rank would return it at once.
+   *     send. Later messages wait in memory while it blocks. It must not send the message again: a
+   *     lost rank would return it at once.
    */
   public ActorMesh<M> withReturnHandler(Consumer<Undeliverable> handler) {
     return new ActorMesh<>(world, shared.withReturnHandler(handler), slice);
@@ -348,7 +358,7 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
    * mesh.client.inspect-timeout}.
    */
   public CompletableFuture<StatusMesh> status() {
-    return new ActorCalls(world, name()).status(slice.baseRanks());
+    return Callbacks.forCaller(new ActorCalls(world, name()).status(slice.baseRanks()));
   }
 
   /**
@@ -370,7 +380,7 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
     supervisor
         .filter(knownSupervisor -> knownSupervisor.spawner().slice().equals(slice))
         .ifPresent(knownSupervisor -> knownSupervisor.stopsBy(stopped));
-    return stopped;
+    return Callbacks.forCaller(stopped);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.rankmesh.internal.ask.AskMessages;
 import io.rankmesh.internal.ask.AskTimeout;
 import io.rankmesh.internal.ask.Gather;
 import io.rankmesh.internal.ask.ReplySink;
+import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import java.time.Duration;
 import java.util.Optional;
@@ -86,7 +87,7 @@ public final class Ask<R> {
    * Passes each reply or failure to the consumer as it arrives, in any order. Completes after the
    * last one.
    *
-   * @param consumer called with one reply at a time, on an actor's thread; must not block
+   * @param consumer called with one reply at a time
    * @return fails with any exception that the consumer throws
    */
   public CompletableFuture<Done> stream(ReplyConsumer<R> consumer) {
@@ -102,7 +103,7 @@ public final class Ask<R> {
    *
    * @param identity result if no member replies
    * @param op associative, but need not be commutative; its left argument comes from the lower
-   *     ranks. Called on an actor's thread; must not block.
+   *     ranks.
    * @return fails with any exception that {@code op} throws
    */
   public CompletableFuture<Reduced<R>> reduce(R identity, BinaryOperator<R> op) {
@@ -125,21 +126,19 @@ public final class Ask<R> {
   }
 
   private <T> CompletableFuture<T> ask(ReplySink<R, T> sink) {
-    return Gather.ask(
-        mesh.world(),
-        new Gather.Request<>(
-            mesh.recipients(),
-            messages,
-            timeout,
-            idleTimeout.orElse(timeout),
-            LocalProcs.currentActor(),
-            sink));
+    return Callbacks.forCaller(
+        Gather.ask(
+            mesh.world(),
+            new Gather.Request<>(
+                mesh.recipients(),
+                messages,
+                timeout,
+                idleTimeout.orElse(timeout),
+                LocalProcs.currentActor(),
+                sink)));
   }
 
-  /**
-   * Receives replies as they arrive. Called with one reply at a time, on an actor's thread; must
-   * not block.
-   */
+  /** Receives replies as they arrive. Called with one reply at a time. */
   @FunctionalInterface
   public interface ReplyConsumer<R> {
     /** Receives the reply or failure of the member with this rank. */

@@ -1,6 +1,7 @@
 package io.rankmesh;
 
 import akka.Done;
+import io.rankmesh.internal.concurrent.Callbacks;
 import java.util.concurrent.CompletableFuture;
 
 /** A subscription to world events or to the output of ranks, active until closed. Thread-safe. */
@@ -20,7 +21,8 @@ public final class EventSubscription implements AutoCloseable {
   static CompletableFuture<EventSubscription> whenEstablished(
       CompletableFuture<Done> established, CompletableFuture<Done> terminated, Runnable close) {
     CompletableFuture<EventSubscription> result =
-        established.thenApply(done -> new EventSubscription(close, terminated));
+        Callbacks.forCaller(established.copy())
+            .thenApply(done -> new EventSubscription(close, terminated));
     result.whenComplete(
         (subscription, failure) -> {
           if (failure != null) {
@@ -38,7 +40,7 @@ public final class EventSubscription implements AutoCloseable {
    *     mesh.host.control-plane-grace}, and with any exception that the consumer throws
    */
   public CompletableFuture<Done> whenTerminated() {
-    return terminated.copy();
+    return Callbacks.forCaller(terminated.copy());
   }
 
   /**

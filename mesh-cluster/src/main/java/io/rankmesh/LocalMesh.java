@@ -11,6 +11,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.internal.client.UnfinishedWork;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.downing.Leases;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -174,7 +175,7 @@ public final class LocalMesh implements AutoCloseable {
     nodes.forEach(ActorSystem::terminate);
     try {
       for (ActorSystem<Void> node : nodes) {
-        node.getWhenTerminated().toCompletableFuture().get(CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
+        Background.fromAkka(node.getWhenTerminated()).get(CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

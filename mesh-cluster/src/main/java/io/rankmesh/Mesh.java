@@ -18,6 +18,8 @@ import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldCreator;
 import io.rankmesh.internal.client.WorldLookup;
 import io.rankmesh.internal.client.WorldWatch;
+import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.launch.ProcHost;
@@ -50,6 +52,9 @@ import java.util.function.Consumer;
  * mesh.client.control-plane-timeout}. Subscriptions, stops of worlds and waits for ranks tolerate
  * an unresponsive control plane for {@code mesh.host.control-plane-grace} instead, as the ranks
  * themselves do.
+ *
+ * <p>The dependent actions of this API's futures, and its listeners, run on threads of their own.
+ * They may block.
  */
 public final class Mesh implements Extension, AutoCloseable {
   private static final Id ID = new Id();
@@ -94,7 +99,7 @@ public final class Mesh implements Extension, AutoCloseable {
         client,
         ended,
         () -> {
-          if (!system().getWhenTerminated().toCompletableFuture().isDone()) {
+          if (!Background.fromAkka(system().getWhenTerminated()).isDone()) {
             Links.get(system()).drain().join();
           }
           action.run();
@@ -165,8 +170,9 @@ public final class Mesh implements Extension, AutoCloseable {
       return CompletableFuture.failedFuture(e);
     }
     Duration timeout = ClientSettings.from(system.settings().config()).attachTimeout();
-    return Attachment.start(system, List.copyOf(contacts), source, timeout)
-        .thenApply(client -> new Mesh(client, client.pending(), () -> {}));
+    return Callbacks.forCaller(
+        Attachment.start(system, List.copyOf(contacts), source, timeout)
+            .thenApply(client -> new Mesh(client, client.pending(), () -> {})));
   }
 
   /**
@@ -178,7 +184,7 @@ public final class Mesh implements Extension, AutoCloseable {
    */
   public static CompletableFuture<List<String>> discover(ActorSystem<?> system, String source) {
     try {
-      return AddressSource.parse(source).addresses(system);
+      return Callbacks.forCaller(AddressSource.parse(source).addresses(system));
     } catch (IllegalArgumentException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -198,9 +204,10 @@ public final class Mesh implements Extension, AutoCloseable {
    *     the affected ranks and the causes.
    */
   public CompletableFuture<World> createWorld(WorldSpec spec) {
-    return shipCode(client.settings().applyTo(spec))
-        .thenCompose(new WorldCreator(client)::create)
-        .thenApply(this::world);
+    return Callbacks.forCaller(
+        shipCode(client.settings().applyTo(spec))
+            .thenCompose(new WorldCreator(client)::create)
+            .thenApply(this::world));
   }
 
   /**
@@ -227,9 +234,10 @@ public final class Mesh implements Extension, AutoCloseable {
               + spec.id()
               + ": no other application can take over a world that stops with its creator; remove withStopOnCreatorExit(), or use createWorld");
     }
-    return shipCode(client.settings().isOwnMesh() ? client.settings().applyTo(spec) : spec)
-        .thenCompose(new WorldCreator(client)::getOrCreate)
-        .thenApply(this::world);
+    return Callbacks.forCaller(
+        shipCode(client.settings().isOwnMesh() ? client.settings().applyTo(spec) : spec)
+            .thenCompose(new WorldCreator(client)::getOrCreate)
+            .thenApply(this::world));
   }
 
   private CompletableFuture<WorldSpec> shipCode(WorldSpec spec) {
@@ -246,7 +254,8 @@ public final class Mesh implements Extension, AutoCloseable {
    * @return fails with {@link MeshException} if the world is refused
    */
   public CompletableFuture<Done> requestWorld(WorldSpec spec) {
-    return shipCode(client.settings().applyTo(spec)).thenCompose(new WorldCreator(client)::request);
+    return Callbacks.forCaller(
+        shipCode(client.settings().applyTo(spec)).thenCompose(new WorldCreator(client)::request));
   }
 
   /**
@@ -259,7 +268,7 @@ public final class Mesh implements Extension, AutoCloseable {
    *     not alive. The message lists the existing worlds, or the state of each missing rank.
    */
   public CompletableFuture<World> world(WorldId world) {
-    return new WorldLookup(client).live(world).thenApply(this::world);
+    return Callbacks.forCaller(new WorldLookup(client).live(world).thenApply(this::world));
   }
 
   private World world(WorldWatch watch) {
@@ -268,7 +277,7 @@ public final class Mesh implements Extension, AutoCloseable {
 
   /** Returns the current state of the matching worlds, as known to the control plane. */
   public CompletableFuture<SystemSnapshot> snapshot(SnapshotFilter filter) {
-    return client.snapshot(filter);
+    return Callbacks.forCaller(client.snapshot(filter));
   }
 
   /**
@@ -291,8 +300,8 @@ public final class Mesh implements Extension, AutoCloseable {
    * proc, and the end of each world that no longer exists. The full state is delivered again only
    * if the whole mesh was restarted.
    *
-   * @param consumer called sequentially, on an actor's thread; must not block. If it throws, the
-   *     subscription is cancelled.
+   * @param consumer called sequentially; if it blocks for longer than the lease, it misses events
+   *     as in a network failure. If it throws, the subscription is cancelled.
    * @return the subscription, once the consumer has received the state; fails with {@link
    *     MeshException} if the state does not arrive, and with any exception that the consumer
    *     throws
@@ -320,7 +329,7 @@ public final class Mesh implements Extension, AutoCloseable {
    * @param gracePeriod from 0 to 10 days; a stop that is in progress can only be shortened
    */
   public CompletableFuture<ShutdownReport> stop(List<WorldId> worlds, Duration gracePeriod) {
-    return client.stop(named(worlds), Optional.of(gracePeriod));
+    return Callbacks.forCaller(client.stop(named(worlds), Optional.of(gracePeriod)));
   }
 
   /**
@@ -331,7 +340,7 @@ public final class Mesh implements Extension, AutoCloseable {
    * @return the outcome, once the worlds have stopped; omits unknown worlds
    */
   public CompletableFuture<ShutdownReport> stop(WorldId... worlds) {
-    return client.stop(named(List.of(worlds)), Optional.empty());
+    return Callbacks.forCaller(client.stop(named(List.of(worlds)), Optional.empty()));
   }
 
   /**
@@ -355,7 +364,7 @@ public final class Mesh implements Extension, AutoCloseable {
    * @return fails with {@link MeshException} if the ActorSystem terminates without such a request
    */
   public CompletableFuture<Done> whenTerminated() {
-    return ended.copy();
+    return Callbacks.forCaller(ended.copy());
   }
 
   /**

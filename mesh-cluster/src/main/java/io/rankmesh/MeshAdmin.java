@@ -22,6 +22,7 @@ import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.RankSignal;
 import io.rankmesh.internal.client.Rollouts;
+import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.diagnosis.HostLookup;
 import io.rankmesh.internal.diagnosis.Inspector;
 import io.rankmesh.internal.launch.MeshNode;
@@ -71,7 +72,8 @@ public final class MeshAdmin {
    * @return never fails
    */
   public CompletableFuture<Boolean> isReady() {
-    return client.ping().handle((reply, failure) -> failure == null && !isCatchingUp());
+    return Callbacks.forCaller(
+        client.ping().handle((reply, failure) -> failure == null && !isCatchingUp()));
   }
 
   private boolean isCatchingUp() {
@@ -85,7 +87,7 @@ public final class MeshAdmin {
    * Hosts and procs that do not reply within {@code mesh.client.inspect-timeout} are omitted.
    */
   public CompletableFuture<Inspection> inspect(SnapshotFilter filter) {
-    return new Inspector(client).inspect(filter);
+    return Callbacks.forCaller(new Inspector(client).inspect(filter));
   }
 
   /**
@@ -93,7 +95,7 @@ public final class MeshAdmin {
    * world does not exist.
    */
   public CompletableFuture<Inspection> inspect(SliceName where) {
-    return new Inspector(client).inspect(where);
+    return Callbacks.forCaller(new Inspector(client).inspect(where));
   }
 
   /**
@@ -105,7 +107,7 @@ public final class MeshAdmin {
    *     the world or the ranks do not exist
    */
   public CompletableFuture<WorldStacks> stacks(SliceName where) {
-    return new Inspector(client).stacks(where);
+    return Callbacks.forCaller(new Inspector(client).stacks(where));
   }
 
   /**
@@ -114,9 +116,10 @@ public final class MeshAdmin {
    * memory, and is lost when all control plane nodes have restarted.
    */
   public CompletableFuture<List<FinishedWorld>> finishedWorlds() {
-    return client
-        .history(new HistoryQuery.AllFinished(), HistoryReply.Finished.class)
-        .thenApply(HistoryReply.Finished::worlds);
+    return Callbacks.forCaller(
+        client
+            .history(new HistoryQuery.AllFinished(), HistoryReply.Finished.class)
+            .thenApply(HistoryReply.Finished::worlds));
   }
 
   /**
@@ -126,7 +129,7 @@ public final class MeshAdmin {
    */
   public CompletableFuture<Optional<FinishedWorld>> finishedWorld(
       WorldId world, Optional<String> id) {
-    return client.finished(world, id);
+    return Callbacks.forCaller(client.finished(world, id));
   }
 
   /**
@@ -148,14 +151,15 @@ public final class MeshAdmin {
           .history(new HistoryQuery.AllUsage(filter.worlds()), HistoryReply.Usages.class)
           .thenApply(HistoryReply.Usages::worlds);
     }
-    return client
-        .snapshot(filter)
-        .thenApply(system -> system.worlds().stream().map(WorldSnapshot::world).toList())
-        .thenCompose(
-            names ->
-                names.isEmpty()
-                    ? CompletableFuture.completedFuture(List.of())
-                    : usage(new SnapshotFilter(names, Labels.none(), Labels.none())));
+    return Callbacks.forCaller(
+        client
+            .snapshot(filter)
+            .thenApply(system -> system.worlds().stream().map(WorldSnapshot::world).toList())
+            .thenCompose(
+                names ->
+                    names.isEmpty()
+                        ? CompletableFuture.completedFuture(List.of())
+                        : usage(new SnapshotFilter(names, Labels.none(), Labels.none()))));
   }
 
   /**
@@ -166,9 +170,10 @@ public final class MeshAdmin {
    * @return fails with {@link MeshException} if there is no such world
    */
   public CompletableFuture<WorldUsage> usage(WorldId world, Optional<String> finishedId) {
-    return client
-        .history(new HistoryQuery.OneUsage(world, finishedId), HistoryReply.Usages.class)
-        .thenApply(found -> found.worlds().get(0));
+    return Callbacks.forCaller(
+        client
+            .history(new HistoryQuery.OneUsage(world, finishedId), HistoryReply.Usages.class)
+            .thenApply(found -> found.worlds().get(0)));
   }
 
   /**
@@ -178,9 +183,10 @@ public final class MeshAdmin {
    * @return fails with {@link MeshException} if the world or the ranks do not exist
    */
   public CompletableFuture<WorldTimeline> timeline(SliceName where, Optional<String> finishedId) {
-    return client
-        .history(new HistoryQuery.Timeline(where, finishedId), HistoryReply.Timeline.class)
-        .thenApply(HistoryReply.Timeline::timeline);
+    return Callbacks.forCaller(
+        client
+            .history(new HistoryQuery.Timeline(where, finishedId), HistoryReply.Timeline.class)
+            .thenApply(HistoryReply.Timeline::timeline));
   }
 
   /**
@@ -188,7 +194,7 @@ public final class MeshAdmin {
    * {@code mesh.client.inspect-timeout} are listed as unresponsive.
    */
   public CompletableFuture<MeshLinks> links() {
-    return new Inspector(client).links();
+    return Callbacks.forCaller(new Inspector(client).links());
   }
 
   /**
@@ -204,7 +210,7 @@ public final class MeshAdmin {
   public CompletableFuture<OutputSubscription> receiveOutput(
       String reader, Consumer<RankOutput> consumer) {
     OutputFeed feed = OutputFeed.ofReader(client, reader, consumer);
-    return OutputSubscription.whenEstablished(feed);
+    return Callbacks.forCaller(OutputSubscription.whenEstablished(feed));
   }
 
   /**
@@ -244,9 +250,10 @@ public final class MeshAdmin {
 
   /** Opens the standard input like {@link #input(ProcId)}, but only in a world that matches. */
   public CompletableFuture<ProcInput> input(SnapshotFilter world, ProcId proc) {
-    return new HostLookup(client, proc)
-        .find(world)
-        .thenApply(found -> new ProcInput(client, found.proc(), found.node()));
+    return Callbacks.forCaller(
+        new HostLookup(client, proc)
+            .find(world)
+            .thenApply(found -> new ProcInput(client, found.proc(), found.node())));
   }
 
   /**
@@ -262,7 +269,7 @@ public final class MeshAdmin {
    *     mesh.system.change-timeout} plus the grace period
    */
   public CompletableFuture<List<ProcInfo>> restart(SliceName ranks) {
-    return new Rollouts(client).restart(ranks, Change.Restart::new);
+    return Callbacks.forCaller(new Rollouts(client).restart(ranks, Change.Restart::new));
   }
 
   /**
@@ -275,7 +282,8 @@ public final class MeshAdmin {
    *     WorldSpec#withProcsPerHost} ranks of a world.
    */
   public CompletableFuture<List<ProcInfo>> move(SliceName ranks, Optional<String> node) {
-    return new Rollouts(client).restart(ranks, (world, some) -> new Change.Move(world, some, node));
+    return Callbacks.forCaller(
+        new Rollouts(client).restart(ranks, (world, some) -> new Change.Move(world, some, node)));
   }
 
   /**
@@ -286,14 +294,14 @@ public final class MeshAdmin {
    *     mesh.client.control-plane-timeout}. The other hosts send the signal regardless.
    */
   public CompletableFuture<Done> signal(SliceName ranks, Signal signal) {
-    return RankSignal.send(client, ranks, signal);
+    return Callbacks.forCaller(RankSignal.send(client, ranks, signal));
   }
 
   /**
    * Sends a signal to all ranks of the matching worlds, like {@link #signal(SliceName, Signal)}.
    */
   public CompletableFuture<Done> signal(SnapshotFilter worlds, Signal signal) {
-    return RankSignal.send(client, worlds, signal);
+    return Callbacks.forCaller(RankSignal.send(client, worlds, signal));
   }
 
   /**
@@ -311,12 +319,12 @@ public final class MeshAdmin {
    *     mesh.client.create-world-timeout} plus the longest grace period.
    */
   public CompletableFuture<Done> drain(String node) {
-    return new Rollouts(client).drain(new Change.Drain(node, false));
+    return Callbacks.forCaller(new Rollouts(client).drain(new Change.Drain(node, false)));
   }
 
   /** Drains a host like {@link #drain}, but stops the ranks that cannot move. */
   public CompletableFuture<Done> forceDrain(String node) {
-    return new Rollouts(client).drain(new Change.Drain(node, true));
+    return Callbacks.forCaller(new Rollouts(client).drain(new Change.Drain(node, true)));
   }
 
   /**
@@ -326,12 +334,12 @@ public final class MeshAdmin {
    * @return fails with {@link MeshException} if the host does not exist or is already shutting down
    */
   public CompletableFuture<Done> cancelDrain(String node) {
-    return new Rollouts(client).cancelDrain(node);
+    return Callbacks.forCaller(new Rollouts(client).cancelDrain(node));
   }
 
   /** Stops the matching worlds like {@link Mesh#stop(WorldId...)}. */
   public CompletableFuture<ShutdownReport> stop(SnapshotFilter worlds) {
-    return client.stop(worlds, Optional.empty());
+    return Callbacks.forCaller(client.stop(worlds, Optional.empty()));
   }
 
   /**
@@ -344,7 +352,7 @@ public final class MeshAdmin {
    *     write to its store, or the file can't be written
    */
   public CompletableFuture<List<WorldId>> backup(Path file) {
-    return BackupRequest.send(client, file);
+    return Callbacks.forCaller(BackupRequest.send(client, file));
   }
 
   /**
@@ -384,7 +392,7 @@ public final class MeshAdmin {
    * @return the outcome, once everything has stopped
    */
   public CompletableFuture<ShutdownReport> shutdown() {
-    return client.stop(new StopScope.Everything());
+    return Callbacks.forCaller(client.stop(new StopScope.Everything()));
   }
 
   /**
@@ -408,7 +416,8 @@ public final class MeshAdmin {
       return CompletableFuture.failedFuture(e);
     }
     Duration timeout = ClientSettings.from(system.settings().config()).attachTimeout();
-    return ManualDowning.request(system, List.copyOf(contacts), List.copyOf(nodes), timeout);
+    return Callbacks.forCaller(
+        ManualDowning.request(system, List.copyOf(contacts), List.copyOf(nodes), timeout));
   }
 
   /** Returns a builder of {@code mesh} command lines that reach this mesh from this machine. */

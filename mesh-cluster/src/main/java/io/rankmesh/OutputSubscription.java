@@ -1,6 +1,7 @@
 package io.rankmesh;
 
 import akka.Done;
+import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.output.OutputFeed;
 import java.util.concurrent.CompletableFuture;
 
@@ -35,7 +36,7 @@ public final class OutputSubscription implements AutoCloseable {
    *     #whenTerminated} does, and with {@link MeshException} if the subscription is closed first.
    */
   public CompletableFuture<Done> drain() {
-    return feed.drain();
+    return Callbacks.forCaller(feed.drain());
   }
 
   /**
@@ -44,7 +45,7 @@ public final class OutputSubscription implements AutoCloseable {
    * @return fails with any exception that the consumer throws
    */
   public CompletableFuture<Done> whenTerminated() {
-    return feed.whenTerminated();
+    return Callbacks.forCaller(feed.whenTerminated());
   }
 
   /**

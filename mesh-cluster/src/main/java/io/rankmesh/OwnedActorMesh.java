@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.Ownership.FailurePolicy;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.supervision.SupervisorHandle;
 import io.rankmesh.topology.Slice;
 import java.util.List;
@@ -36,7 +37,7 @@ public final class OwnedActorMesh<M> extends ActorMesh<M> {
    * @return fails with {@link MeshException} if the ActorSystem terminates first
    */
   public CompletableFuture<MeshFailure> whenFailed() {
-    return supervisor.failure().copy();
+    return Callbacks.forCaller(supervisor.failure().copy());
   }
 
   /**
@@ -48,7 +49,7 @@ public final class OwnedActorMesh<M> extends ActorMesh<M> {
    * @return empty if the actor mesh has terminated; see {@link #whenFailed}
    */
   public CompletableFuture<List<MemberFailure>> failures() {
-    return supervisor.failures();
+    return Callbacks.forCaller(supervisor.failures());
   }
 
   /**

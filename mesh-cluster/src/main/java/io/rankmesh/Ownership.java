@@ -117,8 +117,8 @@ public record Ownership(
    * Returns a copy that calls the listener once for each failure of a member. Without a listener,
    * failures are logged.
    *
-   * @param listener called on an actor's thread, possibly before the spawn has completed; must not
-   *     block. An exception is only logged.
+   * @param listener called with one event at a time, possibly before the spawn has completed. An
+   *     exception is only logged.
    */
   public Ownership withFailureListener(Consumer<MemberFailure> listener) {
     return new Ownership(

@@ -4,6 +4,8 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.AskPattern;
 import io.rankmesh.internal.client.ControlPlaneClient;
+import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.InputWritten;
@@ -58,7 +60,7 @@ public final class ProcInput {
   private CompletableFuture<Done> send(byte[] bytes) {
     CompletableFuture<Done> written = client.pending();
     send(bytes, 0, written);
-    return written;
+    return Callbacks.forCaller(written);
   }
 
   /** Sends the next chunk, retransmitting it until it is acknowledged, and then the rest. */
@@ -69,11 +71,12 @@ public final class ProcInput {
     int end = Math.min(bytes.length, from + WriteInput.MAX_BYTES);
     byte[] part = Arrays.copyOfRange(bytes, from, end);
     long start = position;
-    AskPattern.<HostMessage, InputWritten>ask(
-            host,
-            replyTo -> new WriteInput(proc, id, start, part, replyTo),
-            client.settings().retryInterval(),
-            client.system().scheduler())
+    Background.fromAkka(
+            AskPattern.<HostMessage, InputWritten>ask(
+                host,
+                replyTo -> new WriteInput(proc, id, start, part, replyTo),
+                client.settings().retryInterval(),
+                client.system().scheduler()))
         .whenComplete(
             (reply, failure) -> {
               if (failure instanceof TimeoutException) {

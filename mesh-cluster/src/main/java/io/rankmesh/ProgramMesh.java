@@ -3,7 +3,9 @@ package io.rankmesh;
 import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.launch.Halt;
+import io.rankmesh.internal.os.Exits;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.topology.ActorId;
 import java.io.File;
@@ -61,7 +63,7 @@ final class ProgramMesh {
 
   private static void haltWith(long process) {
     ProcessHandle.of(process)
-        .map(ProcessHandle::onExit)
+        .map(Exits::of)
         .orElseGet(() -> CompletableFuture.completedFuture(null))
         .thenRun(
             () -> Halt.with("exiting, because `mesh run` (process " + process + ") has exited"));
@@ -93,6 +95,6 @@ final class ProgramMesh {
 
   private static void terminate(ActorSystem<?> system) {
     system.terminate();
-    system.getWhenTerminated().toCompletableFuture().join();
+    Background.fromAkka(system.getWhenTerminated()).join();
   }
 }

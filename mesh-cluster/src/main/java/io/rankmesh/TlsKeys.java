@@ -6,6 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import io.rankmesh.admin.MeshCommands;
+import io.rankmesh.internal.os.Exits;
 import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -171,7 +172,7 @@ public final class TlsKeys {
     Process keytool = builder.start();
     keytool.getOutputStream().close();
     String output = new String(keytool.getInputStream().readAllBytes(), Charset.defaultCharset());
-    if (keytool.onExit().join().exitValue() != 0) {
+    if (Exits.await(keytool) != 0) {
       throw new IOException("keytool failed: " + output.strip());
     }
   }

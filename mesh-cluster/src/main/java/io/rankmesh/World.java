@@ -4,6 +4,7 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueMesh;
 import java.util.List;
@@ -36,7 +37,7 @@ public final class World extends WorldSlice {
    *     eviction, the message names the failed ranks
    */
   public CompletableFuture<ValueMesh<ProcExit>> exits() {
-    return client().exits();
+    return Callbacks.forCaller(client().exits());
   }
 
   /**
@@ -45,7 +46,7 @@ public final class World extends WorldSlice {
    * @return the report, once the world has stopped; it is empty if the world has already terminated
    */
   public CompletableFuture<ShutdownReport> stop() {
-    return client().stop();
+    return Callbacks.forCaller(client().stop());
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.internal.client.Rollouts;
 import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.supervision.MemberSpawner;
 import io.rankmesh.internal.supervision.SupervisorHandle;
@@ -158,11 +159,12 @@ public sealed class WorldSlice permits World {
     Optional<String> spawnId = Optional.of(UUID.randomUUID().toString());
     MemberSpawner spawner =
         new MemberSpawner(client, slice, name, type.qualifiedName(), payload, ownership, spawnId);
-    return spawner
-        .spawn()
-        .thenApply(
-            supervisor ->
-                new OwnedActorMesh<>(client, shared(name, Optional.of(supervisor)), slice));
+    return Callbacks.forCaller(
+        spawner
+            .spawn()
+            .thenApply(
+                supervisor ->
+                    new OwnedActorMesh<>(client, shared(name, Optional.of(supervisor)), slice)));
   }
 
   /**
@@ -174,7 +176,7 @@ public sealed class WorldSlice permits World {
    *     terminated
    */
   public CompletableFuture<Done> whenRunning() {
-    return client.whenRunning(new Ranks(slice.baseRanks().boxed().toList()));
+    return Callbacks.forCaller(client.whenRunning(new Ranks(slice.baseRanks().boxed().toList())));
   }
 
   /**
@@ -199,7 +201,8 @@ public sealed class WorldSlice permits World {
 
   private CompletableFuture<List<ProcInfo>> restart(BiFunction<WorldRef, RankSet, Change> change) {
     Ranks ranks = new Ranks(slice.baseRanks().boxed().toList());
-    return new Rollouts(client.controlPlaneClient()).restart(client.watch(), ranks, change);
+    return Callbacks.forCaller(
+        new Rollouts(client.controlPlaneClient()).restart(client.watch(), ranks, change));
   }
 
   /**

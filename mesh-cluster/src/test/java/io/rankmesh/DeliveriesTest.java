@@ -109,7 +109,7 @@ class DeliveriesTest {
     assertThat(numbers(stores.at(0))).containsExactly(7);
     assertThat(delivered).isNotDone();
     release();
-    assertThat(get(thread)).contains("akka.actor.default-dispatcher");
+    assertThat(get(thread)).contains("mesh-callback");
     assertThat(returned).isEmpty();
   }
 

@@ -93,7 +93,7 @@ class ProgramExitsTest {
   void aProgramMustExist() {
     assertThatThrownBy(() -> create(WorldSpec.named("missing").withProgram("/no/such/program")))
         .isInstanceOf(MeshException.class)
-        .hasMessageContaining("proc missing[0] could not be started")
+        .hasMessageContaining("proc missing[0] could not be started on host ")
         .hasMessageContaining("No such file or directory");
   }
 

@@ -284,7 +284,7 @@ class RequestedRestartsTest {
     var sent =
         Cast.ofAll(
                 world.client().router(), view.group("echo", world.slice()), new Echo.Remember(""))
-            .deliver(returned::add);
+            .deliver(returned::add, Runnable::run);
 
     assertThatThrownBy(() -> get(sent)).hasMessageContaining("partial[1]");
     assertThat(returned).hasSize(1);

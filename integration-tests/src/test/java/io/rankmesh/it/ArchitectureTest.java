@@ -20,6 +20,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import akka.annotation.InternalApi;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -38,6 +39,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -176,6 +178,7 @@ class ArchitectureTest {
                             "io.rankmesh.internal.stacks",
                             "io.rankmesh.internal.feed",
                             "io.rankmesh.internal.view",
+                            "io.rankmesh.internal.concurrent",
                             "io.rankmesh.internal.os",
                             "io.rankmesh.internal.shell"))))
         .check(MAIN);
@@ -347,6 +350,53 @@ class ArchitectureTest {
         .should()
         .beAssignableTo(ProtocolMessage.class)
         .check(MAIN);
+  }
+
+  /** Methods that use the common ForkJoinPool, or the timer that all CompletableFutures share. */
+  private static final String SHARED_THREADS =
+      String.join(
+          "|",
+          "java.util.concurrent.Complet\\w+[.]\\w+Async[(](?!.*Executor[)]).*",
+          "java.util.concurrent.CompletableFuture[.](delayedExecutor|defaultExecutor|orTimeout|completeOnTimeout).*",
+          "java.util.concurrent.(ForkJoinPool.commonPool|SubmissionPublisher|ForkJoinTask).*",
+          "java.lang.Process(Handle)?.onExit.*",
+          "java.util.*[.]parallel\\w*[(].*",
+          ".*[.]javadsl.ActorContext.ask.*");
+
+  @Test
+  void neverNeedsTheCommonPool() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(packages("examples..", "benchmarks.."))
+        .should()
+        .accessTargetWhere(target(fullNameMatching(SHARED_THREADS)))
+        .because("an application may occupy these threads; use Background or Exits")
+        .check(MAIN);
+  }
+
+  /** Akka's stages run all dependent actions in the common pool. */
+  @Test
+  void copiesEachStageThatAkkaReturns() {
+    assertThat(
+            MAIN.that(not(resideInAnyPackage(packages("examples..", "benchmarks..")))).stream()
+                .flatMap(type -> type.getCodeUnits().stream())
+                .filter(
+                    code ->
+                        code.getMethodCallsFromSelf().stream()
+                                .filter(ArchitectureTest::returnsForeignStage)
+                                .count()
+                            > code.getMethodCallsFromSelf().stream()
+                                .filter(call -> call.getName().equals("fromAkka"))
+                                .count())
+                .map(code -> code.getFullName()))
+        .as("methods that lack a call of Background.fromAkka")
+        .isEmpty();
+  }
+
+  private static boolean returnsForeignStage(JavaMethodCall call) {
+    return call.getTarget().getRawReturnType().isAssignableTo(CompletionStage.class)
+        && !call.getTargetOwner().getName().matches("(java|io.rankmesh)[.].*")
+        && !call.getName().equals("runAll"); // nothing waits for the end of CoordinatedShutdown
   }
 
   @Test

@@ -307,7 +307,8 @@ public final class HostAgent {
       mesh = Optional.of(announce.executionId());
       transport.send(
           announce.replyTo(),
-          new HostMessage.Announcement(identity(), ProcIncarnations.of(table.procs())));
+          new HostMessage.Announcement(
+              identity(), ProcIncarnations.of(table.procs()), children.health().poll()));
     } else if (message instanceof HostMessage.KeepRecord keep) {
       records.keep(keep.copy(), keep.time(), setup.now());
     } else if (message instanceof HostMessage.ReadRecords read) {

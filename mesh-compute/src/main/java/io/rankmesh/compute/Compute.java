@@ -17,6 +17,7 @@ import io.rankmesh.internal.compute.job.Job;
 import io.rankmesh.internal.compute.job.JobMember;
 import io.rankmesh.internal.compute.task.ProgressBar;
 import io.rankmesh.internal.compute.task.TaskMap;
+import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.topology.ValueMesh;
 import java.io.Serializable;
@@ -28,6 +29,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -147,9 +149,8 @@ public final class Compute {
   }
 
   /**
-   * Starts a job that runs a function on every rank, and returns its result. The future completes
-   * on the default executor of CompletableFuture, so that the caller's stages never run on an
-   * actor's thread. The job is stopped if the caller completes the future first.
+   * Starts a job that runs a function on every rank, and returns its result. The job is stopped if
+   * the caller completes the future first.
    */
   private <T> CompletableFuture<T> start(
       Object function, boolean hasResult, BiFunction<GraphCodec, List<byte[]>, T> read) {
@@ -166,7 +167,8 @@ public final class Compute {
             job,
             ranks
                 + ": the mesh is closing before a job has finished; wait for its future, such as with join()");
-    job.thenApplyAsync(results -> read.apply(prepared.codec(), results))
+    Executor callbacks = Callbacks.threads();
+    job.thenApplyAsync(results -> read.apply(prepared.codec(), results), callbacks)
         .whenCompleteAsync(
             (value, failure) -> {
               if (failure == null) {
@@ -174,7 +176,8 @@ public final class Compute {
               } else {
                 result.completeExceptionally(Throwables.unwrap(failure));
               }
-            });
+            },
+            callbacks);
     result.whenComplete((value, failure) -> job.cancel(false));
     return result;
   }

@@ -1,5 +1,6 @@
 package io.rankmesh.http;
 
+import io.rankmesh.internal.concurrent.Background;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The latest events, which each reader consumes at its own pace and can resume after a reconnect.
@@ -83,8 +83,7 @@ final class EventBuffer {
     }
     CompletableFuture<Void> reader = new CompletableFuture<>();
     waiting.add(reader);
-    return reader
-        .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS)
+    return Background.completeOnTimeout(reader, null, timeout)
         .thenApply(
             woken -> {
               waiting.remove(reader);

@@ -14,6 +14,7 @@ import akka.http.javadsl.model.headers.RawRequestURI;
 import akka.http.javadsl.server.Route;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.error.Throwables;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -74,11 +75,11 @@ public final class MeshHttp implements AutoCloseable {
     try {
       ConnectionLimits limits = new ConnectionLimits(settings);
       ServerBinding binding =
-          Http.get(system)
-              .newServerAt(address.getAddress().getHostAddress(), address.getPort())
-              .withSettings(limits.serverSettings(system.settings().config()))
-              .bindFlow(limits.around(root(route).flow(system)))
-              .toCompletableFuture()
+          Background.fromAkka(
+                  Http.get(system)
+                      .newServerAt(address.getAddress().getHostAddress(), address.getPort())
+                      .withSettings(limits.serverSettings(system.settings().config()))
+                      .bindFlow(limits.around(root(route).flow(system))))
               .join();
       MeshHttp http = new MeshHttp(system, route, binding);
       LOG.info("HTTP server: log in at {} with the token in {}", http.page(), route.tokenFile());
@@ -136,7 +137,8 @@ public final class MeshHttp implements AutoCloseable {
 
   /** Grants open requests no grace period, so that no client can delay the exit of a node. */
   private CompletionStage<Done> terminate() {
-    return binding.terminate(Duration.ofMillis(1)).thenApply(terminated -> Done.getInstance());
+    return Background.fromAkka(binding.terminate(Duration.ofMillis(1)))
+        .thenApply(terminated -> Done.getInstance());
   }
 
   /** Closes all connections, and blocks until the port is released. Idempotent. */
@@ -145,7 +147,7 @@ public final class MeshHttp implements AutoCloseable {
     route.close();
     if (shutdownTask.cancel()) {
       CompletableFuture.anyOf(
-              terminate().toCompletableFuture(), system.getWhenTerminated().toCompletableFuture())
+              terminate().toCompletableFuture(), Background.fromAkka(system.getWhenTerminated()))
           .join();
     }
   }

@@ -29,13 +29,13 @@ import akka.http.javadsl.server.Route;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.rankmesh.Mesh;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.feed.ReplyCache;
 import io.rankmesh.metrics.MeshMetrics;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import scala.jdk.javaapi.DurationConverters;
 
@@ -84,7 +84,7 @@ public final class MeshRoute implements AutoCloseable {
         CoordinatedShutdown.get(system)
             .addCancellableTask(
                 CoordinatedShutdown.PhaseServiceUnbind(), "mesh-route", this::release);
-    system.getWhenTerminated().thenRun(this::release);
+    Background.fromAkka(system.getWhenTerminated()).thenRun(this::release);
   }
 
   /**
@@ -169,9 +169,7 @@ public final class MeshRoute implements AutoCloseable {
         "control plane: it does not reply, or this node is still joining it; check this node's log,"
             + " and that a majority of the `mesh system` nodes is running";
     return onSuccess(
-        ready
-            .get()
-            .completeOnTimeout(false, settings.readyTimeout().toMillis(), TimeUnit.MILLISECONDS),
+        Background.completeOnTimeout(ready.get(), false, settings.readyTimeout()),
         isReady ->
             isReady
                 ? ApiRoutes.json(new Check("ready"))

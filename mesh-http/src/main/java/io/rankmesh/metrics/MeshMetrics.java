@@ -10,6 +10,7 @@ import io.rankmesh.admin.MeshLinks;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldUsage;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.feed.EventFeed;
 import io.rankmesh.internal.feed.ReplyCache;
 import io.rankmesh.internal.settings.Settings;
@@ -61,7 +62,7 @@ public final class MeshMetrics implements MeterBinder, AutoCloseable {
     snapshot = new ReplyCache<>(this::requestSnapshot, System::nanoTime);
     links = new ReplyCache<>(mesh.admin()::links, System::nanoTime);
     usage = new ReplyCache<>(() -> mesh.admin().usage(SnapshotFilter.all()), System::nanoTime);
-    system.getWhenTerminated().thenRun(this::close);
+    Background.fromAkka(system.getWhenTerminated()).thenRun(this::close);
   }
 
   /**
@@ -127,9 +128,8 @@ public final class MeshMetrics implements MeterBinder, AutoCloseable {
   }
 
   private <T> CompletableFuture<Optional<T>> inTime(CompletableFuture<T> reply) {
-    return reply
-        .handle((value, failure) -> Optional.ofNullable(value))
-        .completeOnTimeout(Optional.empty(), timeout.toMillis(), TimeUnit.MILLISECONDS);
+    return Background.completeOnTimeout(
+        reply.handle((value, failure) -> Optional.ofNullable(value)), Optional.empty(), timeout);
   }
 
   private synchronized Done publish(

@@ -199,8 +199,13 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
      * The host could not start the process.
      *
      * @param code the exit code with which a shell would report the error, if any
+     * @param host the node of the host that has tried
+     * @param isHostBroken whether that host can't start any process, so that the rank is not at
+     *     fault
      */
-    record NotStarted(String error, Optional<Integer> code) implements Outcome {
+    record NotStarted(
+        String error, Optional<Integer> code, Optional<String> host, boolean isHostBroken)
+        implements Outcome {
       /**
        * Maximum length of the error in characters. The error may quote a command line of any
        * length.
@@ -212,12 +217,15 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
       }
 
       public NotStarted(String error) {
-        this(error, Optional.empty());
+        this(error, Optional.empty(), Optional.empty(), false);
       }
 
       @Override
       public String toString() {
-        return "could not be started: " + error;
+        return "could not be started"
+            + host.map(node -> " on host " + RankFailure.address(node)).orElse("")
+            + ": "
+            + error;
       }
     }
   }

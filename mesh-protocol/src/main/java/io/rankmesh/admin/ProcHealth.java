@@ -28,6 +28,14 @@ public sealed interface ProcHealth {
         || (this instanceof Expired expired && expired.wasSilent());
   }
 
+  /** Returns why the proc could not be started, if that is how it has ended. */
+  default Optional<ProcExit.Outcome.NotStarted> notStarted() {
+    return this instanceof Exited exited
+            && exited.exit().outcome() instanceof ProcExit.Outcome.NotStarted outcome
+        ? Optional.of(outcome)
+        : Optional.empty();
+  }
+
   /** Returns whether the proc will not reply again. An unreachable proc may still reply. */
   default boolean hasEnded() {
     return !(this instanceof Alive || this instanceof Unreachable);

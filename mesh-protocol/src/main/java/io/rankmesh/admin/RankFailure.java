@@ -118,7 +118,10 @@ public record RankFailure(
       return "failed";
     }
     return health instanceof ProcHealth.Exited exited
-        ? exited.exit().outcome().toString()
+        ? exited.exit().outcome()
+            + (exited.exit().outcome() instanceof Outcome.NeverJoined && !node.isEmpty()
+                ? " (host " + address(node) + ")"
+                : "")
         : health.toString();
   }
 
@@ -130,6 +133,9 @@ public record RankFailure(
   public String kind() {
     if (lostHost().isPresent()) {
       return how();
+    }
+    if (health.notStarted().isPresent()) {
+      return withoutNumbers(health.notStarted().get().error()); // the same on every host
     }
     String how =
         exitCode()

@@ -262,6 +262,18 @@ public record WorldProblems(
       }
     }
 
+    /**
+     * The world lacks a host, and this one gets no ranks.
+     *
+     * @param error why it can't start processes, with the remedy
+     */
+    record BrokenHost(String node, String error) implements WorldCause {
+      @Override
+      public String toString() {
+        return "host " + RankFailure.address(node) + " gets no ranks: " + error;
+      }
+    }
+
     /** A placeholder for the causes that were omitted from a long list. */
     record Omitted(int count) implements WorldCause {
       @Override

@@ -13,6 +13,7 @@ import akka.dispatch.MessageDispatcher;
 import akka.dispatch.MessageDispatcherConfigurator;
 import akka.pattern.Patterns;
 import akka.testkit.ExplicitlyTriggeredScheduler;
+import io.rankmesh.internal.concurrent.Background;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -69,7 +70,7 @@ final class Lockstep {
    * terminated.
    */
   CompletableFuture<?> ping(ActorRef<?> actor) {
-    return Patterns.ask(Adapter.toClassic(actor), new Identify(0), timeout).toCompletableFuture();
+    return Background.fromAkka(Patterns.ask(Adapter.toClassic(actor), new Identify(0), timeout));
   }
 
   /**

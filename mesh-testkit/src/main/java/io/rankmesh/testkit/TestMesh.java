@@ -16,6 +16,8 @@ import io.rankmesh.actor.ActorType;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.os.Exits;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Shape;
@@ -150,11 +152,11 @@ public final class TestMesh implements AutoCloseable {
       ActorRef agent =
           Adapter.toClassic(
               ActorRefResolver.get(system()).resolveActorRef(proc.address().reference()));
-      value(Patterns.gracefulStop(agent, TIMEOUT, PoisonPill.getInstance()));
+      value(Background.fromAkka(Patterns.gracefulStop(agent, TIMEOUT, PoisonPill.getInstance())));
     } else {
       ProcessHandle process = process(proc);
       process.destroyForcibly();
-      process.onExit().join();
+      value(Exits.of(process));
       paused.remove(proc.address());
     }
   }
@@ -237,7 +239,7 @@ public final class TestMesh implements AutoCloseable {
 
   private static void signal(String name, long pid) {
     try {
-      new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid).start().onExit().join();
+      Exits.await(new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid).start());
     } catch (IOException e) {
       throw new UncheckedIOException("can't run sh to signal process " + pid, e);
     }

@@ -148,7 +148,7 @@ public final class TestSystemActor {
     polled
         .expectMessageClass(HostMessage.Announce.class)
         .replyTo()
-        .tell(new HostMessage.Announcement(node, List.of()));
+        .tell(new HostMessage.Announcement(node, List.of(), Optional.empty()));
     return agent;
   }
 

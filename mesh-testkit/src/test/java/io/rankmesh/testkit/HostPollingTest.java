@@ -75,7 +75,9 @@ class HostPollingTest {
     ProcIncarnations unwanted = new ProcIncarnations(TRAIN, RankSet.range(0, 2), 1);
 
     plane.timePasses(SystemSettings.from(KIT.system().settings().config()).hostReportInterval());
-    poll().replyTo().tell(new HostMessage.Announcement(idle.host(), List.of(unwanted)));
+    poll()
+        .replyTo()
+        .tell(new HostMessage.Announcement(idle.host(), List.of(unwanted), Optional.empty()));
 
     assertThat(agent.expectMessageClass(HostMessage.TerminateProcs.class).procs())
         .isEqualTo(unwanted);

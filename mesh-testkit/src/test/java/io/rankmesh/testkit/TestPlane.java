@@ -139,7 +139,9 @@ final class TestPlane {
   HostMessage.Announcement announcement(
       String node, Optional<HostId> dedicated, TestProbe<HostMessage> agent) {
     return new HostMessage.Announcement(
-        new HostNode(node, life(incarnation()), dedicated, addressOf(agent.ref())), List.of());
+        new HostNode(node, life(incarnation()), dedicated, addressOf(agent.ref())),
+        List.of(),
+        Optional.empty());
   }
 
   private ProcAddress addressOf(ActorRef<?> agent) {

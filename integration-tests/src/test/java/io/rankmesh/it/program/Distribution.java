@@ -20,6 +20,7 @@ public final class Distribution {
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
           "-Xss512k",
+          "-XX:ActiveProcessorCount=" + Runtime.getRuntime().availableProcessors(),
           "-XX:MetaspaceSize=256m",
           "-Xlog:cds*=off",
           "-Xshare:auto");

@@ -33,7 +33,6 @@ import io.rankmesh.internal.process.LeaseTerm;
 import io.rankmesh.internal.process.ProcLauncher;
 import io.rankmesh.internal.process.ProgramLauncher;
 import io.rankmesh.internal.process.environment.JvmCommand;
-import io.rankmesh.internal.process.environment.MemoryShare;
 import io.rankmesh.internal.process.environment.ProcConfig;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
 import io.rankmesh.internal.process.environment.ProgramEnvironment;
@@ -84,6 +83,7 @@ final class ChildLauncher {
   private final ActorRef<SystemMessage> controlPlane;
   private final ProcLauncher processes;
   private final ProgramLauncher programs;
+  private final HostHealth health;
   private final ProcConfig config;
   private final ApplicationClassPath ownCode;
   private final LeasedProcs leased;
@@ -111,10 +111,17 @@ final class ChildLauncher {
         new ProcLauncher(setup.settings().outputTimeout(), setup.settings().stderrTailLines());
     String address = AddressFromURIString.parse(setup.node()).host().get();
     this.isOnLoopback = address.matches("localhost|127\\..*|\\[::1]");
+
     this.programs = new ProgramLauncher(processes, address, blocking);
     this.starts = new StartLimiter(setup.settings().concurrentStarts());
     Config settings = context.getSystem().settings().config();
     this.config = new ProcConfig(settings);
+    this.health =
+        new HostHealth(
+            setup.node(),
+            processes,
+            config,
+            Path.of(System.getProperty("java.home"), "bin", "java"));
     this.ownCode =
         new ApplicationClassPath(
             context.getSystem().dynamicAccess().classLoader(),
@@ -207,6 +214,10 @@ final class ChildLauncher {
     return isOnLoopback;
   }
 
+  HostHealth health() {
+    return health;
+  }
+
   ProgramLauncher programs() {
     return programs;
   }
@@ -215,15 +226,14 @@ final class ChildLauncher {
    * Starts the process of one proc, or the JVM that several share.
    *
    * @param localRank of the first proc
-   * @param jvms number of JVMs on this machine
    */
-  ProcessChild startProcess(List<Launch> launches, int localRank, int jvms) {
+  ProcessChild startProcess(List<Launch> launches, int localRank, Allocation allocation) {
     Launch launch = launches.get(0);
     ProcessOutput output = outputs.begin(launch);
     launches.stream().skip(1).forEach(other -> output.addOutputOf(outputs.begin(other)));
     ProcIncarnation proc = launch.proc();
     CompletableFuture<List<Path>> code =
-        authorize(launch)
+        authorize(launch, allocation)
             .thenCompose(authorized -> code(launch))
             .thenCompose(
                 jars ->
@@ -231,7 +241,8 @@ final class ChildLauncher {
                         .thenCompose(now -> admission(launch))
                         .thenApply(now -> jars));
     CompletableFuture<ChildProcess> launched =
-        code.thenApplyAsync(jars -> launchNow(launches, jars, localRank, jvms, output), blocking);
+        code.thenApplyAsync(
+            jars -> launchNow(launches, jars, localRank, allocation, output), blocking);
     launched.whenComplete(
         (process, failure) -> {
           if (failure != null) {
@@ -245,13 +256,21 @@ final class ChildLauncher {
               (exited, failure) -> code.thenAccept(files -> ProgramFiles.delete(proc, files)),
               blocking);
     }
-    exit.whenComplete((exited, failure) -> setup.code().tell(new CodeAgent.Release(proc)));
-    context.pipeToSelf(
-        launched,
-        (process, failure) ->
-            failure == null
-                ? new ChildLaunched(proc, process.pid(), Optional.of(process))
-                : exited(proc, notStarted(failure)));
+    exit =
+        exit.whenComplete(
+            (exited, failure) -> {
+              allocation.release(launches);
+              setup.code().tell(new CodeAgent.Release(proc));
+            });
+    ActorRef<HostAgentCommand> host = context.getSelf();
+    launched
+        .<HostAgentCommand>thenApply(
+            process -> new ChildLaunched(proc, process.pid(), Optional.of(process)))
+        .exceptionallyCompose(
+            failure ->
+                notStarted(launch, Throwables.unwrap(failure), !code.isCompletedExceptionally())
+                    .thenApply(outcome -> exited(proc, outcome)))
+        .thenAccept(host::tell);
     return new ProcessChild(
         code, launched, exit, blocking, new ProgramInput(launched), Optional.empty());
   }
@@ -301,8 +320,8 @@ final class ChildLauncher {
     starts.release(proc).ifPresent(this::reportWaiting);
   }
 
-  /** Fails unless the host may run the proc. */
-  private CompletableFuture<Void> authorize(Launch launch) {
+  /** Fails unless the host may run the proc, and has room for it. */
+  private CompletableFuture<Void> authorize(Launch launch, Allocation allocation) {
     if (Platform.IS_WINDOWS) {
       return CompletableFuture.failedFuture(
           new IOException(
@@ -313,7 +332,8 @@ final class ChildLauncher {
     return CompletableFuture.runAsync(
         () -> {
           try {
-            Optional<String> refusal = CodePolicy.refusal(host, ownCode, launch.environment());
+            Optional<String> refusal =
+                CodePolicy.refusal(host, ownCode, launch.environment()).or(allocation::refusal);
             if (refusal.isPresent()) {
               throw new IOException(refusal.get());
             }
@@ -340,7 +360,11 @@ final class ChildLauncher {
 
   /** Launches a process. Blocks while it reads and writes files. */
   private ChildProcess launchNow(
-      List<Launch> launches, List<Path> jars, int localRank, int jvms, ProcessOutput output) {
+      List<Launch> launches,
+      List<Path> jars,
+      int localRank,
+      Allocation allocation,
+      ProcessOutput output) {
     Launch launch = launches.get(0);
     ProcId proc = launch.proc().proc();
     Optional<LeaseTerm> term = leased.term(launch.proc());
@@ -369,7 +393,7 @@ final class ChildLauncher {
             proc, program, directory, group, identity(launch, localRank), output, term);
       }
       if (launch.environment() instanceof Environment.Jvm world) {
-        command = jvm(world, jars.subList(0, firstFile), jvms, variables);
+        command = jvm(world, jars.subList(0, firstFile), allocation, variables);
         variables.put(
             ProcEnvironment.JVM_RANKS,
             ProcEnvironment.text(launches.stream().map(each -> each.proc().proc())));
@@ -387,7 +411,7 @@ final class ChildLauncher {
 
   /** Returns the command line of a JVM, and adds the variables that it needs. */
   private List<String> jvm(
-      Environment.Jvm world, List<Path> jars, int jvms, Map<String, String> variables)
+      Environment.Jvm world, List<Path> jars, Allocation allocation, Map<String, String> variables)
       throws IOException {
     // The jars come last, so that the class data archive of the host still fits.
     List<Path> classPath = Stream.concat(ownCode.files().stream(), jars.stream()).toList();
@@ -402,13 +426,12 @@ final class ChildLauncher {
     variables.put(ProcConfig.FILE, config.file().toString());
     variables.put(ProcConfig.HAS_CODE, Boolean.toString(!jars.isEmpty()));
     variables.putAll(Signals.FREE_USR2);
-    MemoryShare memory = MemoryShare.of(jvms);
-    Optional<String> shortage = memory.shortage();
-    if (shortage.isPresent() && !jvm.hasHeapSize(world.options(), variables)) {
-      throw new IOException(shortage.get());
-    }
+
     return new ArrayList<>(
-        jvm.sizedFor(memory, Runtime.getRuntime().availableProcessors())
+        jvm.sizedFor(
+                allocation.heapPercentage(),
+                allocation.jvms(),
+                Runtime.getRuntime().availableProcessors())
             .command(world.options(), variables));
   }
 
@@ -427,13 +450,27 @@ final class ChildLauncher {
         .variables();
   }
 
-  private static Outcome notStarted(Throwable failure) {
-    Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-    if (cause instanceof CommandException e) {
-      return new Outcome.NotStarted(Throwables.message(e), Optional.of(e.exitCode()));
-    }
-    return new Outcome.NotStarted(
-        cause instanceof IOException ? Throwables.message(cause) : cause.toString());
+  /**
+   * Finds out whether the host or the world is at fault for a failed start.
+   *
+   * @param wasAttempted false if the start was refused or cancelled, or its code is missing
+   */
+  private CompletableFuture<Outcome> notStarted(
+      Launch launch, Throwable cause, boolean wasAttempted) {
+    String error = cause instanceof IOException ? Throwables.message(cause) : cause.toString();
+    Optional<Integer> code =
+        cause instanceof CommandException e ? Optional.of(e.exitCode()) : Optional.empty();
+    Optional<String> node = Optional.of(setup.node());
+    Outcome ofWorld = new Outcome.NotStarted(error, code, node, false);
+    return wasAttempted
+        ? health
+            .check(!launch.isProgram())
+            .thenApply(
+                fault ->
+                    fault.isEmpty()
+                        ? ofWorld
+                        : new Outcome.NotStarted(fault.get(), Optional.empty(), node, true))
+        : CompletableFuture.completedFuture(ofWorld);
   }
 
   private static ChildExited exited(ProcIncarnation proc, Outcome outcome) {

@@ -141,27 +141,28 @@ public final class ChildSupervisor {
       return;
     }
     List<List<Launch>> processes = table.divide(begun);
-    int jvms = table.countJvms(begun.get(0), launcher.isOnLoopback());
-    processes.forEach(launches -> startTogether(launches, jvms));
+    processes.stream()
+        .map(launches -> launches.get(0))
+        .filter(Launch::isLeased)
+        .forEach(first -> leased.add(first.proc()));
+    if (begun.get(0).isInsideHost()) {
+      begun.forEach(this::startInHost);
+      return;
+    }
+    Allocation allocation = Allocation.of(processes, table, setup, launcher.isOnLoopback());
+    for (List<Launch> launches : processes) {
+      int localRank = table.find(launches.get(0).proc().proc()).orElseThrow().localRank();
+      ProcessChild process = launcher.startProcess(launches, localRank, allocation);
+      launches.forEach(each -> running.put(each.proc(), process));
+    }
   }
 
-  private void startTogether(List<Launch> launches, int jvms) {
-    Launch launch = launches.get(0);
-    ProcIncarnation proc = launch.proc();
+  private void startInHost(Launch launch) {
+    output.beginInHost(launch);
     if (launch.isLeased()) {
-      leased.add(proc);
-    }
-    if (launch.isInsideHost()) {
-      output.beginInHost(launch);
-      if (launch.isLeased()) {
-        startLocalUnderLease(launch);
-      } else {
-        startLocal(launch);
-      }
+      startLocalUnderLease(launch);
     } else {
-      int localRank = table.find(proc.proc()).orElseThrow().localRank();
-      ProcessChild process = launcher.startProcess(launches, localRank, jvms);
-      launches.forEach(each -> running.put(each.proc(), process));
+      startLocal(launch);
     }
   }
 
@@ -242,6 +243,10 @@ public final class ChildSupervisor {
       running.put(proc, ready);
       rejoins.onJoined(proc, ready.agentInHost().orElseThrow(), rejoins.newest());
     }
+  }
+
+  public HostHealth health() {
+    return launcher.health();
   }
 
   public ProcStopper stopper() {

@@ -4,7 +4,9 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.proc.EpochGuard;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.Epoch;
@@ -223,11 +225,13 @@ public final class ControlPlaneBatcher {
    * notice its loss.
    */
   private void sendUntilAcknowledged(HostReport.ExitReport report) {
-    context.ask(
-        Ack.class,
-        setup.controlPlane(),
-        setup.procSettings().retryInterval(),
-        (ActorRef<Ack> replyTo) -> new HostReport.AckRequested(report, replyTo),
+    context.pipeToSelf(
+        Background.fromAkka(
+            AskPattern.<SystemMessage, Ack>ask(
+                setup.controlPlane(),
+                replyTo -> new HostReport.AckRequested(report, replyTo),
+                setup.procSettings().retryInterval(),
+                context.getSystem().scheduler())),
         (ack, silence) -> new ReportAcknowledged(report, silence == null));
   }
 

@@ -6,6 +6,7 @@ import akka.actor.typed.javadsl.AskPattern;
 import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.admin.WorldStacks.Activity;
 import io.rankmesh.admin.WorldStacks.RankActivity;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.host.core.Child;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.link.LinkTransport;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -122,12 +122,12 @@ public record HostStacks(
           .thenApply(activities -> report(request, process, activities))
           .exceptionally(failure -> unreadable(request, process.ranks(), failure));
     }
-    return AskPattern.<ProcMessage, WorldStacks>ask(
-            process.agent().get(),
-            replyTo -> new IntrospectMessage.Stacks(process.ranks(), replyTo),
-            request.timeout(),
-            system.scheduler())
-        .toCompletableFuture()
+    return Background.fromAkka(
+            AskPattern.<ProcMessage, WorldStacks>ask(
+                process.agent().get(),
+                replyTo -> new IntrospectMessage.Stacks(process.ranks(), replyTo),
+                request.timeout(),
+                system.scheduler()))
         .exceptionallyCompose(
             silence ->
                 probe(process)
@@ -154,8 +154,7 @@ public record HostStacks(
     if (process.pid() == 0) {
       return CompletableFuture.completedFuture(new Activity.Other("is starting", true));
     }
-    Executor later =
-        CompletableFuture.delayedExecutor(INTERVAL.toMillis(), TimeUnit.MILLISECONDS, executor);
+    Executor later = Background.after(INTERVAL, executor);
     return CompletableFuture.supplyAsync(() -> ProcessState.of(process.pid()), executor)
         .thenApplyAsync(
             earlier ->

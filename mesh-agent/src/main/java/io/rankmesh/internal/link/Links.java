@@ -107,7 +107,7 @@ public final class Links implements Extension {
     CoordinatedShutdown.get(system)
         .addTask(
             CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "mesh-links", this::onShutdown);
-    this.outcomes = new PendingOutcomes(system.executionContext());
+    this.outcomes = new PendingOutcomes();
     system.systemActorOf(untilTermination(), "mesh-outcomes", DISPATCHER);
     Adapter.toClassic(system).registerOnTermination(undelivered::endInterval);
   }

@@ -3,26 +3,23 @@ package io.rankmesh.internal.link;
 import akka.Done;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableException;
+import io.rankmesh.internal.concurrent.Callbacks;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 
 /**
- * The futures of the messages whose senders wait for the outcome. {@link #complete} uses an
- * executor, so that the senders' continuations never run on a link's thread or under a lock.
- * Thread-safe.
+ * The futures of the messages whose senders wait for the outcome. They complete as {@link
+ * Callbacks}, never on a link's thread or under a lock. Thread-safe.
  */
 @SuppressWarnings("UndefinedEquals") // futures are compared by identity
 public final class PendingOutcomes {
-  private final Executor executor;
+
   private final Set<CompletableFuture<Done>> pending = ConcurrentHashMap.newKeySet();
   private volatile boolean isTerminated;
 
-  PendingOutcomes(Executor executor) {
-    this.executor = executor;
-  }
+  PendingOutcomes() {}
 
   /** Returns the future for a new message. It fails when the ActorSystem terminates. */
   public CompletableFuture<Done> add() {
@@ -43,23 +40,22 @@ public final class PendingOutcomes {
     if (isTerminated) {
       return;
     }
-    executor.execute(
-        () -> {
-          pending.remove(outcome);
-          if (returned.isEmpty()) {
-            outcome.complete(Done.getInstance());
-          } else {
-            outcome.completeExceptionally(new UndeliverableException(returned));
-          }
-        });
+    Callbacks.threads()
+        .execute(
+            () -> {
+              pending.remove(outcome);
+              if (returned.isEmpty()) {
+                outcome.complete(Done.getInstance());
+              } else {
+                outcome.completeExceptionally(new UndeliverableException(returned));
+              }
+            });
   }
 
-  /** Fails all futures, on a thread that outlives the ActorSystem. */
+  /** Fails all futures. */
   void terminate() {
     isTerminated = true;
-    if (!pending.isEmpty()) {
-      CompletableFuture.runAsync(() -> pending.forEach(this::abandon));
-    }
+    pending.forEach(outcome -> Callbacks.threads().execute(() -> abandon(outcome)));
   }
 
   private void abandon(CompletableFuture<Done> outcome) {

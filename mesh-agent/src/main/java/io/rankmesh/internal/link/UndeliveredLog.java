@@ -1,8 +1,8 @@
 package io.rankmesh.internal.link;
 
-import java.util.concurrent.CompletableFuture;
+import io.rankmesh.internal.concurrent.Background;
+import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,11 +27,11 @@ public final class UndeliveredLog {
   private String firstSuppressed = "";
 
   /**
-   * Creates a log that uses the JDK's timer, because messages are also returned after Akka's
-   * scheduler has stopped.
+   * Creates a log that does not use Akka's scheduler, because messages are also returned after that
+   * has stopped.
    */
   UndeliveredLog() {
-    this(CompletableFuture.delayedExecutor(INTERVAL_SECONDS, TimeUnit.SECONDS));
+    this(Background.after(Duration.ofSeconds(INTERVAL_SECONDS)));
   }
 
   UndeliveredLog(Executor afterInterval) {

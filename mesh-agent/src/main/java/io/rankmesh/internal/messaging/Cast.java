@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -101,16 +102,21 @@ public final class Cast {
   /**
    * Sends the envelopes.
    *
-   * @param onReturned receives each envelope that is not delivered; called on any thread, must not
-   *     block
+   * @param onReturned receives each envelope that is not delivered
+   * @param executor calls {@code onReturned}, unless the sending thread itself returns the envelope
    */
-  public void send(Consumer<Undeliverable> onReturned) {
-    send(Router.CLIENT, Optional.empty(), guarded(onReturned)::accept);
+  public void send(Consumer<Undeliverable> onReturned, Executor executor) {
+    Consumer<ReturnedMessage> handler = guarded(onReturned);
+    Executor caller = thisThreadOr(executor);
+    send(Router.CLIENT, Optional.empty(), message -> caller.execute(() -> handler.accept(message)));
   }
 
-  /** Sends the envelopes like {@link #send(Consumer)}, and returns their {@link Outcome}. */
-  public CompletableFuture<Done> deliver(Consumer<Undeliverable> onReturned) {
-    Outcome outcome = new Outcome(router, receivers.size(), guarded(onReturned));
+  /**
+   * Sends the envelopes like {@link #send(Consumer, Executor)}, and returns their {@link Outcome}.
+   */
+  public CompletableFuture<Done> deliver(Consumer<Undeliverable> onReturned, Executor executor) {
+    Outcome outcome =
+        new Outcome(router, receivers.size(), guarded(onReturned), thisThreadOr(executor));
     send(Router.CLIENT, Optional.empty(), outcome);
     return outcome.future();
   }
@@ -137,10 +143,19 @@ public final class Cast {
     }
   }
 
-  /**
-   * Wraps a user's handler so that its exceptions are logged. They would otherwise stop the link on
-   * whose thread the handler runs.
-   */
+  /** Lets a sender handle its own overflow, which would otherwise pile up in the executor. */
+  private static Executor thisThreadOr(Executor other) {
+    Thread sender = Thread.currentThread();
+    return task -> {
+      if (sender.equals(Thread.currentThread())) {
+        task.run();
+      } else {
+        other.execute(task);
+      }
+    };
+  }
+
+  /** Wraps a user's handler so that its exceptions are logged. */
   private Consumer<ReturnedMessage> guarded(Consumer<Undeliverable> handler) {
     UndeliveredLog log = router.links.undelivered();
     return message -> {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -16,6 +17,7 @@ import java.util.function.Consumer;
 public final class Outcome implements Outgoing.Listener {
   private final PendingOutcomes pending;
   private final Consumer<ReturnedMessage> onReturned;
+  private final Executor executor;
   private final CompletableFuture<Done> future;
   private final AtomicInteger open;
   private final Queue<Undeliverable> returned = new ConcurrentLinkedQueue<>();
@@ -24,9 +26,11 @@ public final class Outcome implements Outgoing.Listener {
    * Creates the outcome that a sender waits for.
    *
    * @param envelopes at least 1
-   * @param onReturned called on any thread, before the future completes
+   * @param onReturned called by the executor, before the future completes
    */
-  public Outcome(Router router, int envelopes, Consumer<ReturnedMessage> onReturned) {
+  public Outcome(
+      Router router, int envelopes, Consumer<ReturnedMessage> onReturned, Executor executor) {
+    this.executor = executor;
     this.pending = router.links.outcomes();
     this.onReturned = onReturned;
     this.future = pending.add();
@@ -54,8 +58,11 @@ public final class Outcome implements Outgoing.Listener {
   @Override
   public void onReturned(ReturnedMessage message) {
     returned.add(message);
-    onReturned.accept(message);
-    settle();
+    executor.execute(
+        () -> {
+          onReturned.accept(message);
+          settle();
+        });
   }
 
   private void settle() {

@@ -34,12 +34,12 @@ public final class NamedPipes implements Closeable {
     try {
       Process mkfifo = new ProcessBuilder("mkfifo", stdout.getPath(), stderr.getPath()).start();
       String error = new String(mkfifo.getErrorStream().readAllBytes(), Charset.defaultCharset());
-      if (mkfifo.onExit().join().exitValue() != 0) {
+      if (Exits.await(mkfifo) != 0) {
         throw new IOException(error.strip());
       }
     } catch (IOException e) {
       close();
-      throw new IOException("its host can't create pipes for the output: " + e.getMessage(), e);
+      throw new IOException("can't create pipes for the output: " + e.getMessage(), e);
     }
     process.redirectOutput(stdout).redirectError(stderr);
   }

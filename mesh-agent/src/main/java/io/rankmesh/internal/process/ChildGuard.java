@@ -2,6 +2,7 @@ package io.rankmesh.internal.process;
 
 import static java.util.Objects.requireNonNull;
 
+import io.rankmesh.internal.os.Exits;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -130,7 +131,7 @@ final class ChildGuard implements AutoCloseable {
     long began = System.nanoTime();
     children.values().forEach(child -> child.ifPresent(forked -> next.add(forked.pid())));
     replaceBy(Optional.of(next));
-    next.process().onExit().thenRun(() -> onExit(Duration.ofNanos(System.nanoTime() - began)));
+    Exits.of(next.process()).thenRun(() -> onExit(Duration.ofNanos(System.nanoTime() - began)));
   }
 
   /** The watchdog of a killed guard enforces the last deadline until that guard is replaced. */
@@ -138,11 +139,10 @@ final class ChildGuard implements AutoCloseable {
     expired = hasExpired();
     guard.ifPresent(
         old ->
-            old.process()
-                .onExit()
+            Exits.of(old.process())
                 .thenAccept(
-                    exited -> {
-                      if (exited.exitValue() != 0) {
+                    code -> {
+                      if (code != 0) {
                         orphans.end(old.mark());
                       }
                     }));

@@ -4,6 +4,7 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.Signal;
 import io.rankmesh.admin.StackTrace;
+import io.rankmesh.internal.os.Exits;
 import io.rankmesh.internal.os.OomKills;
 import io.rankmesh.internal.os.Signals;
 import io.rankmesh.internal.process.output.ProcessOutput;
@@ -57,8 +58,7 @@ public final class ChildProcess {
     this.pipes = pipes;
     this.orphans = orphans;
     this.exit =
-        process
-            .onExit()
+        Exits.of(process)
             .thenCompose(
                 exited -> {
                   exitedAt = isStoppedByHost ? Optional.empty() : Optional.of(WallClock.now());

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.process;
 
+import io.rankmesh.internal.os.Exits;
 import io.rankmesh.internal.os.NamedPipes;
 import io.rankmesh.internal.os.OomKills;
 import io.rankmesh.internal.process.output.ProcessOutput;
@@ -7,11 +8,11 @@ import io.rankmesh.internal.process.output.ProcessPipes;
 import io.rankmesh.internal.shell.ShellCommand;
 import io.rankmesh.topology.ProcId;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +27,7 @@ public final class ProcLauncher implements AutoCloseable {
   private final Duration outputTimeout;
   private final int stderrTailLines;
   private final ChildGuard unleased = new ChildGuard(() -> GuardProcess.FOREVER);
-  private final ParentThreads parents = new ParentThreads();
+  private final ParentThreads parents = new ParentThreads(Duration.ofMinutes(1));
   private final OrphanReaper reaper = new OrphanReaper();
   private final OomKills oomKills = OomKills.ofThisCgroup();
 
@@ -53,7 +54,7 @@ public final class ProcLauncher implements AutoCloseable {
    * @param output receives what the process writes to stdout and stderr
    * @param term the process runs only during this term; empty if it needs no lease
    * @throws IOException if the program does not exist or may not be executed, or if the system
-   *     cannot create another process; the message states the reason in one line
+   *     cannot create another process within a minute; the message states the reason in one line
    */
   public ChildProcess launch(
       ProcId proc,
@@ -63,32 +64,62 @@ public final class ProcLauncher implements AutoCloseable {
       ProcessOutput output,
       Optional<LeaseTerm> term)
       throws IOException {
-    ProcessBuilder builder = ShellCommand.builder(command, variables, directory);
+    return parents.run(
+        () -> start(proc, ShellCommand.builder(command, variables, directory), output, term),
+        ChildProcess::kill);
+  }
+
+  private ChildProcess start(
+      ProcId proc, ProcessBuilder builder, ProcessOutput output, Optional<LeaseTerm> term)
+      throws IOException {
     ChildGuard guard = term.map(LeaseTerm::guard).orElse(unleased);
     String mark = guard.prepare();
     builder.environment().put(OrphanReaper.MARK, mark);
-    ProcessPipes pipes;
-    Process process;
+    Process process = null;
     try (NamedPipes named = new NamedPipes(builder)) {
-      pipes = new ProcessPipes(proc.toString(), named, output, outputTimeout, stderrTailLines);
+      ProcessPipes pipes =
+          new ProcessPipes(proc.toString(), named, output, outputTimeout, stderrTailLines);
       if (term.isPresent()) {
         term.get().require();
       }
-      process = parents.start(builder);
-    } catch (IOException e) {
+      process = ParentThreads.fork(builder);
+      Orphans orphans = new Orphans(process.pid(), reaper, mark, pipes);
+      if (term.filter(LeaseTerm::hasExpired).isPresent()) { // this JVM was paused during the fork
+        process.toHandle().destroyForcibly();
+      } else {
+        register(guard, mark, process.toHandle(), proc);
+      }
+      ChildProcess child = new ChildProcess(process, pipes, orphans, oomKills);
+      child.exit().thenRun(() -> guard.forget(mark));
+      return child;
+    } catch (IOException | OutOfMemoryError e) { // the JVM may be unable to start a thread
+      if (process != null) {
+        process.destroyForcibly();
+      }
       guard.forget(mark);
-      String reason = String.valueOf(e.getMessage()).lines().collect(Collectors.joining(" "));
-      throw new IOException(reason, e);
+      throw e;
     }
-    Orphans orphans = new Orphans(process.pid(), reaper, mark, pipes);
-    if (term.filter(LeaseTerm::hasExpired).isPresent()) { // this JVM was paused during the fork
-      process.toHandle().destroyForcibly();
-    } else {
-      register(guard, mark, process.toHandle(), proc);
+  }
+
+  /**
+   * Runs a short command in the way that {@link #launch} does, and blocks until it has exited.
+   *
+   * @throws IOException if it can't be started, or fails
+   */
+  public void tryOut(List<String> command) throws IOException {
+    int code =
+        parents.run(
+            () -> {
+              ProcessBuilder builder = ShellCommand.builder(command, Map.of(), Optional.empty());
+              new NamedPipes(builder).close();
+              return Exits.await(
+                  ParentThreads.fork(
+                      builder.redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD)));
+            },
+            exited -> {});
+    if (code != 0) {
+      throw new IOException(command.get(0) + " has exited with code " + code);
     }
-    ChildProcess child = new ChildProcess(process, pipes, orphans, oomKills);
-    child.exit().thenRun(() -> guard.forget(mark));
-    return child;
   }
 
   /** Kills the remaining processes. Must not be called while a launch is in progress. */

@@ -1,10 +1,10 @@
 package io.rankmesh.internal.process;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.internal.os.Signals;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 final class ProcessTree {
   /** ProcessHandle.onExit polls too rarely for processes that are not children of this JVM. */
-  private static final Executor LATER = CompletableFuture.delayedExecutor(50, MILLISECONDS);
+  private static final Executor LATER = Background.after(Duration.ofMillis(50));
 
   private final ProcessHandle root;
   private final AtomicBoolean isTerminated = new AtomicBoolean();

@@ -1,9 +1,8 @@
 package io.rankmesh.internal.process;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Environment.Ready;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
 import io.rankmesh.internal.process.environment.ProgramEnvironment;
 import io.rankmesh.internal.process.output.ProcessOutput;
@@ -14,6 +13,7 @@ import io.rankmesh.topology.ProcId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,7 +100,7 @@ public final class ProgramLauncher {
     if (!process.isAlive() || accepts(address, port) || accepts("localhost", port)) {
       ready.complete(null);
     } else {
-      CompletableFuture.delayedExecutor(PORT_INTERVAL_MS, MILLISECONDS, blocking)
+      Background.after(Duration.ofMillis(PORT_INTERVAL_MS), blocking)
           .execute(() -> tryPort(port, process, ready));
     }
   }

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.shell;
 
+import io.rankmesh.internal.os.Exits;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -79,7 +80,7 @@ public final class ShellCommand {
     if (NativeText.isPassedUnchanged(command.get(0))) { // otherwise the JDK can't look for it
       requireProgram(command.get(0), builder);
     }
-    List<String> words = Stream.concat(Tools.PREFIX.stream(), command.stream()).toList();
+    List<String> words = Stream.concat(Tools.get().prefix.stream(), command.stream()).toList();
     return builder.command(
         words.stream().allMatch(NativeText::isPassedUnchanged)
             ? words
@@ -91,7 +92,7 @@ public final class ShellCommand {
    * The command is unchanged on a system without {@code setpriv --pdeathsig}.
    */
   public static List<String> tiedToThisThread(List<String> command) throws IOException {
-    return Tools.HAS_DEATH_SIGNAL
+    return Tools.get().hasDeathSignal
         ? Stream.concat(deathSignal().stream(), command.stream()).toList()
         : command;
   }
@@ -169,19 +170,23 @@ public final class ShellCommand {
 
   /** The system tools, which are tried out when the first process needs them. */
   private static final class Tools {
-    static final List<String> PREFIX = prefix();
-    static final boolean HAS_DEATH_SIGNAL = hasDeathSignal();
+    private static Optional<Tools> known = Optional.empty();
 
-    private static boolean hasDeathSignal() {
-      try {
-        return works(deathSignal());
-      } catch (IOException noProcDirectory) {
-        return false;
+    final List<String> prefix = prefix();
+    final boolean hasDeathSignal = new File("/proc/thread-self").exists() && works(deathSignal());
+
+    private Tools() throws IOException {}
+
+    /** Fails while no process can be started, because every tool would then seem to be missing. */
+    static synchronized Tools get() throws IOException {
+      if (known.isEmpty()) {
+        known = Optional.of(new Tools());
       }
+      return known.get();
     }
 
     /** Returns the tools that this system has. The last one searches the PATH. */
-    private static List<String> prefix() {
+    private static List<String> prefix() throws IOException {
       if (!new File(NEW_SESSION).canExecute()) {
         return List.of("/bin/sh", "-c", "trap '' HUP INT; exec \"$@\"", "sh");
       }
@@ -190,21 +195,21 @@ public final class ShellCommand {
       UserEnvironment.openFiles()
           .ifPresent(soft -> optional.add(List.of("/usr/bin/prlimit", "--nofile=" + soft + ":")));
       List<String> prefix = new ArrayList<>();
-      optional.stream().filter(Tools::works).forEach(prefix::addAll);
+      for (List<String> tool : optional) {
+        if (works(tool)) {
+          prefix.addAll(tool);
+        }
+      }
       prefix.addAll(List.of(NEW_SESSION, "--"));
       return List.copyOf(prefix);
     }
 
-    private static boolean works(List<String> tool) {
+    private static boolean works(List<String> tool) throws IOException {
       ProcessBuilder trial =
           new ProcessBuilder(Stream.concat(tool.stream(), Stream.of("/bin/true")).toList())
               .redirectOutput(Redirect.DISCARD)
               .redirectError(Redirect.DISCARD);
-      try {
-        return trial.start().onExit().join().exitValue() == 0;
-      } catch (IOException missing) {
-        return false;
-      }
+      return new File(tool.get(0)).canExecute() && Exits.await(trial.start()) == 0;
     }
   }
 }

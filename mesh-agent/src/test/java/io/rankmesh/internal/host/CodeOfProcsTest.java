@@ -8,7 +8,6 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
-import io.rankmesh.admin.ProcExit.Outcome.NotStarted;
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.internal.code.ClassPathJars;
 import io.rankmesh.internal.code.CodeAgent;
@@ -111,7 +110,7 @@ class CodeOfProcsTest {
     ManualTime.get(kit.system()).timePasses(Duration.ofMillis(1));
 
     host.exits.expectMessage(
-        TestHost.exited(PROC, new NotStarted("it was stopped before its code had arrived")));
+        TestHost.exited(PROC, TestHost.notStarted("it was stopped before its code had arrived")));
     assertThat(stop.receiveMessage().each()).hasSize(1);
   }
 }

@@ -8,7 +8,6 @@ import akka.actor.typed.ActorRef;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
-import io.rankmesh.admin.ProcExit.Outcome.NotStarted;
 import io.rankmesh.internal.code.ClassPathJars;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodeSettings;
@@ -119,7 +118,7 @@ class FilesOfProgramsTest {
     host.exits.expectMessage(
         TestHost.exited(
             PROC,
-            new NotStarted(
+            TestHost.notStarted(
                 "the host refuses programs, because mesh.host.accept-code is off; set"
                     + " mesh.host.accept-code = on if everyone who can connect to the node may run"
                     + " commands on it")));

@@ -377,4 +377,8 @@ final class TestHost implements AutoCloseable {
       ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
     }
   }
+
+  static ProcExit.Outcome notStarted(String error) {
+    return new ProcExit.Outcome.NotStarted(error, Optional.empty(), Optional.of(NODE), false);
+  }
 }

@@ -67,15 +67,15 @@ final class TestCaster {
   }
 
   void cast(Receivers to, Object message) {
-    Cast.ofAll(router, to, message).send(onReturned);
+    Cast.ofAll(router, to, message).send(onReturned, Runnable::run);
   }
 
   CompletableFuture<Done> deliver(Receivers to, Object message) {
-    return Cast.ofAll(router, to, message).deliver(onReturned);
+    return Cast.ofAll(router, to, message).deliver(onReturned, Runnable::run);
   }
 
   void scatter(Receivers to, IntFunction<?> ofRank) {
-    Cast.ofEach(router, to, (rank, at) -> ofRank.apply(rank)).send(onReturned);
+    Cast.ofEach(router, to, (rank, at) -> ofRank.apply(rank)).send(onReturned, Runnable::run);
   }
 
   /** Sends one request, in which each receiver finds its own reply reference. */

@@ -1,20 +1,25 @@
 package io.rankmesh.internal.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.internal.shell.ShellCommand;
 import io.rankmesh.testing.Prerequisites;
 import io.rankmesh.testing.Waiting;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The kernel ends children without a guard. To it, the end of a thread is that of the host. */
 @EnabledOnOs(OS.LINUX)
@@ -28,8 +33,13 @@ class ParentThreadsTest {
   @DisplayName("HA-5: the kernel kills a child with its parent")
   void theKernelKillsAChild() throws IOException {
     Process child;
-    try (ParentThreads parents = new ParentThreads()) {
-      child = parents.start(new ProcessBuilder("sh", "-c", "trap '' TERM; echo; read line"));
+    try (ParentThreads parents = new ParentThreads(Waiting.LIMIT)) {
+      child =
+          parents.run(
+              () ->
+                  ParentThreads.fork(
+                      new ProcessBuilder("sh", "-c", "trap '' TERM; echo; read line")),
+              Process::destroy);
       assertThat(child.getInputStream().read()).isEqualTo('\n');
     }
 
@@ -53,5 +63,23 @@ class ParentThreadsTest {
     Process child = new ProcessBuilder(launch.command()).start();
 
     assertThat(child.getInputStream()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("HA-35: a launch that blocks fails, and its process is killed if it starts later")
+  void aBlockedLaunchFails(@TempDir Path directory) throws Exception {
+    File pipe = directory.resolve("pipe").toFile();
+    new ProcessBuilder("mkfifo", pipe.getPath()).start().waitFor();
+    ProcessBuilder withoutReader = new ProcessBuilder("cat").redirectOutput(pipe);
+    CompletableFuture<Process> late = new CompletableFuture<>();
+
+    try (ParentThreads parents = new ParentThreads(Duration.ZERO)) {
+      assertThatThrownBy(() -> parents.run(() -> ParentThreads.fork(withoutReader), late::complete))
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining("within");
+
+      Files.newInputStream(pipe.toPath()).close();
+      assertThat(Waiting.get(late).isAlive()).isTrue();
+    }
   }
 }

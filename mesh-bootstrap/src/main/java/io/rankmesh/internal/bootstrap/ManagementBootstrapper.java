@@ -13,6 +13,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import io.rankmesh.MeshRoles;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.discovery.Bootstrapper;
 import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.error.Throwables;
@@ -77,7 +78,7 @@ public final class ManagementBootstrapper implements Bootstrapper {
       AkkaManagement management,
       Function<ManagementRouteProviderSettings, ManagementRouteProviderSettings> transport) {
     try {
-      management.start(transport).toCompletableFuture().join();
+      Background.fromAkka(management.start(transport)).join();
     } catch (CompletionException e) {
       throw new IllegalStateException(
           "the management port %d (the node's port plus mesh.discovery.management-port-offset) can't be bound: %s"

@@ -1,5 +1,6 @@
 package io.rankmesh.cli.application;
 
+import io.rankmesh.internal.os.Exits;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,7 +60,7 @@ abstract sealed class BuildTool permits Maven, Gradle {
           .filter(line -> !line.isBlank())
           .forEach(System.err::println);
     }
-    if (build.onExit().join().exitValue() != 0) {
+    if (Exits.await(build) != 0) {
       throw new IllegalArgumentException(project + ": " + name + " can't compile the project");
     }
   }

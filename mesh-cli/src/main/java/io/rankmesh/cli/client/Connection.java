@@ -10,13 +10,14 @@ import io.rankmesh.MeshException;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.cli.options.NodeOptions;
+import io.rankmesh.internal.concurrent.Background;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** The ActorSystem of a command. It attaches to the mesh and never joins its cluster. */
 public final class Connection implements AutoCloseable {
@@ -129,7 +130,10 @@ public final class Connection implements AutoCloseable {
     }
     List<CompletableFuture<Boolean>> attempts =
         seeds.stream()
-            .map(seed -> CompletableFuture.supplyAsync(() -> isListening(URI.create(seed))))
+            .map(
+                seed ->
+                    CompletableFuture.supplyAsync(
+                        () -> isListening(URI.create(seed)), Background.EXECUTOR))
             .toList();
     return attempts.stream().anyMatch(CompletableFuture::join);
   }
@@ -148,9 +152,9 @@ public final class Connection implements AutoCloseable {
   public void close() {
     system.terminate();
     Await.value(
-        system
-            .getWhenTerminated()
-            .toCompletableFuture()
-            .completeOnTimeout(Done.getInstance(), TERMINATE_MS, TimeUnit.MILLISECONDS));
+        Background.completeOnTimeout(
+            Background.fromAkka(system.getWhenTerminated()),
+            Done.getInstance(),
+            Duration.ofMillis(TERMINATE_MS)));
   }
 }

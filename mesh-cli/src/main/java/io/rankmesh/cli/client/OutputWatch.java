@@ -1,6 +1,7 @@
 package io.rankmesh.cli.client;
 
 import akka.Done;
+import io.rankmesh.internal.os.Exits;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.Optional;
@@ -28,7 +29,7 @@ public final class OutputWatch implements AutoCloseable {
               .redirectError(Redirect.DISCARD)
               .start();
       tail = Optional.of(process);
-      process.onExit().thenAccept(exited -> onExit(exited.exitValue()));
+      Exits.of(process).thenAccept(this::onExit);
     } catch (IOException e) {
       // There is no tail on this machine.
     }

@@ -2,8 +2,9 @@ package io.rankmesh.cli.client;
 
 import io.rankmesh.Mesh;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.internal.concurrent.Background;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Reports the ranks that a slow operation is still waiting for. */
@@ -15,7 +16,7 @@ public final class SlowRanks {
   /** Logs the ranks that have not started after 5 s, unless the operation has completed. */
   public static void report(
       Mesh mesh, SnapshotFilter worlds, CompletableFuture<?> operation, Consumer<String> log) {
-    CompletableFuture.delayedExecutor(DELAY_MS, TimeUnit.MILLISECONDS)
+    Background.after(Duration.ofMillis(DELAY_MS))
         .execute(
             () -> {
               if (!operation.isDone()) {

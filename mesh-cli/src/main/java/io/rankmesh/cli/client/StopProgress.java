@@ -4,11 +4,11 @@ import io.rankmesh.Mesh;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -37,8 +37,7 @@ public final class StopProgress {
   }
 
   private void reportAfter(Duration delay) {
-    CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS)
-        .execute(this::reportNow);
+    Background.after(delay).execute(this::reportNow);
   }
 
   private void reportNow() {

@@ -9,6 +9,7 @@ import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.client.OutputWatch;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.internal.view.EventView;
 import io.rankmesh.internal.view.TextRenderer;
@@ -19,7 +20,6 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
@@ -58,9 +58,7 @@ public final class WatchCommand extends MeshCommand {
   @Override
   protected int run(Connection connection) {
     Mesh mesh = connection.attach();
-    time.ifPresent(
-        limit ->
-            done.completeOnTimeout(Done.getInstance(), limit.toMillis(), TimeUnit.MILLISECONDS));
+    time.ifPresent(limit -> Background.completeOnTimeout(done, Done.getInstance(), limit));
     try (OutputWatch stdout = new OutputWatch();
         EventSubscription events = Await.value(mesh.events(filter(), this::onEvent))) {
       stdout.whenPipeBroken().thenAccept(done::complete);

@@ -22,6 +22,7 @@ import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.client.RestartProgress;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.NodeOptions;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.view.Words;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
@@ -109,12 +110,14 @@ public final class HostCommand extends NodeCommand {
   }
 
   private static void listen(ActorSystem<?> system, int port) {
-    Tcp.get(system)
-        .bind(system.address().getHost().orElseThrow(), port)
-        .runForeach(
-            probe ->
-                probe.handleWith(Flow.fromSinkAndSource(Sink.ignore(), Source.empty()), system),
-            system)
+    Background.fromAkka(
+            Tcp.get(system)
+                .bind(system.address().getHost().orElseThrow(), port)
+                .runForeach(
+                    probe ->
+                        probe.handleWith(
+                            Flow.fromSinkAndSource(Sink.ignore(), Source.empty()), system),
+                    system))
         .exceptionally(
             failure -> {
               if (!Cluster.get(system).isTerminated()) {

@@ -1,5 +1,6 @@
 package io.rankmesh.cli.output;
 
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -7,9 +8,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -38,8 +37,7 @@ final class OrderedMessages {
    */
   OrderedMessages(Consumer<String> print, Duration maxDelay) {
     this.print = print;
-    this.afterMaxDelay =
-        CompletableFuture.delayedExecutor(maxDelay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run);
+    this.afterMaxDelay = Background.after(maxDelay, Runnable::run);
   }
 
   synchronized void add(String text) {

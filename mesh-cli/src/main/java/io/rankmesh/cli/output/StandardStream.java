@@ -1,5 +1,6 @@
 package io.rankmesh.cli.output;
 
+import io.rankmesh.internal.os.Exits;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -66,7 +67,7 @@ public enum StandardStream {
               .redirectOutput(Redirect.INHERIT)
               .redirectError(Redirect.INHERIT)
               .start();
-      return test.onExit().join().exitValue() == 0;
+      return Exits.await(test) == 0;
     } catch (IOException e) {
       return false;
     }

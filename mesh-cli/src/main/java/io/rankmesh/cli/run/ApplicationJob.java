@@ -8,6 +8,7 @@ import io.rankmesh.cli.application.Application;
 import io.rankmesh.cli.application.ClassPath;
 import io.rankmesh.cli.options.NodeOptions;
 import io.rankmesh.cli.options.TlsOptions;
+import io.rankmesh.internal.os.Exits;
 import io.rankmesh.internal.shell.ShellCommand;
 import io.rankmesh.internal.shell.UserEnvironment;
 import io.rankmesh.topology.ProcId;
@@ -132,7 +133,7 @@ final class ApplicationJob implements Workload {
 
   @Override
   public CompletableFuture<Integer> start(Mesh mesh) {
-    return driver.orElseThrow().onExit().thenApply(this::exitCode);
+    return Exits.of(driver.orElseThrow()).thenApply(this::exitCode);
   }
 
   @Override
@@ -141,12 +142,12 @@ final class ApplicationJob implements Workload {
   }
 
   /** Reports a death by signal, as a shell does. */
-  private int exitCode(Process exited) {
-    Outcome outcome = Outcome.of(exited.exitValue());
+  private int exitCode(int code) {
+    Outcome outcome = Outcome.of(code);
     if (outcome instanceof Outcome.Signaled && !(isTerminated && StopRequest.explains(outcome))) {
       messages.say(application.mainClass() + " " + outcome);
     }
-    return exited.exitValue();
+    return code;
   }
 
   @Override
@@ -168,13 +169,13 @@ final class ApplicationJob implements Workload {
   }
 
   @Override
-  public Optional<ProcessHandle> driver() {
-    return driver.map(Process::toHandle);
+  public Optional<Process> driver() {
+    return driver;
   }
 
   @Override
   public void close() {
-    driver.ifPresent(process -> process.destroyForcibly().onExit().join());
+    driver.ifPresent(process -> Exits.await(process.destroyForcibly()));
     optionsFile.ifPresent(file -> file.toFile().delete());
     debug.ifPresent(session -> session.onEnd(messages));
   }

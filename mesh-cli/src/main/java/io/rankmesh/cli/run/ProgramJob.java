@@ -151,7 +151,7 @@ final class ProgramJob implements Workload {
   }
 
   @Override
-  public Optional<ProcessHandle> driver() {
+  public Optional<Process> driver() {
     return Optional.empty();
   }
 

@@ -9,6 +9,7 @@ import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.ShutdownReport.ProcTermination;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.internal.view.ProblemsView;
 import io.rankmesh.internal.view.TextRenderer;
@@ -21,7 +22,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -56,11 +56,7 @@ final class RankFailures {
    * @param failFast whether to stop all ranks when one fails
    */
   RankFailures(WorldSpec spec, boolean failFast, Messages messages) {
-    this(
-        spec,
-        failFast,
-        messages,
-        CompletableFuture.delayedExecutor(GRACE_MS, TimeUnit.MILLISECONDS));
+    this(spec, failFast, messages, Background.after(Duration.ofMillis(GRACE_MS)));
   }
 
   /**

@@ -5,16 +5,17 @@ import io.rankmesh.MeshException;
 import io.rankmesh.ProcInput;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.cli.client.Await;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.topology.ProcId;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Forwards this command's standard input to a program, until end of file or the program's exit.
@@ -24,8 +25,7 @@ import java.util.concurrent.TimeUnit;
  */
 record RankInput(Mesh mesh, SnapshotFilter world, ProcId proc, CompletableFuture<?> run) {
   private static final int BUFFER_BYTES = 64 * 1024;
-  private static final Executor RETRY_DELAY =
-      CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
+  private static final Executor RETRY_DELAY = Background.after(Duration.ofMillis(20));
 
   /** Starts reading on a daemon thread, which may block until this JVM exits. */
   void start() {

@@ -1,7 +1,6 @@
 package io.rankmesh.cli.run;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import akka.Done;
 import io.rankmesh.EventSubscription;
@@ -15,7 +14,9 @@ import io.rankmesh.cli.options.HttpOptions;
 import io.rankmesh.cli.output.OutputPrinter;
 import io.rankmesh.cli.output.StandardStream;
 import io.rankmesh.http.MeshHttp;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.os.Exits;
 import io.rankmesh.internal.os.Signals;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.view.Words;
@@ -122,9 +123,10 @@ final class Run {
     messages.say(
         "a local proc has called System.exit, which ends the mesh in this JVM; stopping the job");
     job.terminate(mesh);
-    long graceMillis = worlds.gracePeriod().toMillis();
+
     job.driver()
-        .ifPresent(it -> it.onExit().completeOnTimeout(it, graceMillis, MILLISECONDS).join());
+        .ifPresent(
+            it -> Background.completeOnTimeout(Exits.of(it), null, worlds.gracePeriod()).join());
     job.close();
     printLastMessages();
   }
@@ -134,7 +136,7 @@ final class Run {
   }
 
   private void printLastMessages() {
-    closePrinter().completeOnTimeout(null, LAST_MESSAGES.toMillis(), MILLISECONDS).join();
+    Background.completeOnTimeout(closePrinter(), null, LAST_MESSAGES).join();
   }
 
   private void supervise(OutputSubscription output, Optional<Duration> timeLimit)
@@ -264,7 +266,7 @@ final class Run {
   }
 
   private CompletableFuture<Done> forward(Signal signal) {
-    job.driver().filter(ProcessHandle::isAlive).ifPresent(driver -> send(signal, driver));
+    job.driver().filter(Process::isAlive).ifPresent(driver -> send(signal, driver.toHandle()));
     return orSay("can't send SIG" + signal + " to the ranks", worlds.signal(mesh(), signal));
   }
 
@@ -286,7 +288,7 @@ final class Run {
   private void suspend() {
     CompletableFuture<Done> sent = forward(Signal.STOP);
     suspension = Optional.of(sent);
-    sent.copy().completeOnTimeout(null, SUSPEND_TIMEOUT.toMillis(), MILLISECONDS).join();
+    Background.completeOnTimeout(sent.copy(), null, SUSPEND_TIMEOUT).join();
     if (isSuspensionRequested) {
       send(Signal.STOP, ProcessHandle.current());
     }

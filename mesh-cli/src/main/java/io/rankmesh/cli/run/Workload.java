@@ -34,7 +34,7 @@ sealed interface Workload extends AutoCloseable permits ProgramJob, ApplicationJ
   boolean needsOutputOf(ProcId rank);
 
   /** Returns the process of the job that is not a rank, once it has been launched. */
-  Optional<ProcessHandle> driver();
+  Optional<Process> driver();
 
   /** Kills the driver if it is still running. */
   @Override

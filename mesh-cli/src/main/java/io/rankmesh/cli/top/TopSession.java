@@ -8,6 +8,7 @@ import io.rankmesh.MeshException;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.cli.client.Await;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.internal.view.MeshReading;
 import io.rankmesh.internal.view.Overview;
@@ -15,6 +16,7 @@ import io.rankmesh.internal.view.OverviewReader;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
@@ -119,7 +121,7 @@ final class TopSession {
   }
 
   private void showIfLate(CompletableFuture<?> reply, TopView view) {
-    CompletableFuture.delayedExecutor(LATE_MS, TimeUnit.MILLISECONDS, screen::post)
+    Background.after(Duration.ofMillis(LATE_MS), screen::post)
         .execute(
             () -> {
               if (!reply.isDone()) {

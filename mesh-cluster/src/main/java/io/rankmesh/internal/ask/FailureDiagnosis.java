@@ -8,6 +8,7 @@ import io.rankmesh.actor.Status;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.protocol.proc.ResourceMessage.ResourceState;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
@@ -40,13 +40,10 @@ record FailureDiagnosis(WorldClient world, Recipients recipients) {
   }
 
   private CompletionStage<Map<ProcId, ProcHealth>> deadProcs() {
-    return world
-        .watch()
-        .sync()
-        .thenApply(FailureDiagnosis::dead)
-        .exceptionally(unknown -> Map.of())
-        .completeOnTimeout(
-            Map.of(), world.settings().inspectTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    return Background.completeOnTimeout(
+        world.watch().sync().thenApply(FailureDiagnosis::dead).exceptionally(unknown -> Map.of()),
+        Map.of(),
+        world.settings().inspectTimeout());
   }
 
   private static Map<ProcId, ProcHealth> dead(CachedWorld world) {

@@ -12,8 +12,8 @@ import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldWatch;
+import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.error.Throwables;
-import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.messaging.ReplyRefs;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.time.AwakeClock;
@@ -44,12 +44,10 @@ import org.jspecify.annotations.Nullable;
  * procs.
  *
  * <p>A gather is not an actor, because starting, watching and stopping one takes more messages than
- * a small request does. Events are handled one at a time and in order, from a queue: on the default
- * dispatcher, or on {@code mesh.serialization-dispatcher} if they contain large replies.
+ * a small request does. Events are handled one at a time and in order, as {@link Callbacks},
+ * because the sink runs the caller's code.
  */
 public final class Gather<R> implements WorldWatch.Listener {
-  /** Size from which deserializing and combining replies would delay other actors. */
-  private static final int LARGE_BYTES = 256 * 1024;
 
   private final ActorSystem<?> system;
   private final Timing timing;
@@ -57,8 +55,9 @@ public final class Gather<R> implements WorldWatch.Listener {
   private final Recipients recipients;
   private final CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> settled;
   private final Queue<Cancellable> timers = new ConcurrentLinkedQueue<>();
-  private final Queue<Event> events = new ConcurrentLinkedQueue<>();
+  private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
   private final AtomicInteger unhandled = new AtomicInteger(1); // plus 1 until start() ends
+  private final Executor threads = Callbacks.threads();
   private @Nullable Deadlines deadlines; // set before the first event is handled
   private boolean isAwaitingCauses;
 
@@ -84,8 +83,6 @@ public final class Gather<R> implements WorldWatch.Listener {
    * @param lateReports how long replies and causes may arrive after a loss is known
    */
   record Timing(LongSupplier clock, Duration lateReports) {}
-
-  private record Event(Runnable change, boolean isLarge) {}
 
   /** Creates a gather that completes {@code settled} with the failures whose cause is unknown. */
   Gather(
@@ -143,7 +140,7 @@ public final class Gather<R> implements WorldWatch.Listener {
         send(request);
       }
       if (unhandled.decrementAndGet() > 0) {
-        handleLater(false);
+        threads.execute(this::handle);
       }
     } catch (RuntimeException | Error e) { // such as an OutOfMemoryError for a large request
       settled.completeExceptionally(e);
@@ -196,9 +193,7 @@ public final class Gather<R> implements WorldWatch.Listener {
     if (message instanceof MessageEnvelope reply) {
       Payload payload = reply.body().payload().orElseThrow();
       int rank = reply.sender().owner().rank().value();
-      enqueue(
-          new Event(
-              () -> onResult(() -> state.onReply(rank, payload)), payload.size() >= LARGE_BYTES));
+      enqueue(() -> onResult(() -> state.onReply(rank, payload)));
     } else if (message instanceof AskFailure failure) {
       enqueue(() -> onResult(() -> state.onFailure(failure)));
     } else {
@@ -294,31 +289,15 @@ public final class Gather<R> implements WorldWatch.Listener {
   }
 
   private void enqueue(Runnable change) {
-    enqueue(new Event(change, false));
-  }
-
-  private void enqueue(Event event) {
-    events.add(event);
+    events.add(change);
     if (unhandled.getAndIncrement() == 0) {
-      handleLater(event.isLarge());
+      threads.execute(this::handle);
     }
   }
 
-  private void handleLater(boolean mayBeLarge) {
-    Executor executor =
-        mayBeLarge
-            ? system.dispatchers().lookup(Links.SERIALIZATION_DISPATCHER)
-            : system.executionContext();
-    executor.execute(() -> handle(mayBeLarge));
-  }
-
-  private void handle(boolean mayBeLarge) {
+  private void handle() {
     do {
-      if (events.element().isLarge() && !mayBeLarge) {
-        handleLater(true);
-        return;
-      }
-      apply(events.remove().change());
+      apply(events.remove());
     } while (unhandled.decrementAndGet() > 0);
   }
 

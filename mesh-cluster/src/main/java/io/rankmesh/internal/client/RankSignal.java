@@ -6,6 +6,7 @@ import io.rankmesh.MeshException;
 import io.rankmesh.admin.Signal;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.host.HostMessage;
@@ -69,11 +70,12 @@ public final class RankSignal {
   }
 
   private CompletionStage<Ack> ask(String node, RankSet ranks, long attempts) {
-    return AskPattern.<HostMessage, Ack>ask(
-            NodeActors.hostAgent(client.system(), node),
-            replyTo -> new HostMessage.SignalProcs(id, world.ref(), ranks, signal, replyTo),
-            client.settings().retryInterval(),
-            client.system().scheduler())
+    return Background.fromAkka(
+            AskPattern.<HostMessage, Ack>ask(
+                NodeActors.hostAgent(client.system(), node),
+                replyTo -> new HostMessage.SignalProcs(id, world.ref(), ranks, signal, replyTo),
+                client.settings().retryInterval(),
+                client.system().scheduler()))
         .exceptionallyCompose(
             timeout ->
                 attempts > 1

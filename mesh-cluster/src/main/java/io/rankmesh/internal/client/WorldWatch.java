@@ -9,6 +9,7 @@ import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldProblems.WorldCause.SilentHosts;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
@@ -172,6 +173,7 @@ public final class WorldWatch implements WorldSubscription.Listener {
     }
     updateLinks(diff);
     logSilentHosts(diff.before().summary(), diff.after().summary());
+    logBrokenHosts(diff.before().summary(), diff.after().summary());
     if (diff.after().end().isPresent()) {
       client.forget(this);
       terminated.complete(Done.getInstance());
@@ -188,6 +190,15 @@ public final class WorldWatch implements WorldSubscription.Listener {
       LOG.warn(
           "world {}: is no longer waiting for silent hosts, and is {}", ref.name(), after.status());
     }
+  }
+
+  private void logBrokenHosts(WorldSnapshot before, WorldSnapshot after) {
+    after.problems().others().stream()
+        .filter(
+            cause ->
+                cause instanceof WorldCause.BrokenHost
+                    && !before.problems().others().contains(cause))
+        .forEach(broken -> LOG.warn("world {} is waiting for a host; {}", ref.name(), broken));
   }
 
   /** Closes the link to each node that has ended with its proc, which returns its messages. */

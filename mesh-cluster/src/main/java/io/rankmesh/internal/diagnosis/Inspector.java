@@ -1,6 +1,7 @@
 package io.rankmesh.internal.diagnosis;
 
 import akka.Done;
+import akka.NotUsed;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.AskPattern;
@@ -22,6 +23,7 @@ import io.rankmesh.admin.WorldStacks.RankActivity;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.internal.client.WorldLookup;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.stacks.StackAnalysis;
 import io.rankmesh.protocol.host.HostMessage;
@@ -252,18 +254,20 @@ public final class Inspector {
       Map<K, ActorRef<M>> recipients, BiFunction<K, ActorRef<R>, M> request, Duration within) {
     Map<K, R> replies = new ConcurrentHashMap<>();
     CompletableFuture<Map<K, R>> result = client.pending();
-    Source.from(recipients.entrySet())
-        .mapAsyncUnordered(
-            MAX_OUTSTANDING,
-            to ->
-                AskPattern.<M, R>ask(
-                        to.getValue(),
-                        replyTo -> request.apply(to.getKey(), replyTo),
-                        within,
-                        client.system().scheduler())
-                    .thenAccept(reply -> replies.put(to.getKey(), reply))
-                    .handle((replied, silence) -> Done.getInstance()))
-        .run(client.system())
+    Source<Done, NotUsed> asks =
+        Source.from(recipients.entrySet())
+            .mapAsyncUnordered(
+                MAX_OUTSTANDING,
+                to ->
+                    Background.fromAkka(
+                            AskPattern.<M, R>ask(
+                                to.getValue(),
+                                replyTo -> request.apply(to.getKey(), replyTo),
+                                within,
+                                client.system().scheduler()))
+                        .thenAccept(reply -> replies.put(to.getKey(), reply))
+                        .handle((replied, silence) -> Done.getInstance()));
+    Background.fromAkka(asks.run(client.system()))
         .thenRun(() -> result.complete(Map.copyOf(replies)));
     return result;
   }

@@ -7,6 +7,7 @@ import akka.discovery.ServiceDiscovery.Resolved;
 import akka.discovery.ServiceDiscovery.ResolvedTarget;
 import io.rankmesh.MeshException;
 import io.rankmesh.NodeConfig;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.error.Throwables;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
@@ -96,10 +97,8 @@ public final class AddressSource {
     CompletableFuture<Resolved> resolved;
     try {
       resolved =
-          Discovery.get(system)
-              .loadServiceDiscovery(method.name)
-              .lookup(lookup, TIMEOUT)
-              .toCompletableFuture();
+          Background.fromAkka(
+              Discovery.get(system).loadServiceDiscovery(method.name).lookup(lookup, TIMEOUT));
     } catch (RuntimeException e) { // the method is not on the class path, or can't start
       resolved = CompletableFuture.failedFuture(e);
     }

@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.remote.artery.tcp.ConfigSSLEngineProvider;
 import com.typesafe.config.Config;
 import io.rankmesh.NodeConfig;
+import io.rankmesh.internal.concurrent.Background;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -320,8 +321,7 @@ public final class SeedDiagnosis {
         addresses.stream()
             .map(
                 address ->
-                    guardian(address)
-                        .resolveOne(TIMEOUT)
+                    Background.fromAkka(guardian(address).resolveOne(TIMEOUT))
                         .thenAccept(found -> first.complete(address))
                         .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);

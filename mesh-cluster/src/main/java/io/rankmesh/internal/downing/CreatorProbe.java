@@ -10,6 +10,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.Cluster;
 import akka.pattern.Patterns;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.controlplane.Membership;
 import io.rankmesh.internal.controlplane.Membership.Presence;
 import java.time.Duration;
@@ -52,13 +53,15 @@ public final class CreatorProbe implements Membership.Probe {
       case NONE ->
           polls == 0
               ? completedFuture(Presence.SILENT)
-              : Patterns.after(TIMEOUT.dividedBy(POLLS), system, () -> check(port, polls - 1));
+              : Background.fromAkka(
+                  Patterns.after(TIMEOUT.dividedBy(POLLS), system, () -> check(port, polls - 1)));
     };
   }
 
   private CompletionStage<Presence> identify() {
-    return Patterns.ask(
-            system.classicSystem().actorSelection(creator.path()), new Identify(0), TIMEOUT)
+    return Background.fromAkka(
+            Patterns.ask(
+                system.classicSystem().actorSelection(creator.path()), new Identify(0), TIMEOUT))
         .handle(
             (reply, timedOut) ->
                 timedOut == null ? presence((ActorIdentity) reply) : Presence.SILENT);

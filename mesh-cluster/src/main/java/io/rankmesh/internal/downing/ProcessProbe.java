@@ -1,6 +1,7 @@
 package io.rankmesh.internal.downing;
 
 import akka.actor.Address;
+import io.rankmesh.internal.concurrent.Background;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ref.Cleaner;
@@ -69,7 +70,8 @@ public final class ProcessProbe {
   }
 
   private ProcessProbe(String host, int port, boolean isMovable) {
-    this.resolver = () -> CompletableFuture.supplyAsync(() -> find(host, port));
+    this.resolver =
+        () -> CompletableFuture.supplyAsync(() -> find(host, port), Background.EXECUTOR);
     this.isMovable = isMovable;
     this.node = resolver.get();
     CLEANER.register(this, connection);

@@ -13,6 +13,7 @@ import akka.cluster.typed.ClusterSingletonSettings;
 import akka.cluster.typed.SingletonActor;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.code.CodeAgent;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.controlplane.ControlPlaneSetup;
 import io.rankmesh.internal.controlplane.SystemSettings;
 import io.rankmesh.internal.downing.Leases;
@@ -33,7 +34,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -116,9 +116,7 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
     isTerminatingLast.set(true);
     Duration timeout = NodeTermination.phaseTimeout(system);
     Instant latest = AwakeClock.instant().plus(timeout);
-    store
-        .stopMesh()
-        .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+    Background.orTimeout(store.stopMesh(), timeout)
         .whenComplete((stored, failure) -> terminateLast(latest));
   }
 

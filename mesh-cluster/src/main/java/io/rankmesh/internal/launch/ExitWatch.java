@@ -1,6 +1,7 @@
 package io.rankmesh.internal.launch;
 
 import akka.actor.typed.ActorSystem;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
@@ -43,7 +44,7 @@ final class ExitWatch {
         new Thread(
             () -> callers(procs, Optional.empty()).forEach(System.err::println), "exit-watch");
     Runtime.getRuntime().addShutdownHook(hook);
-    system.getWhenTerminated().thenRun(() -> removeHook(hook));
+    Background.fromAkka(system.getWhenTerminated()).thenRun(() -> removeHook(hook));
   }
 
   private static void removeHook(Thread hook) {

@@ -1,7 +1,8 @@
 package io.rankmesh.internal.launch;
 
+import io.rankmesh.internal.concurrent.Background;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** Ends this JVM without its shutdown hooks, but not without a reason. */
 public final class Halt {
@@ -15,8 +16,7 @@ public final class Halt {
   /** Prints the message to stderr, and halts with exit code 1. Returns immediately. */
   public static void with(String message) {
     CompletableFuture<Void> printed = new CompletableFuture<>();
-    printed
-        .completeOnTimeout(null, PRINT_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+    Background.completeOnTimeout(printed, null, Duration.ofMillis(PRINT_TIMEOUT_MS))
         .thenRun(() -> Runtime.getRuntime().halt(FAILED));
     Runnable print =
         () -> {

@@ -6,6 +6,7 @@ import akka.actor.typed.ActorSystem;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.membership.MeshVersion;
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
@@ -55,7 +55,7 @@ public final class NodeTermination {
   private NodeTermination(ActorSystem<?> system) {
     this.shutdown = CoordinatedShutdown.get(system);
     this.system = system;
-    this.terminated = system.getWhenTerminated().toCompletableFuture();
+    this.terminated = Background.fromAkka(system.getWhenTerminated());
     this.over = terminated.copy();
   }
 
@@ -90,7 +90,7 @@ public final class NodeTermination {
         CoordinatedShutdown.PhaseClusterLeave(), // after the grace periods of a host's procs
         "mesh-node-termination-timeout",
         () -> {
-          end.over.completeOnTimeout(Done.getInstance(), patienceMs, TimeUnit.MILLISECONDS);
+          Background.completeOnTimeout(end.over, Done.getInstance(), Duration.ofMillis(patienceMs));
           return CompletableFuture.completedFuture(Done.getInstance());
         });
     return end;

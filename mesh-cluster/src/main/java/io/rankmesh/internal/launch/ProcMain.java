@@ -7,6 +7,7 @@ import akka.actor.ActorSelection;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.agent.ProcAgent;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.host.HostAgentCommand.Heartbeat;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.os.Signals;
@@ -31,7 +32,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -143,7 +143,8 @@ public final class ProcMain {
                   codes.stream().mapToInt(CompletableFuture::join).max().orElseThrow());
               system.terminate();
               // Actors that do not stop keep an ActorSystem from terminating.
-              over.completeOnTimeout(Done.getInstance(), TERMINATION_TIMEOUT_S, TimeUnit.SECONDS);
+              Background.completeOnTimeout(
+                  over, Done.getInstance(), Duration.ofSeconds(TERMINATION_TIMEOUT_S));
             });
     ExitWatch.start(
         system,

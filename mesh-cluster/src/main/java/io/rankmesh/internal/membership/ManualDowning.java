@@ -14,6 +14,7 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import io.rankmesh.MeshException;
 import io.rankmesh.MeshRoles;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.discovery.SeedDiagnosis;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.proc.ProcSettings;
@@ -143,8 +144,9 @@ public final class ManualDowning {
     return firstToRespond(system, contacts, timeout)
         .thenCompose(
             member ->
-                AskPattern.<Down, Reply>ask(
-                    member, replyTo -> new Down(nodes, replyTo), timeout, system.scheduler()))
+                Background.fromAkka(
+                    AskPattern.<Down, Reply>ask(
+                        member, replyTo -> new Down(nodes, replyTo), timeout, system.scheduler())))
         .exceptionallyCompose(silent -> noReply(system, contacts))
         .thenApply(ManualDowning::result);
   }
@@ -155,7 +157,7 @@ public final class ManualDowning {
     CompletableFuture.allOf(
             contacts.stream()
                 .map(contact -> system.classicSystem().actorSelection(contact + "/system/" + NAME))
-                .map(actor -> actor.resolveOne(timeout).toCompletableFuture())
+                .map(actor -> Background.fromAkka(actor.resolveOne(timeout)))
                 .map(found -> found.thenAccept(actor -> first.complete(Adapter.toTyped(actor))))
                 .toArray(CompletableFuture<?>[]::new))
         .handle((all, failure) -> failure != null && first.completeExceptionally(failure));

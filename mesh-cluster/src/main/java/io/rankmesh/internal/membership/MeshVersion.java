@@ -5,6 +5,7 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
+import io.rankmesh.internal.concurrent.Background;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -46,9 +47,10 @@ public record MeshVersion(String release, int protocol) {
   public static CompletableFuture<Optional<String>> conflict(
       ActorSystem<?> system, String node, Duration timeout) {
     MeshVersion own = of(system.settings().config());
-    return Adapter.toClassic(system)
-        .actorSelection(node + "/system/" + ACTOR + "*")
-        .resolveOne(timeout)
+    return Background.fromAkka(
+            Adapter.toClassic(system)
+                .actorSelection(node + "/system/" + ACTOR + "*")
+                .resolveOne(timeout))
         .thenApply(actor -> parse(actor.path().name()))
         .thenApply(Optional::of)
         .exceptionally(silent -> Optional.empty())

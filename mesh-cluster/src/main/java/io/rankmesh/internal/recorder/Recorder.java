@@ -5,6 +5,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.ClusterEvent.MemberEvent;
@@ -18,6 +19,7 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.WorldSubscription;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.controlplane.LargeReplies;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.membership.NodeActors;
@@ -203,11 +205,13 @@ public final class Recorder {
   private Behavior<Command> onSample(Duration interval) {
     Duration maxAge = interval.multipliedBy(3).dividedBy(4);
     for (String host : rounds.begin(hosts())) {
-      context.ask(
-          HostUsage.class,
-          NodeActors.hostAgent(context.getSystem(), host),
-          Timeouts.limited(interval.multipliedBy(SILENT_INTERVALS)),
-          replyTo -> new HostMessage.ReadUsage(maxAge, replyTo),
+      context.pipeToSelf(
+          Background.fromAkka(
+              AskPattern.<HostMessage, HostUsage>ask(
+                  NodeActors.hostAgent(context.getSystem(), host),
+                  replyTo -> new HostMessage.ReadUsage(maxAge, replyTo),
+                  Timeouts.limited(interval.multipliedBy(SILENT_INTERVALS)),
+                  context.getSystem().scheduler())),
           (usage, silence) -> new HostReplied(host, Optional.ofNullable(usage)));
     }
     return Behaviors.same();

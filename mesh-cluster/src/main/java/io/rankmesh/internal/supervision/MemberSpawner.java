@@ -113,7 +113,7 @@ public record MemberSpawner(
     return length -> {
       var renewal =
           new ResourceMessage.KeepaliveGetState(new ResourceName(name), spawnId, length, nobody);
-      Cast.ofAll(world.router(), agents.get(), renewal).send(returned -> {});
+      Cast.ofAll(world.router(), agents.get(), renewal).send(returned -> {}, Runnable::run);
     };
   }
 

@@ -19,6 +19,7 @@ import io.rankmesh.Restarts;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.client.WorldWatch;
+import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.internal.time.Timers;
@@ -53,6 +54,10 @@ public final class MeshSupervisor {
   private final MeshSupervision mesh;
   private final MemberRestarts restarts;
   private final Optional<Consumer<MemberFailure>> failureListener;
+
+  /** Calls the listeners, and completes the futures that promise to follow them. */
+  private final Callbacks callbacks = new Callbacks();
+
   private final List<CompletableFuture<List<MemberFailure>>> queries = new ArrayList<>();
   private final MemberCalls calls;
   private final Consumer<Duration> renewal;
@@ -216,7 +221,8 @@ public final class MeshSupervisor {
     }
     restarts.advance();
     if (!queries.isEmpty() && !mesh.isReplacingOnRequest()) {
-      queries.forEach(query -> query.complete(mesh.failures()));
+      List<MemberFailure> current = List.copyOf(mesh.failures());
+      queries.forEach(query -> callbacks.execute(() -> query.complete(current)));
       queries.clear();
     }
     return then(next);
@@ -254,10 +260,14 @@ public final class MeshSupervisor {
     failures.forEach(failure -> call(failureListener, failure));
   }
 
-  /** An exception from a listener does not affect the mesh. */
   private <T> void call(Optional<Consumer<T>> listener, T event) {
+    listener.ifPresent(consumer -> callbacks.execute(() -> callNow(consumer, event)));
+  }
+
+  /** An exception from a listener does not affect the mesh. */
+  private <T> void callNow(Consumer<T> listener, T event) {
     try {
-      listener.ifPresent(knownListener -> knownListener.accept(event));
+      listener.accept(event);
     } catch (Throwable e) {
       log.error(
           "{}: a listener threw an exception for {}",
@@ -321,10 +331,13 @@ public final class MeshSupervisor {
   /** If the actor mesh has not stopped, the ActorSystem is terminating. */
   private Behavior<Command> onPostStop() {
     settings.world().remove(listener);
-    terminated.complete(Done.getInstance());
+    callbacks.execute(() -> terminated.complete(Done.getInstance()));
     if (!hasStopped) {
-      failure.completeExceptionally(
-          new MeshException(settings.mesh() + ": the ActorSystem of its owner was terminated"));
+      callbacks.execute(
+          () ->
+              failure.completeExceptionally(
+                  new MeshException(
+                      settings.mesh() + ": the ActorSystem of its owner was terminated")));
     }
     return Behaviors.same();
   }
@@ -353,7 +366,7 @@ public final class MeshSupervisor {
         } else {
           log.error("{}", failed.getMessage());
         }
-        failure.complete(failed);
+        callbacks.execute(() -> failure.complete(failed));
         settings.ownership().owner().ifPresent(owner -> owner.tell(failed));
         yield Behaviors.stopped();
       }

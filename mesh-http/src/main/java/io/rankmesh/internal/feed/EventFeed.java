@@ -3,9 +3,10 @@ package io.rankmesh.internal.feed;
 import io.rankmesh.Mesh;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.concurrent.Background;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -14,8 +15,7 @@ import java.util.function.Consumer;
  * WorldEvent.Current}, so that event also signals a gap. Thread-safe.
  */
 public final class EventFeed implements AutoCloseable {
-  private static final Executor AFTER_BACKOFF =
-      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+  private static final Executor AFTER_BACKOFF = Background.after(Duration.ofSeconds(1));
 
   private final Mesh mesh;
   private final Consumer<WorldEvent> consumer;

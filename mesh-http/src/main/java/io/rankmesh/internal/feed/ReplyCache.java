@@ -1,9 +1,9 @@
 package io.rankmesh.internal.feed;
 
+import io.rankmesh.internal.concurrent.Background;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -48,7 +48,7 @@ public final class ReplyCache<T> {
     CompletableFuture<Optional<T>> reply =
         get().handle((value, failure) -> Optional.ofNullable(value));
     long leftNanos = timeout.toNanos() - (nanoTime.getAsLong() - sentAtNanos);
-    return reply.completeOnTimeout(latest, leftNanos, TimeUnit.NANOSECONDS);
+    return Background.completeOnTimeout(reply, latest, Duration.ofNanos(leftNanos));
   }
 
   /** Returns the reply to the last request that has ended, without sending one. */

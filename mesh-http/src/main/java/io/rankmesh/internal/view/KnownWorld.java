@@ -6,6 +6,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.topology.ProcId;
@@ -14,7 +15,6 @@ import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -55,13 +55,14 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
   /** Reads the history of the world. If the recorder does not reply, the view says so. */
   public CompletableFuture<WorldWithHistory> history(Mesh mesh) {
     boolean isOver = finished.isPresent() || state.status().isOver();
-    return mesh.admin()
-        .usage(state.world(), id())
-        .thenApply(usage -> isOver ? usage : UsageView.running(usage, state))
-        .thenCombine(
-            mesh.admin().timeline(SliceName.all(state.world()), id()),
-            (usage, timeline) -> WorldWithHistory.of(details(), usage, timeline))
-        .orTimeout(OverviewReader.commandTimeout(mesh).toMillis(), TimeUnit.MILLISECONDS)
+    return Background.orTimeout(
+            mesh.admin()
+                .usage(state.world(), id())
+                .thenApply(usage -> isOver ? usage : UsageView.running(usage, state))
+                .thenCombine(
+                    mesh.admin().timeline(SliceName.all(state.world()), id()),
+                    (usage, timeline) -> WorldWithHistory.of(details(), usage, timeline)),
+            OverviewReader.commandTimeout(mesh))
         .exceptionally(failure -> WorldWithHistory.unknown(details(), reason(failure)))
         .thenCombine(
             finishedOfThisName(mesh), (history, all) -> history.withNamesakes(others(all)));
@@ -119,9 +120,7 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
     WorldUsage none = UsageView.noSamples(state.world());
     return finished.isPresent()
         ? usage
-        : usage
-            .exceptionally(failure -> none)
-            .completeOnTimeout(
-                none, OverviewReader.REFRESH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        : Background.completeOnTimeout(
+            usage.exceptionally(failure -> none), none, OverviewReader.REFRESH_TIMEOUT);
   }
 }

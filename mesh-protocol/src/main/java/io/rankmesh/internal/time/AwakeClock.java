@@ -1,10 +1,10 @@
 package io.rankmesh.internal.time;
 
+import io.rankmesh.internal.concurrent.Background;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
@@ -54,7 +54,7 @@ public final class AwakeClock {
   /** Completes when this clock has advanced by the delay. */
   public static CompletableFuture<Void> after(Duration delay) {
     long start = nanos();
-    Executor later = CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS);
+    Executor later = Background.after(delay);
     return CompletableFuture.supplyAsync(() -> delay.minus(since(start)), later)
         .thenCompose(
             rest -> rest.isNegative() ? CompletableFuture.completedFuture(null) : after(rest));

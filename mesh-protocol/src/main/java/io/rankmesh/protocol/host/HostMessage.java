@@ -59,8 +59,10 @@ public sealed interface HostMessage extends ProtocolMessage {
    * desired state.
    *
    * @param procs the incarnations that have not exited
+   * @param fault why the host can't start processes; empty if it can
    */
-  record Announcement(HostNode host, List<ProcIncarnations> procs) implements ProtocolMessage {}
+  record Announcement(HostNode host, List<ProcIncarnations> procs, Optional<String> fault)
+      implements ProtocolMessage {}
 
   /**
    * Gives the host a copy of the record of a world, in case the control plane loses its own

@@ -15,11 +15,11 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The procs of one host, from the decision to start them until they exit, and the stops that wait
@@ -107,26 +108,54 @@ public final class ChildTable {
   }
 
   /**
-   * Returns the number of JVMs on this machine that run procs of any world, including those of the
-   * launch's world that may still arrive.
+   * Returns the memory for the JVMs of a launch's world, including those that may still arrive. A
+   * world keeps its share until it is stopped, so that a rank restarts with the same heap.
    *
-   * @param hasAllHosts whether the other hosts of the launch's world are on this machine too
+   * @param hasAllHosts whether the other hosts of the world are on this machine too
+   * @param chosenHeapBytes the heap that the user has set, which is never refused
    */
-  public int countJvms(Launch launch, boolean hasAllHosts) {
-    if (!(launch.environment() instanceof Environment.Jvm jvm)) {
-      return 0;
+  public MemoryShare shareMemory(
+      Launch launch, boolean hasAllHosts, long totalBytes, Optional<Long> chosenHeapBytes) {
+    WorldId world = launch.proc().proc().world();
+    Map<WorldUid, MemoryShare> granted = history(world).memory;
+    MemoryShare known = granted.get(launch.uid());
+    if (known
+        != null) { // ranks that begin apart can't share a JVM, so there may be more than planned
+      int jvms =
+          Math.max(
+              known.jvms(),
+              (int) jvms().filter(jvm -> jvm.proc().proc().world().equals(world)).count());
+      return new MemoryShare(jvms, known.heapBytes() * known.jvms() / jvms, Optional.empty());
     }
     int size = launch.shape().size();
     int ranks = hasAllHosts ? size : Math.min(size, launch.procsPerHost());
-    int expected = (ranks - 1) / Math.min(launch.procsPerHost(), jvm.procsPerJvm()) + 1;
-    List<WorldId> jvms =
-        children.values().stream()
-            .filter(child -> child.launch().environment() instanceof Environment.Jvm)
-            .filter(Child::isFirst)
-            .map(child -> child.proc().proc().world())
-            .toList();
-    int begun = Collections.frequency(jvms, launch.proc().proc().world());
-    return jvms.size() + Math.max(0, expected - begun);
+    int procsPerJvm = ((Environment.Jvm) launch.environment()).procsPerJvm();
+    int jvms = (ranks - 1) / Math.min(launch.procsPerHost(), procsPerJvm) + 1;
+    MemoryShare share =
+        chosenHeapBytes
+            .map(heap -> new MemoryShare(jvms, heap, Optional.empty()))
+            .orElseGet(() -> MemoryShare.of(jvms, totalBytes, memoryShares()));
+    granted.clear(); // of an earlier world with this name
+    if (share.shortage().isEmpty()) {
+      granted.put(launch.uid(), share);
+    }
+    return share;
+  }
+
+  /** Returns the shares of the worlds that have JVMs on this host. */
+  public List<MemoryShare> memoryShares() {
+    return jvms()
+        .map(launch -> Map.entry(launch.proc().proc().world(), launch.uid()))
+        .distinct()
+        .flatMap(world -> Stream.ofNullable(history(world.getKey()).memory.get(world.getValue())))
+        .toList();
+  }
+
+  private Stream<Launch> jvms() {
+    return children.values().stream()
+        .filter(child -> child.launch().environment() instanceof Environment.Jvm)
+        .filter(Child::isFirst)
+        .map(Child::launch);
   }
 
   /**
@@ -328,6 +357,7 @@ public final class ChildTable {
   static final class IncarnationHistory {
     private final Map<ProcId, Start> newest = new HashMap<>();
     private final BitSet usedLocalRanks = new BitSet();
+    private final Map<WorldUid, MemoryShare> memory = new HashMap<>();
 
     private record Start(long number, int localRank) {}
 

@@ -1,7 +1,6 @@
 package io.rankmesh.internal.host.usage;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.stream.Collectors.toSet;
 
 import akka.actor.typed.ActorRef;
@@ -9,6 +8,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
 import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.admin.WorldUsage.Usage;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.host.usage.UsageSampler.ProcProcess;
 import io.rankmesh.internal.os.ProcessTable;
 import io.rankmesh.internal.os.ProcessTreeMeter;
@@ -78,16 +78,16 @@ final class ProcessSampler {
       Jvm jvm = jvms.computeIfAbsent(proc.proc(), none -> new Jvm());
       proc.agent().filter(any -> !jvm.isAsked).ifPresent(agent -> replies.add(ask(jvm, agent)));
     }
-    return CompletableFuture.allOf(replies.toArray(new CompletableFuture<?>[0]))
-        .orTimeout(REPLY_WAIT.toMillis(), MILLISECONDS)
+    return Background.orTimeout(
+            CompletableFuture.allOf(replies.toArray(new CompletableFuture<?>[0])), REPLY_WAIT)
         .handleAsync((all, timeout) -> collect(procs, byPid), thread);
   }
 
   private CompletableFuture<?> ask(Jvm jvm, ActorRef<ProcMessage> agent) {
     jvm.isAsked = true;
-    return AskPattern.<ProcMessage, ProcUsage>ask(
-            agent, IntrospectMessage.ReadUsage::new, TIMEOUT, system.scheduler())
-        .toCompletableFuture()
+    return Background.fromAkka(
+            AskPattern.<ProcMessage, ProcUsage>ask(
+                agent, IntrospectMessage.ReadUsage::new, TIMEOUT, system.scheduler()))
         .whenCompleteAsync(jvm::onReply, thread);
   }
 

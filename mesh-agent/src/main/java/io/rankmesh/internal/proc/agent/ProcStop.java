@@ -5,6 +5,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.proc.EpochGuard;
 import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcSetup;
@@ -165,12 +166,13 @@ public record ProcStop(
   private CompletionStage<Ack> confirm(ProcStopResult result) {
     ProcIncarnations none =
         new ProcIncarnations(setup.proc().world(), RankSet.none(), setup.incarnation().number());
-    return AskPattern.ask(
-        setup.controlPlane(),
-        replyTo ->
-            new HostReport.ProcsStopped(
-                none, setup.incarnation().nodeUid(), List.of(result), replyTo),
-        ACK_TIMEOUT,
-        context.getSystem().scheduler());
+    return Background.fromAkka(
+        AskPattern.ask(
+            setup.controlPlane(),
+            replyTo ->
+                new HostReport.ProcsStopped(
+                    none, setup.incarnation().nodeUid(), List.of(result), replyTo),
+            ACK_TIMEOUT,
+            context.getSystem().scheduler()));
   }
 }

@@ -1,9 +1,9 @@
 package io.rankmesh.internal.proc.inspection;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.MINUTES;
 
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
@@ -52,9 +52,8 @@ public final class WaitMeter {
     }
     skipped = 0;
     latest = CompletableFuture.supplyAsync(() -> read(procs), reader);
-    return latest
-        .exceptionally(failure -> Map.of())
-        .completeOnTimeout(Map.of(), TIMEOUT.toMillis(), MILLISECONDS);
+    return Background.completeOnTimeout(
+        latest.exceptionally(failure -> Map.of()), Map.of(), TIMEOUT);
   }
 
   private Map<ProcId, Double> read(List<LocalProc> procs) {

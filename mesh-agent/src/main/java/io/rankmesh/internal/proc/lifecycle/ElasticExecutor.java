@@ -5,6 +5,7 @@ import akka.dispatch.ExecutorServiceConfigurator;
 import akka.dispatch.ExecutorServiceFactory;
 import akka.dispatch.MonitorableThreadFactory;
 import com.typesafe.config.Config;
+import io.rankmesh.internal.concurrent.ElasticPool;
 import io.rankmesh.internal.settings.Settings;
 import java.util.concurrent.ThreadFactory;
 
@@ -40,7 +41,7 @@ public final class ElasticExecutor extends ExecutorServiceConfigurator {
 
   @Override
   public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory factory) {
-    return () -> ElasticPool.start(id, size, named(id));
+    return () -> ElasticPool.start(id, size, named(id), ActorErrors::terminated);
   }
 
   private ThreadFactory named(String id) {

@@ -151,7 +151,7 @@ public final class ProcMessaging implements LinkedProc {
       ActorId sender, PortId destination, Object message, Consumer<ReturnedMessage> onReturned) {
     Target target = target(destination);
     MessageEnvelope envelope = envelope(sender, target, message, Labels.none());
-    Outcome outcome = new Outcome(router, 1, onReturned);
+    Outcome outcome = new Outcome(router, 1, onReturned, Runnable::run);
     addresses.send(new Outgoing(envelope, target, outcome));
     return outcome.future();
   }

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.process.environment;
 
+import io.rankmesh.internal.os.Exits;
 import io.rankmesh.internal.shell.UserEnvironment;
 import java.io.File;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,7 +48,10 @@ public record JvmCommand(
           "(?<!\\S)(?=[\"']?-(javaagent:|agentlib:|agentpath:|Xrun|Dcom\\.sun\\.management\\.))"
               + "(\"[^\"]*\"|'[^']*'|[^\\s\"']+)+");
 
-  private static final Pattern MAX_HEAP = Pattern.compile("-Xmx|-XX:Max(HeapSize|RAMPercentage)=");
+  private static final Pattern MAX_HEAP =
+      Pattern.compile("(?:-Xmx|-XX:MaxHeapSize=)(\\d+)([kKmMgGtT]?)");
+  private static final Pattern MAX_PERCENTAGE =
+      Pattern.compile("-XX:MaxRAMPercentage=(\\d+(?:\\.\\d+)?)");
 
   private static final List<String> HEAP_SIZES =
       List.of("-XX:MaxRAMPercentage=", "-XX:InitialRAMPercentage=");
@@ -84,11 +89,12 @@ public record JvmCommand(
    * Adds a heap and a collector for one of several JVMs on a machine, unless the options have
    * chosen them. A JVM with several cores gets the collector with the highest throughput.
    */
-  public JvmCommand sizedFor(MemoryShare memory, int cores) {
-    int jvms = memory.jvms();
+  public JvmCommand sizedFor(double heapPercentage, int jvms, int cores) {
     List<String> all = new ArrayList<>();
-    all.add(String.format(Locale.ROOT, "-XX:MaxRAMPercentage=%.3f", memory.heapPercentage()));
-    all.add(String.format(Locale.ROOT, "-XX:InitialRAMPercentage=%.3f", 3.0 / jvms));
+    all.add(String.format(Locale.ROOT, "-XX:MaxRAMPercentage=%.3f", heapPercentage));
+    all.add(
+        String.format(
+            Locale.ROOT, "-XX:InitialRAMPercentage=%.3f", Math.min(heapPercentage, 3.0 / jvms)));
     if (options.stream().noneMatch(COLLECTOR.asPredicate())) {
       all.addAll(
           cores / jvms < 2
@@ -99,11 +105,29 @@ public record JvmCommand(
     return new JvmCommand(javaHome, classPath, mainClass, all, cdsArchive);
   }
 
-  /** Returns whether the mesh, the world or the environment has chosen the size of the heap. */
-  public boolean hasHeapSize(List<String> worldOptions, Map<String, String> variables) {
-    return Stream.of(options, worldOptions, List.of(optionsIn(variables)))
-        .flatMap(List::stream)
-        .anyMatch(MAX_HEAP.asPredicate());
+  /**
+   * Returns the maximum heap in bytes, if the mesh, the world or the environment has chosen it.
+   *
+   * @param totalBytes the memory of the machine
+   */
+  public Optional<Long> chosenHeap(
+      List<String> worldOptions, Map<String, String> variables, long totalBytes) {
+    String all =
+        String.join(" ", optionsIn(variables), options.toString(), worldOptions.toString());
+    return last(MAX_HEAP, all)
+        .map(
+            size ->
+                Double.parseDouble(size.group(1))
+                    * Math.pow(1024, " kmgt".indexOf(size.group(2).toLowerCase(Locale.ROOT))))
+        .or(
+            () ->
+                last(MAX_PERCENTAGE, all)
+                    .map(share -> Double.parseDouble(share.group(1)) / 100 * totalBytes))
+        .map(bytes -> Math.min(bytes.longValue(), totalBytes));
+  }
+
+  private static Optional<MatchResult> last(Pattern option, String options) {
+    return option.matcher(options).results().reduce((earlier, later) -> later);
   }
 
   private static String optionsIn(Map<String, String> variables) {
@@ -180,7 +204,7 @@ public record JvmCommand(
       List<String> shorter = new ArrayList<>(command.subList(0, first));
       shorter.add("@" + file);
       Process process = builder.command(shorter).start();
-      process.onExit().thenRun(() -> file.toFile().delete());
+      Exits.of(process).thenRun(() -> file.toFile().delete());
       started = true;
       return process;
     } finally {

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.process.output;
 
 import io.rankmesh.admin.RankOutput.Stream;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.time.AwakeClock;
 import java.io.IOException;
 import java.io.InputStream;
@@ -54,7 +55,7 @@ final class OutputPump {
   synchronized void finish(Duration patience) {
     isFinishing = true;
     if (isReading) {
-      AwakeClock.after(patience).thenRunAsync(this::completeIfReading);
+      AwakeClock.after(patience).thenRunAsync(this::completeIfReading, Background.EXECUTOR);
     }
   }
 

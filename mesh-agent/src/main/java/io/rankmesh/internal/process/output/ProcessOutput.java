@@ -1,9 +1,8 @@
 package io.rankmesh.internal.process.output;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
 import io.rankmesh.admin.RankOutput.LineDecoder;
 import io.rankmesh.admin.RankOutput.Stream;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
@@ -33,8 +32,7 @@ public final class ProcessOutput {
    */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
-  private static final Executor LATER =
-      CompletableFuture.delayedExecutor(CHECK_INTERVAL.toMillis(), MILLISECONDS);
+  private static final Executor LATER = Background.after(CHECK_INTERVAL);
 
   private final ProcId proc;
   private final Spool spool;

@@ -1,10 +1,10 @@
 package io.rankmesh.internal.process.python;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.rankmesh.admin.WorldStacks.Activity;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.internal.process.python.PySpy.Unavailable;
@@ -107,9 +107,7 @@ public final class PythonSampler {
     PythonSampler sampler =
         new PythonSampler(processes, timeout, startNanos + TIMEOUTS * timeout.toNanos());
     sampler.schedule(0);
-    return sampler
-        .done
-        .completeOnTimeout(null, sampler.remaining().toMillis(), MILLISECONDS)
+    return Background.completeOnTimeout(sampler.done, null, sampler.remaining())
         .thenApply(ended -> sampler.result(program));
   }
 
@@ -131,8 +129,7 @@ public final class PythonSampler {
   }
 
   private void schedule(long delayMs) {
-    CompletableFuture.runAsync(
-            this::step, CompletableFuture.delayedExecutor(delayMs, MILLISECONDS, DUMPS))
+    CompletableFuture.runAsync(this::step, Background.after(Duration.ofMillis(delayMs), DUMPS))
         .exceptionally(
             defect -> {
               done.completeExceptionally(defect);

@@ -57,31 +57,29 @@ class JvmCommandTest {
   void dividesMemoryAndCores() {
     JvmCommand jvm = new JvmCommand(Path.of("/jdk"), "a.jar", "Main", List.of(), Optional.empty());
 
-    assertThat(jvm.sizedFor(new MemoryShare(64L << 30, 2), 16).command(List.of()))
+    assertThat(jvm.sizedFor(25, 2, 16).command(List.of()))
         .contains("-XX:MaxRAMPercentage=25.000", "-XX:+UseParallelGC", "-XX:ParallelGCThreads=8");
-    assertThat(jvm.sizedFor(new MemoryShare(64L << 30, 10), 16).command(List.of()))
+    assertThat(jvm.sizedFor(5, 10, 16).command(List.of()))
         .contains("-XX:MaxRAMPercentage=5.000", "-XX:+UseSerialGC");
-    assertThat(jvm.sizedFor(new MemoryShare(64L << 30, 2), 16).command(List.of("-XX:+UseZGC")))
+    assertThat(jvm.sizedFor(25, 2, 16).command(List.of("-XX:+UseZGC")))
         .noneMatch(option -> option.contains("Parallel"));
     assertThat(
-            jvm.sizedFor(new MemoryShare(64L << 30, 2), 16)
-                .command(List.of(), Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseZGC")))
+            jvm.sizedFor(25, 2, 16).command(List.of(), Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseZGC")))
         .noneMatch(option -> option.contains("Parallel"));
   }
 
   @Test
-  @DisplayName("in a small container, heaps leave room for the rest of each JVM, or are refused")
-  void leavesRoomForTheOverhead() {
+  void findsTheHeapThatTheUserHasChosen() {
     JvmCommand jvm = new JvmCommand(Path.of("/jdk"), "a.jar", "Main", List.of(), Optional.empty());
-    MemoryShare four = new MemoryShare(2L << 30, 4);
+    Map<String, String> variables = Map.of("JDK_JAVA_OPTIONS", "-ea -Xmx64m");
 
-    assertThat(four.heapBytes() >> 20).isEqualTo(134);
-    assertThat(four.shortage()).isEmpty();
-    assertThat(new MemoryShare(2L << 30, 8).shortage().orElseThrow())
-        .contains("8 JVMs", "328 MiB", "2048 MiB", "withSharedJvms()");
-    assertThat(jvm.hasHeapSize(List.of("-Xss1m"), Map.of())).isFalse();
-    assertThat(jvm.hasHeapSize(List.of("-Xmx64m"), Map.of())).isTrue();
-    assertThat(jvm.hasHeapSize(List.of(), Map.of("JDK_JAVA_OPTIONS", "-ea -Xmx64m"))).isTrue();
+    assertThat(jvm.chosenHeap(List.of("-Xss1m"), Map.of(), 8L << 30)).isEmpty();
+    assertThat(jvm.chosenHeap(List.of(), variables, 8L << 30)).contains(64L << 20);
+    assertThat(jvm.chosenHeap(List.of("-Xmx2G"), variables, 8L << 30)).contains(2L << 30);
+    assertThat(jvm.chosenHeap(List.of("-XX:MaxHeapSize=9000000"), variables, 8L << 30))
+        .contains(9_000_000L);
+    assertThat(jvm.chosenHeap(List.of("-XX:MaxRAMPercentage=12.5"), Map.of(), 8L << 30))
+        .contains(1L << 30);
   }
 
   @Test
@@ -89,7 +87,7 @@ class JvmCommandTest {
     JvmCommand jvm = new JvmCommand(Path.of("/jdk"), "a.jar", "Main", List.of(), Optional.empty());
     Map<String, String> variables = Map.of("JAVA_TOOL_OPTIONS", "-XX:MaxRAMPercentage=70");
 
-    assertThat(jvm.sizedFor(new MemoryShare(64L << 30, 2), 16).command(List.of(), variables))
+    assertThat(jvm.sizedFor(25, 2, 16).command(List.of(), variables))
         .contains("-XX:InitialRAMPercentage=1.500")
         .noneMatch(option -> option.contains("MaxRAMPercentage"));
   }

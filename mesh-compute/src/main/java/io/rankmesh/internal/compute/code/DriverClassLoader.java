@@ -7,6 +7,7 @@ import io.rankmesh.internal.compute.code.CodeServer.Fetch;
 import io.rankmesh.internal.compute.code.CodeServer.Fetched;
 import io.rankmesh.internal.compute.code.CodeServer.Fingerprint;
 import io.rankmesh.internal.compute.graph.GraphCodec;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.messaging.ReplyRefs;
 import java.time.Duration;
@@ -18,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -130,7 +130,7 @@ final class DriverClassLoader extends ClassLoader {
   private byte[] await(Fetch.Kind kind, String name) throws ClassNotFoundException {
     long timeout = Links.get(system).settings().delivery();
     try {
-      return fetch(kind, name).orTimeout(timeout, TimeUnit.NANOSECONDS).join();
+      return Background.orTimeout(fetch(kind, name), Duration.ofNanos(timeout)).join();
     } catch (CompletionException e) {
       hasTimedOut = true;
       throw new ClassNotFoundException(

@@ -11,12 +11,12 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.compute.transport.Connections;
+import io.rankmesh.internal.concurrent.Background;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -66,9 +66,8 @@ public final class SessionLeases {
 
   /** Asks the control plane first, because the world may have been stopped a moment ago. */
   private CompletableFuture<?> release(WorldSlice ranks) {
-    return ranks
-        .whenRunning()
-        .completeOnTimeout(Done.getInstance(), EXIT_TIMEOUT.toMillis() / 2, TimeUnit.MILLISECONDS)
+    return Background.completeOnTimeout(
+            ranks.whenRunning(), Done.getInstance(), EXIT_TIMEOUT.dividedBy(2))
         .thenCompose(running -> send(ranks, List.of(), true));
   }
 
@@ -94,10 +93,9 @@ public final class SessionLeases {
             CoordinatedShutdown.PhaseBeforeClusterShutdown(),
             "mesh-compute",
             () ->
-                action
-                    .get()
-                    .handle((result, failure) -> Done.getInstance())
-                    .completeOnTimeout(
-                        Done.getInstance(), EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+                Background.completeOnTimeout(
+                    action.get().handle((result, failure) -> Done.getInstance()),
+                    Done.getInstance(),
+                    EXIT_TIMEOUT));
   }
 }

@@ -10,6 +10,7 @@ import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.internal.compute.transport.Connections;
 import io.rankmesh.internal.compute.transport.TransferException;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.proc.messaging.ActorPorts;
 import io.rankmesh.internal.proc.messaging.Rendezvous;
@@ -26,7 +27,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -269,8 +269,7 @@ final class Peers implements Connections.Receiver {
                   settle(returned(failure));
                 } else {
                   Duration next = Collections.min(List.of(retry.multipliedBy(2), LONGEST_RETRY));
-                  CompletableFuture.delayedExecutor(
-                          retry.toNanos(), TimeUnit.NANOSECONDS, system.executionContext())
+                  Background.after(retry, system.executionContext())
                       .execute(() -> lookUp(next, sinceNanos, wasReturned || failure != null));
                 }
               });

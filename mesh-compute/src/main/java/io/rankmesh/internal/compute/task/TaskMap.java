@@ -22,6 +22,7 @@ import io.rankmesh.internal.compute.checkpoint.CheckpointLocation;
 import io.rankmesh.internal.compute.checkpoint.StoredResults;
 import io.rankmesh.internal.compute.code.CodeServer.Prepared;
 import io.rankmesh.internal.compute.graph.Digests;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.error.Throwables;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -169,7 +170,7 @@ public record TaskMap<T, R>(
           .via(chunks())
           .watchTermination(
               (unused, terminated) -> {
-                terminated.whenComplete((done, failure) -> close());
+                Background.fromAkka(terminated).whenComplete((done, failure) -> close());
                 return unused;
               })
           .addAttributes(BLOCKING)
@@ -269,7 +270,7 @@ public record TaskMap<T, R>(
 
     private List<Task> nextChunk() {
       try {
-        return queue().pull().toCompletableFuture().get().orElse(List.of());
+        return Background.fromAkka(queue().pull()).get().orElse(List.of());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new CancellationException(map.ranks + ": the caller of the map was interrupted");

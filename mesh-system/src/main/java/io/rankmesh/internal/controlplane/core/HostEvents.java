@@ -64,6 +64,11 @@ public record HostEvents(
     shutdowns.expectHost(node);
   }
 
+  /** Sets why a host can't start processes, or that it can. */
+  public void hasFault(HostNode host, Optional<String> fault) {
+    state.hostFault(host, fault);
+  }
+
   /** Sets the version of a host. Ranks move to hosts of the newest version first. */
   public void hasVersion(ClusterNode node, String version) {
     state.hosts().hasVersion(node, version);

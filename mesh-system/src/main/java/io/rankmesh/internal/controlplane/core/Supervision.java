@@ -128,6 +128,12 @@ public record Supervision(
    * that exits before its agent could join is joined first, so that it is reported like any other.
    */
   public void exited(ProcId proc, long incarnation, ProcExit exit, Instant now) {
+    if (exit.outcome() instanceof ProcExit.Outcome.NotStarted failed && failed.isHostBroken()) {
+      failed
+          .host()
+          .flatMap(state.hosts()::on)
+          .ifPresent(host -> state.hostFault(host, Optional.of(failed.error())));
+    }
     boolean isProgram = state.world(proc.world()).filter(WorldState::runsPrograms).isPresent();
     if (isProgram) {
       slot(proc, incarnation)

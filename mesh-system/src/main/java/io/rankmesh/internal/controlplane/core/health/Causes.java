@@ -54,7 +54,18 @@ public final class Causes {
         problems.first().flatMap(first -> restartsUsed(world, first.rank())),
         world.evictionAt(),
         abandoned(world),
-        bounded(Stream.concat(silentHosts(state.limits(), world).stream(), givenUp(world))));
+        bounded(
+            Stream.of(
+                    silentHosts(state.limits(), world).stream(),
+                    givenUp(world),
+                    brokenHosts(state, world))
+                .flatMap(causes -> causes)));
+  }
+
+  private static Stream<WorldCause> brokenHosts(MeshState state, WorldState world) {
+    return state.hosts().brokenFor(world).entrySet().stream()
+        .filter(host -> world.isConverging() && world.lacksHosts())
+        .map(host -> new WorldCause.BrokenHost(host.getKey().node(), host.getValue()));
   }
 
   private static Optional<WorldCause> silentHosts(Limits limits, WorldState world) {

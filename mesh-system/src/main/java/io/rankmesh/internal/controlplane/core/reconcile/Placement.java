@@ -26,9 +26,9 @@ import java.util.stream.Stream;
  * <ol>
  *   <li>A rank stays with its host rank. If that has no host, the least used spare one takes it, so
  *       the ranks of a lost host stay together.
- *   <li>A rank that must leave, or whose host is draining or full, goes to the first host with
- *       room: the newest version first, because the others are drained next in an upgrade; then the
- *       hosts of the world before spare ones.
+ *   <li>A rank that must leave, or whose host is draining, broken or full, goes to the first host
+ *       with room: the newest version first, because the others are drained next in an upgrade;
+ *       then the hosts of the world before spare ones.
  *   <li>Without a spare host, rule 2 applies only if ranks have moved before. Otherwise the rank
  *       waits, and the world keeps its regular layout.
  * </ol>
@@ -46,7 +46,7 @@ final class Placement {
   private Placement(MeshState state, WorldState world) {
     this.state = state;
     this.world = world;
-    this.spares = state.hosts().spareFor(world.id()).iterator();
+    this.spares = state.hosts().spareFor(world).iterator();
   }
 
   /** Returns the targets of those of the ranks for which there is room. */
@@ -95,7 +95,7 @@ final class Placement {
   private boolean place(int rank) {
     int own = world.hosts().nextHostRank(rank);
     Optional<HostNode> host = hostAt(own);
-    if (hasRoom(own, rank) && host.filter(state.hosts()::isDraining).isEmpty()) {
+    if (hasRoom(own, rank) && host.filter(this::mustLeave).isEmpty()) {
       Optional<HostNode> chosen = host.or(this::nextSpare);
       chosen.ifPresent(knownHost -> add(rank, own, knownHost));
       if (chosen.isPresent() || world.hosts().isRegular()) {
@@ -105,10 +105,18 @@ final class Placement {
     return placeAnywhere(rank, any -> true) || stay(rank);
   }
 
+  private boolean mustLeave(HostNode host) {
+    return state.hosts().isDraining(host) || state.hosts().brokenFor(world).containsKey(host);
+  }
+
+  private boolean isUsable(HostNode host) {
+    return state.hosts().isUsable(host, world);
+  }
+
   /** Keeps a rank on its host if the one that was reserved for it is no longer available. */
   private boolean stay(int rank) {
     Optional<Integer> own = world.ranks().get(rank).flatMap(ProcSlot::hostRank);
-    Optional<HostNode> host = own.flatMap(this::hostAt).filter(state.hosts()::isUsable);
+    Optional<HostNode> host = own.flatMap(this::hostAt).filter(this::isUsable);
     host.ifPresent(knownHost -> add(rank, own.get(), knownHost));
     return host.isPresent();
   }
@@ -176,10 +184,9 @@ final class Placement {
   private List<HostNode> candidates() {
     if (candidates.isEmpty()) {
       HostPool pool = state.hosts();
-      Stream<HostNode> own = world.hosts().withRoom().filter(pool::isUsable);
+      Stream<HostNode> own = world.hosts().withRoom().filter(this::isUsable);
       candidates =
-          Optional.of(
-              Stream.concat(own, pool.spareFor(world.id())).sorted(pool.newestFirst()).toList());
+          Optional.of(Stream.concat(own, pool.spareFor(world)).sorted(pool.newestFirst()).toList());
     }
     return candidates.get();
   }

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.controlplane.core.reconcile;
 
+import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.controlplane.core.health.Causes;
 import io.rankmesh.internal.controlplane.core.health.Evictions;
@@ -152,8 +153,12 @@ public record Reconciler(
     }
     Lost lost = (Lost) slot.state();
     Death death = new Death(slot.rank(), now, Causes.cut(lost.health().toString()));
+    boolean isHostBroken =
+        lost.health().notStarted().filter(ProcExit.Outcome.NotStarted::isHostBroken).isPresent();
     if (world.respawns()
-        && (isCausedBySilence(world, slot, lost, now) || world.budget().spend(death))) {
+        && (isHostBroken
+            || isCausedBySilence(world, slot, lost, now)
+            || world.budget().spend(death))) {
       world.goal().outdate(List.of(slot), Cause.RECOVERY);
     } else {
       world.goal().clear(slot.rank());
@@ -196,7 +201,7 @@ public record Reconciler(
 
   private RankRuns queueFor(WorldState world, int rank, Optional<Target> target) {
     WorkQueue queue = world.queue();
-    if (target.filter(knownTarget -> state.hosts().isUsable(knownTarget.host())).isEmpty()) {
+    if (target.filter(next -> state.hosts().isUsable(next.host(), world)).isEmpty()) {
       return queue.needHost();
     }
     return world.ranks().get(rank).orElseThrow().hasProcess()

@@ -2,6 +2,7 @@ package io.rankmesh.internal.controlplane.core.state;
 
 import static java.util.Objects.requireNonNull;
 
+import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
@@ -36,6 +37,7 @@ public final class HostPool {
   private final Map<String, Entry> byNode = new HashMap<>();
   private final Map<ClusterNode, Version> versions = new HashMap<>();
   private final Map<ClusterNode, Instant> unreachable = new HashMap<>();
+  private final Map<HostNode, String> faults = new LinkedHashMap<>();
   private final Map<HostNode, Boolean> drains = new LinkedHashMap<>();
   private final NavigableSet<Entry> spare = new TreeSet<>(BY_LOAD);
 
@@ -76,6 +78,7 @@ public final class HostPool {
     Entry entry = byNode.remove(node);
     if (entry != null) {
       versions.remove(entry.host.clusterNode());
+      faults.remove(entry.host);
       delist(entry);
     }
   }
@@ -139,8 +142,30 @@ public final class HostPool {
     change(host.clusterNode(), () -> drains.remove(host));
   }
 
-  /** Returns whether the host may get ranks. */
-  public boolean isUsable(HostNode host) {
+  /** Sets why a host can't start processes, or that it can. Returns whether that is a change. */
+  boolean fault(HostNode host, Optional<String> fault) {
+    return fault.isPresent() ? faults.put(host, fault.get()) == null : faults.remove(host) != null;
+  }
+
+  /**
+   * Returns the hosts that can't start the ranks of a world, with the causes. Local procs need no
+   * process.
+   */
+  public Map<HostNode, String> brokenFor(WorldState world) {
+    return world
+            .request()
+            .filter(request -> request.environment() instanceof Environment.Local)
+            .isPresent()
+        ? Map.of()
+        : Collections.unmodifiableMap(faults);
+  }
+
+  /** Returns whether the host may get ranks of the world. */
+  public boolean isUsable(HostNode host, WorldState world) {
+    return isUsable(host) && !brokenFor(world).containsKey(host);
+  }
+
+  private boolean isUsable(HostNode host) {
     return contains(host) && !isUnreachable(host.clusterNode()) && !isDraining(host);
   }
 
@@ -183,11 +208,13 @@ public final class HostPool {
   }
 
   /** Returns the spare hosts that the world does not use yet, the least used one first. */
-  public Stream<HostNode> spareFor(WorldId world) {
+  public Stream<HostNode> spareFor(WorldState world) {
+    Map<HostNode, String> broken = brokenFor(world);
     return spare.stream()
-        .filter(entry -> !entry.worlds.contains(world))
-        .limit(spare.size() - usedSpares.getOrDefault(world, 0)) // saves a search in vain
-        .map(entry -> entry.host);
+        .filter(entry -> !entry.worlds.contains(world.id()))
+        .limit(spare.size() - usedSpares.getOrDefault(world.id(), 0)) // saves a search in vain
+        .map(entry -> entry.host)
+        .filter(host -> !broken.containsKey(host));
   }
 
   /** Returns the worlds that use this incarnation of the host, ordered by name. */

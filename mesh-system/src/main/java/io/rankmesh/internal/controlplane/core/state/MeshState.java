@@ -241,6 +241,15 @@ public final class MeshState {
     worldsOn(host).forEach(world -> world.queue().retryAll());
   }
 
+  /** Sets why a host can't start processes, or that it can, and revises the plans of the worlds. */
+  public void hostFault(HostNode host, Optional<String> fault) {
+    if (hosts.fault(host, fault)) {
+      hostUnusable(host);
+      hostUsable();
+      needHosts.forEach(id -> requireNonNull(worlds.get(id)).unpublished().status());
+    }
+  }
+
   // Worlds
 
   /** Returns all worlds, ordered by name. */

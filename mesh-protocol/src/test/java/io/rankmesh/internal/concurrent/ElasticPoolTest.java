@@ -1,4 +1,4 @@
-package io.rankmesh.internal.proc.lifecycle;
+package io.rankmesh.internal.concurrent;
 
 import static java.util.concurrent.CompletableFuture.runAsync;
 import static java.util.concurrent.CompletableFuture.supplyAsync;
@@ -21,7 +21,8 @@ class ElasticPoolTest {
       ElasticPool.start(
           "test",
           new ElasticPool.Size(WIDTH, EXTRA, Duration.ofMillis(5)),
-          ElasticPoolTest::daemon);
+          ElasticPoolTest::daemon,
+          (task, error) -> false);
   private final CountDownLatch released = new CountDownLatch(1);
 
   @AfterEach

@@ -1,4 +1,4 @@
-package io.rankmesh.internal.proc.lifecycle;
+package io.rankmesh.internal.concurrent;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -10,17 +10,17 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 
 /**
  * A thread pool that compensates for blocked threads. The pool adds a thread for each thread that a
- * task blocks, up to a maximum, and removes the extra thread when the task completes. Actors that
- * block forever therefore do not starve other actors. An {@link Error} that an actor throws stops
- * only that actor ({@link ActorErrors}).
+ * task blocks, up to a maximum, and removes the extra thread when the task completes. Tasks that
+ * block forever therefore do not starve the others.
  *
  * <p>Each task costs two writes to memory of its own thread. A monitor thread reads the counters of
  * all threads a few times a second.
  */
-final class ElasticPool extends ThreadPoolExecutor {
+public final class ElasticPool extends ThreadPoolExecutor {
   /** Idle time after which an extra thread exits. Constant, because a new thread costs little. */
   private static final long IDLE_S = 10;
 
@@ -30,6 +30,7 @@ final class ElasticPool extends ThreadPoolExecutor {
   private final ThreadLocal<Worker> worker = ThreadLocal.withInitial(this::enlist);
   private final List<Worker> workers = new CopyOnWriteArrayList<>();
   private final Size size;
+  private final BiPredicate<Runnable, Error> errorHandler;
 
   /**
    * The size of a pool.
@@ -38,7 +39,7 @@ final class ElasticPool extends ThreadPoolExecutor {
    * @param maxExtra maximum number of extra threads
    * @param heldAfter duration after which a task counts as blocking its thread
    */
-  record Size(int width, int maxExtra, Duration heldAfter) {}
+  public record Size(int width, int maxExtra, Duration heldAfter) {}
 
   /**
    * A thread and its counter, which is odd while the thread runs a task. Only this thread writes
@@ -68,16 +69,36 @@ final class ElasticPool extends ThreadPoolExecutor {
     }
   }
 
-  private ElasticPool(Size size, ThreadFactory threads) {
+  private ElasticPool(Size size, ThreadFactory threads, BiPredicate<Runnable, Error> errorHandler) {
     super(size.width(), Integer.MAX_VALUE, IDLE_S, SECONDS, new LinkedBlockingQueue<>(), threads);
     this.size = size;
+    this.errorHandler = errorHandler;
   }
 
-  static ElasticPool start(String name, Size size, ThreadFactory threads) {
-    ElasticPool pool = new ElasticPool(size, threads);
-    Thread watch = new Thread(pool::watch, name + "-watch");
-    watch.setDaemon(true);
-    watch.start();
+  /** Starts a pool of daemon threads that adds any number of them, and lives as long as the JVM. */
+  static ElasticPool unbounded(String name, int width) {
+    Size size = new Size(width, Integer.MAX_VALUE - width, Duration.ofMillis(100));
+    return start(name, size, task -> daemon(name, task), (task, error) -> false);
+  }
+
+  /** Creates a daemon thread that keeps no class loader or thread-local value of its creator. */
+  public static Thread daemon(String name, Runnable task) {
+    Thread thread = new Thread(null, task, name, 0, false);
+    thread.setDaemon(true);
+    thread.setContextClassLoader(ElasticPool.class.getClassLoader());
+    return thread;
+  }
+
+  /**
+   * Starts a pool.
+   *
+   * @param errorHandler receives a task and the error that it has thrown; returns whether it has
+   *     logged the error
+   */
+  public static ElasticPool start(
+      String name, Size size, ThreadFactory threads, BiPredicate<Runnable, Error> errorHandler) {
+    ElasticPool pool = new ElasticPool(size, threads, errorHandler);
+    daemon(name + "-watch", pool::watch).start();
     return pool;
   }
 
@@ -89,7 +110,7 @@ final class ElasticPool extends ThreadPoolExecutor {
   @Override
   protected void afterExecute(Runnable task, Throwable failure) {
     worker.get().step();
-    if (failure instanceof Error error && ActorErrors.terminated(task, error)) {
+    if (failure instanceof Error error && errorHandler.test(task, error)) {
       // The error kills this thread, and the pool replaces it. The error is already logged.
       Thread.currentThread().setUncaughtExceptionHandler((thread, ignored) -> {});
     }

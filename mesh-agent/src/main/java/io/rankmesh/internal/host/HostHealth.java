@@ -1,0 +1,86 @@
+package io.rankmesh.internal.host;
+
+import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.process.ProcLauncher;
+import io.rankmesh.internal.process.environment.ProcConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out whether a host can start processes. After a launch has failed, it starts a process that
+ * needs nothing of the user's. If that fails too, the host is broken until a later trial succeeds.
+ * Thread-safe.
+ */
+public final class HostHealth {
+  private static final Logger LOG = LoggerFactory.getLogger(HostHealth.class);
+
+  private final String node;
+  private final ProcLauncher processes;
+  private final ProcConfig config;
+  private final Path java;
+
+  /** False for a runtime image without a launcher, which can still run programs. */
+  private final boolean hasLauncher;
+
+  private volatile boolean triesJvm;
+  private CompletableFuture<Optional<String>> trial =
+      CompletableFuture.completedFuture(Optional.empty());
+  private volatile Optional<String> fault = Optional.empty();
+
+  HostHealth(String node, ProcLauncher processes, ProcConfig config, Path java) {
+    this.node = node;
+    this.processes = processes;
+    this.config = config;
+    this.java = java;
+    this.hasLauncher = Files.isExecutable(java);
+  }
+
+  /** Returns why the host can't start processes, if so. A broken host then tries again. */
+  public Optional<String> poll() {
+    Optional<String> known = fault;
+    if (known.isPresent()) {
+      check(triesJvm);
+    }
+    return known;
+  }
+
+  /**
+   * Starts a trial unless one is running. Completes with its error, if any.
+   *
+   * @param isJvm whether the failed launch was that of a JVM, which needs more than a program does
+   */
+  synchronized CompletableFuture<Optional<String>> check(boolean isJvm) {
+    if (trial.isDone()) {
+      triesJvm = isJvm && hasLauncher;
+      trial = CompletableFuture.supplyAsync(this::runTrial, Background.EXECUTOR);
+    }
+    return trial;
+  }
+
+  private Optional<String> runTrial() {
+    try {
+      if (triesJvm) {
+        config.file();
+      }
+      processes.tryOut(
+          triesJvm ? List.of(java.toString(), "--full-version") : List.of("/bin/sh", "-c", ":"));
+      fault.ifPresent(repaired -> LOG.info("host on {} can start processes again", node));
+      fault = Optional.empty();
+    } catch (IOException e) {
+      String error =
+          "the host can't start processes (%s); restart it if its Java was updated, or else check its limits and its disk"
+              .formatted(e.getMessage());
+      if (fault.isEmpty()) {
+        LOG.warn("host on {} gets no ranks for now: {}", node, error);
+      }
+      fault = Optional.of(error);
+    }
+    return fault;
+  }
+}

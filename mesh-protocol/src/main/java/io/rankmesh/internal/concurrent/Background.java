@@ -1,0 +1,80 @@
+package io.rankmesh.internal.concurrent;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the mesh's own tasks and timeouts outside actors, also after an ActorSystem has terminated.
+ * Its methods replace those of CompletableFuture that use threads of the JDK. Thread-safe.
+ */
+public final class Background {
+  /** Runs tasks, which may block now and then. */
+  public static final Executor EXECUTOR = ElasticPool.unbounded("mesh-background", 2);
+
+  private static final ScheduledThreadPoolExecutor TIMER =
+      new ScheduledThreadPoolExecutor(1, task -> ElasticPool.daemon("mesh-timer", task));
+
+  static {
+    TIMER.setRemoveOnCancelPolicy(true);
+  }
+
+  private Background() {}
+
+  /** Returns an executor that runs each task after the delay. */
+  public static Executor after(Duration delay) {
+    return after(delay, EXECUTOR);
+  }
+
+  /** Returns an executor that passes each task to another executor after the delay. */
+  public static Executor after(Duration delay, Executor executor) {
+    return task -> schedule(delay, executor, task);
+  }
+
+  /** Fails the future with a TimeoutException unless it completes in time, and returns it. */
+  public static <T> CompletableFuture<T> orTimeout(CompletableFuture<T> future, Duration timeout) {
+    return onTimeout(future, timeout, () -> future.completeExceptionally(new TimeoutException()));
+  }
+
+  /** Completes the future with the value unless it completes in time, and returns it. */
+  public static <T> CompletableFuture<T> completeOnTimeout(
+      CompletableFuture<T> future, @Nullable T value, Duration timeout) {
+    return onTimeout(future, timeout, () -> future.complete(value));
+  }
+
+  /**
+   * Copies a stage that Akka has returned. Such a stage would run all its dependent actions in the
+   * common pool, even those of {@code thenApply}.
+   */
+  public static <T> CompletableFuture<T> fromAkka(CompletionStage<T> stage) {
+    return copy(stage, EXECUTOR);
+  }
+
+  /** Returns a future that the executor completes with the outcome of the stage. */
+  static <T> CompletableFuture<T> copy(CompletionStage<T> stage, Executor executor) {
+    CompletableFuture<T> copy = new CompletableFuture<>();
+    stage.handleAsync(
+        (value, failure) ->
+            failure == null ? copy.complete(value) : copy.completeExceptionally(failure),
+        stage.toCompletableFuture().isDone() ? Runnable::run : executor);
+    return copy;
+  }
+
+  private static <T> CompletableFuture<T> onTimeout(
+      CompletableFuture<T> future, Duration timeout, Runnable action) {
+    Future<?> timer = schedule(timeout, EXECUTOR, action);
+    future.handle((value, failure) -> timer.cancel(false));
+    return future;
+  }
+
+  private static Future<?> schedule(Duration delay, Executor executor, Runnable task) {
+    return TIMER.schedule(() -> executor.execute(task), NANOSECONDS.convert(delay), NANOSECONDS);
+  }
+}

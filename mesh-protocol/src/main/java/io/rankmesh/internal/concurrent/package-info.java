@@ -1,0 +1,12 @@
+/**
+ * The threads on which the mesh runs futures and callbacks.
+ *
+ * <p>The mesh never uses the common ForkJoinPool or the timer of CompletableFuture, because an
+ * application may occupy both for any time. Its own tasks run in the {@link
+ * io.rankmesh.internal.concurrent.Background}, and those of the application as {@link
+ * io.rankmesh.internal.concurrent.Callbacks}.
+ */
+@InternalApi
+package io.rankmesh.internal.concurrent;
+
+import akka.annotation.InternalApi;
