@@ -83,7 +83,8 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
     }
 
     Shared withReturnHandler(Consumer<Undeliverable> handler) {
-      return new Shared(name, requireNonNull(handler, "handler"), new Callbacks(), supervisor);
+      return new Shared(
+          name, requireNonNull(handler, "handler"), new Callbacks(Callbacks.threads()), supervisor);
     }
   }
 
@@ -177,8 +178,8 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
    * Casts a message and returns its outcome. A returned message is also passed to the {@linkplain
    * #withReturnHandler handler}, so it is not lost if the future is ignored.
    *
-   * <p>The future completes on Akka's default dispatcher. It has no timeout, because the message
-   * may wait in the mailbox of a busy member. Cancelling it does not withdraw the message.
+   * <p>The future has no timeout, because the message may wait in the mailbox of a busy member.
+   * Cancelling it does not withdraw the message.
    *
    * @return completes when every member has begun to handle the message. Fails with {@link
    *     UndeliverableException} when all members have an outcome and the message was returned for

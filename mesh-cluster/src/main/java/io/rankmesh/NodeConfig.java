@@ -12,6 +12,7 @@ import io.rankmesh.internal.launch.NodePort;
 import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.settings.ToleratedSilence;
+import io.rankmesh.internal.settings.UnsupportedSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -216,6 +217,7 @@ public final class NodeConfig {
     }
     Config defaults = program(known).withFallback(ConfigFactory.defaultReference());
     Config all = chosen.withFallback(timeouts(known, defaults)).withFallback(defaults).resolve();
+    UnsupportedSettings.check(all);
     return transport(all)
         .withFallback(debugging(all))
         .withFallback(all)

@@ -7,6 +7,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.internal.settings.MeshProps;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -107,7 +108,7 @@ public record Ownership(
     // The supervisor of the actor mesh has already logged the failure.
     SupervisorStrategy silently = SupervisorStrategy.stop().withLoggingEnabled(false);
     ActorRef<MeshFailure> child =
-        actor.spawnAnonymous(Behaviors.supervise(failing).onFailure(silently));
+        actor.spawnAnonymous(Behaviors.supervise(failing).onFailure(silently), MeshProps.DEFAULT);
     actor.watch(child);
     return new Ownership(
         policy, lease, Optional.of(child), restarts, failureListener, replacementListener);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.testing.Defect;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.WorldId;
@@ -65,13 +66,13 @@ class AttachedEventsTest {
     ActorSystem<Void> client =
         outside.client(
             "remote",
-            "akka.actor.default-dispatcher.executor = thread-pool-executor",
-            "akka.actor.default-dispatcher.thread-pool-executor.fixed-pool-size = 1");
+            "mesh.default-dispatcher.executor = thread-pool-executor",
+            "mesh.default-dispatcher.thread-pool-executor.fixed-pool-size = 1");
     Mesh mesh = attach(client);
     World world = get(local.mesh().createWorld(WorldSpec.named("brief")));
     ConcurrentLinkedQueue<WorldEvent> events = new ConcurrentLinkedQueue<>();
     CountDownLatch resume = new CountDownLatch(1);
-    client.executionContext().execute(() -> Waiting.await(resume));
+    MeshProps.executor(client).execute(() -> Waiting.await(resume));
 
     var subscription = mesh.events(SnapshotFilter.world(world.id()), events::add);
     boolean isEarly = subscription.isDone();

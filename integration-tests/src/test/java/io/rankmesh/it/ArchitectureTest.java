@@ -399,6 +399,25 @@ class ArchitectureTest {
         && !call.getName().equals("runAll"); // nothing waits for the end of CoordinatedShutdown
   }
 
+  /** MeshProps has the replacements. */
+  @Test
+  void usesNoDefaultMailboxOrDispatcherOfTheApplication() {
+    String defaults =
+        String.join(
+            "|",
+            ".*[.]ActorContext.spawn(Anonymous)?[(](?!.*Props).*",
+            ".*[.]Props.empty[(].*",
+            ".*[.]DispatcherSelector.(blocking|defaultDispatcher|sameAsParent)[(].*",
+            ".*[.]ActorAttributes.IODispatcher[(].*",
+            ".*ActorSystem.(executionContext|dispatcher|getDispatcher)[(].*");
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(packages("examples..", "benchmarks.."))
+        .should()
+        .accessTargetWhere(target(fullNameMatching(defaults)))
+        .check(MAIN);
+  }
+
   @Test
   void neverSleeps() {
     noClasses().should().callMethodWhere(target(name("sleep"))).check(MAIN);

@@ -4,6 +4,8 @@ import static java.util.stream.Collectors.partitioningBy;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.serialization.jackson.JacksonObjectMapperProvider;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
@@ -15,6 +17,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the default configuration of an application with and without the mesh's jars. */
 class ReferenceConfigTest {
@@ -47,6 +51,21 @@ class ReferenceConfigTest {
         .isNotEmpty()
         .filteredOn(path -> ConfigUtil.splitPath(path).stream().noneMatch(this::isOwnName))
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"mesh-cbor", "mesh-values", "mesh-store"})
+  @DisplayName("the mesh's bindings inherit no Jackson feature from an application")
+  void inheritNoJacksonFeature(String binding) {
+    Config application =
+        ConfigFactory.parseString(
+                "serialization-features.OWN = on, mapper-features.OWN = on, visibility.OWN = ANY")
+            .atPath("akka.serialization.jackson");
+
+    assertThat(
+            JacksonObjectMapperProvider.configForBinding(binding, ConfigFactory.load(application))
+                .entrySet())
+        .noneMatch(setting -> setting.getKey().endsWith(".OWN"));
   }
 
   private boolean isOwnName(String key) {

@@ -6,7 +6,6 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -45,9 +44,9 @@ import io.rankmesh.internal.host.output.OutputStore;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.proc.EpochGuard;
-import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.process.output.OutputForwarder;
 import io.rankmesh.internal.protocol.ControlTransport;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.Epoch;
@@ -114,7 +113,7 @@ public final class HostAgent {
         context.spawn(
             ControlPlaneBatcher.create(setup, context.getSelf()),
             "control-plane-batcher",
-            ProcSettings.AGENT_DISPATCHER);
+            MeshProps.AGENT);
     this.rejoins = new RejoinCoordinator(timers, setup.procSettings());
     this.ports = new RendezvousPorts(setup.node(), setup.settings().ports());
     this.lifecycle = new HostLifecycle(setup.node(), table);
@@ -124,9 +123,7 @@ public final class HostAgent {
     ActorSystem<?> system = context.getSystem();
     this.stacks = new HostStacks(table, children, rejoins, system, context.getExecutionContext());
     this.usage = new HostUsageReader(table, rejoins, system);
-    this.signals =
-        new ProcSignals(
-            table, children, system.dispatchers().lookup(DispatcherSelector.blocking()));
+    this.signals = new ProcSignals(table, children, MeshProps.blockingExecutor(system));
     stopProcsFirst(CoordinatedShutdown.get(context.getSystem()), context.getSelf());
   }
 

@@ -4,7 +4,6 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
@@ -18,7 +17,6 @@ import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcAgentCommand.CloseClient;
 import io.rankmesh.internal.proc.ProcAgentCommand.NewClient;
 import io.rankmesh.internal.proc.ProcMode;
-import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.agent.ActorRequests;
 import io.rankmesh.internal.proc.agent.Configuration;
@@ -36,6 +34,7 @@ import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.internal.proc.messaging.ProcMessaging;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.Epoch;
@@ -182,7 +181,7 @@ public final class ProcAgent {
   }
 
   /**
-   * Returns the behaviour of an agent. Spawn it on {@link ProcSettings#AGENT_DISPATCHER}.
+   * Returns the behaviour of an agent. Spawn it with {@link MeshProps#AGENT}.
    *
    * @param known newest known epoch of the control plane; commands of older epochs are ignored
    * @param mayRun checked before each message of an actor. Once it has returned false, it must stay
@@ -357,7 +356,7 @@ public final class ProcAgent {
             context.spawn(
                 SystemJoin.create(setup, atLeast, self, context.getSelf()),
                 "join.system-" + atLeast,
-                DispatcherSelector.sameAsParent()));
+                MeshProps.SAME_AS_PARENT));
   }
 
   private void onJoinAgain(ProcMessage.JoinAgain again) {

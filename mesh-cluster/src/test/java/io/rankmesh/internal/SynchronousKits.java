@@ -17,6 +17,7 @@ public final class SynchronousKits {
           """
           akka.actor.default-dispatcher.type = akka.testkit.CallingThreadDispatcherConfigurator
           akka.actor.internal-dispatcher.type = akka.testkit.CallingThreadDispatcherConfigurator
+          mesh.default-dispatcher.type = akka.testkit.CallingThreadDispatcherConfigurator
           akka.actor.testkit.typed.expect-no-message-default = 0s
           akka.cluster.failure-detector.acceptable-heartbeat-pause = 3s
           """);

@@ -4,6 +4,7 @@ import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.World;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
@@ -109,7 +110,7 @@ class DriverExitTest {
   void refusesAValueThatHasExpired() {
     String suspendable =
         """
-        akka.actor.default-dispatcher {
+        mesh.default-dispatcher {
           executor = thread-pool-executor
           thread-pool-executor.fixed-pool-size = 1
         }
@@ -121,7 +122,7 @@ class DriverExitTest {
       get(
           CompletableFuture.runAsync(
               () -> Waiting.until("the close", () -> EVENTS.contains("closed own")),
-              driver.system().executionContext()));
+              MeshProps.executor(driver.system())));
 
       assertThat(Failures.failureOf(compute.execute(own::get))).hasMessageContaining("was silent");
       get(compute.execute(own::remove));

@@ -13,6 +13,7 @@ import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.feed.EventFeed;
 import io.rankmesh.internal.feed.ReplyCache;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.metrics.Metric.Series;
@@ -81,7 +82,7 @@ public final class MeshMetrics implements MeterBinder, AutoCloseable {
         system
             .scheduler()
             .scheduleWithFixedDelay(
-                Duration.ZERO, interval, metrics::refresh, system.executionContext());
+                Duration.ZERO, interval, metrics::refresh, MeshProps.executor(system));
     metrics.closed.thenRun(polling::cancel);
     return metrics;
   }

@@ -57,9 +57,8 @@ public interface Ports {
    * is also reported as described in {@link #onReturned}, so it is not lost if the future is
    * ignored.
    *
-   * <p>The future completes on Akka's default dispatcher; an actor receives it with {@code
-   * pipeToSelf}. It has no timeout, because the message may wait in the mailbox of a busy actor.
-   * Cancelling it does not withdraw the message.
+   * <p>An actor receives the future with {@code pipeToSelf}. It has no timeout, because the message
+   * may wait in the mailbox of a busy actor. Cancelling it does not withdraw the message.
    *
    * @return completes when the receiver has begun to handle the message; fails with {@link
    *     UndeliverableException} if the message is returned, and with IllegalStateException if the

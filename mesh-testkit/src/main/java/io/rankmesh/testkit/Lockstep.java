@@ -5,7 +5,6 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Adapter;
 import akka.dispatch.Dispatcher;
 import akka.dispatch.Dispatchers;
@@ -14,6 +13,8 @@ import akka.dispatch.MessageDispatcherConfigurator;
 import akka.pattern.Patterns;
 import akka.testkit.ExplicitlyTriggeredScheduler;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.settings.MeshProps;
+import io.rankmesh.internal.settings.UnsupportedSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +49,7 @@ final class Lockstep {
       throw new IllegalArgumentException(
           "the ActorTestKit has no manual time; use ActorTestKit.create(ManualTime.config())");
     }
+    UnsupportedSettings.check(kit.system().settings().config());
     this.kit = kit;
     this.scheduler = manual;
     this.timeout = Duration.ofNanos(kit.timeout().duration().toNanos());
@@ -58,7 +60,7 @@ final class Lockstep {
   }
 
   <T> ActorRef<T> spawn(Behavior<T> behavior) {
-    return kit.spawn(behavior, DispatcherSelector.fromConfig(DISPATCHER));
+    return kit.spawn(behavior, MeshProps.on(DISPATCHER));
   }
 
   Instant now() {

@@ -18,6 +18,7 @@ import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
@@ -91,7 +92,7 @@ final class TrialNode {
             WallClock::now,
             AwakeClock::instant,
             code -> {});
-    agent = system.systemActorOf(ProcAgent.create(setup), AGENT, ProcSettings.AGENT_DISPATCHER);
+    agent = system.systemActorOf(ProcAgent.create(setup), AGENT, MeshProps.AGENT);
     proc = Waiting.present("the proc " + id, () -> LocalProcs.get(system).find(id));
   }
 
@@ -174,7 +175,7 @@ final class TrialNode {
               return Behaviors.same();
             }),
         "returns",
-        ProcSettings.AGENT_DISPATCHER);
+        MeshProps.AGENT);
   }
 
   private void reach(String receiver) {
@@ -188,7 +189,7 @@ final class TrialNode {
                   return Behaviors.stopped();
                 }),
             "configured",
-            ProcSettings.AGENT_DISPATCHER);
+            MeshProps.AGENT);
     agent.tell(
         new Configure(
             new Rank(1),

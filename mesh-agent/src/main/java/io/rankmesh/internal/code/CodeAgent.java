@@ -3,7 +3,6 @@ package io.rankmesh.internal.code;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -13,6 +12,7 @@ import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.protocol.CodeMessage;
 import io.rankmesh.internal.protocol.CodeMessage.Kept;
 import io.rankmesh.internal.protocol.CodeMessage.Piece;
+import io.rankmesh.internal.settings.MeshProps;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -34,12 +34,10 @@ import java.util.stream.Collectors;
  * Downloads jars from other nodes into the {@link ContentStore} of this node, and serves them to
  * other nodes. A jar that several users need is downloaded once.
  *
- * <p>The actor reads and writes files, so it runs on {@link #DISPATCHER}. It opens the store on
- * first use.
+ * <p>The actor reads and writes files, so it needs {@link MeshProps#BLOCKING}. It opens the store
+ * on first use.
  */
 public final class CodeAgent {
-  public static final DispatcherSelector DISPATCHER = DispatcherSelector.blocking();
-
   /**
    * Maximum number of chunks that have been requested but have not arrived. Other messages from the
    * same node queue behind them.

@@ -3,7 +3,6 @@ package io.rankmesh.internal.host;
 import akka.actor.ActorSystem;
 import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import com.typesafe.config.Config;
 import io.rankmesh.admin.Environment;
@@ -26,7 +25,6 @@ import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
 import io.rankmesh.internal.host.output.OutputStore;
 import io.rankmesh.internal.os.Platform;
 import io.rankmesh.internal.os.Signals;
-import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.internal.process.LeaseTerm;
@@ -38,6 +36,7 @@ import io.rankmesh.internal.process.environment.ProcEnvironment;
 import io.rankmesh.internal.process.environment.ProgramEnvironment;
 import io.rankmesh.internal.process.output.ProcessOutput;
 import io.rankmesh.internal.settings.DebugTarget;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.shell.CommandException;
 import io.rankmesh.internal.shell.NativeText;
 import io.rankmesh.internal.shell.NestedJars;
@@ -106,7 +105,7 @@ final class ChildLauncher {
     this.controlPlane = controlPlane;
     this.leased = leased;
     this.outputs = outputs;
-    this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+    this.blocking = MeshProps.blockingExecutor(context.getSystem());
     this.processes =
         new ProcLauncher(setup.settings().outputTimeout(), setup.settings().stderrTailLines());
     String address = AddressFromURIString.parse(setup.node()).host().get();
@@ -186,9 +185,7 @@ final class ChildLauncher {
     BooleanSupplier mayRun = term.isPresent() ? term.get()::isHeld : () -> true;
     ActorRef<ProcMessage> agent =
         context.spawn(
-            ProcAgent.create(procSetup, epoch, mayRun),
-            proc.agentName(),
-            ProcSettings.AGENT_DISPATCHER);
+            ProcAgent.create(procSetup, epoch, mayRun), proc.agentName(), MeshProps.AGENT);
     context.watchWith(agent, new HostAgentCommand.AgentTerminated(proc));
     return agent;
   }

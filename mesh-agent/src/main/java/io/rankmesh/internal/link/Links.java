@@ -11,6 +11,7 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.PostStop;
+import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
@@ -28,6 +29,7 @@ import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.SendMemory;
 import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.settings.ToleratedSilence;
 import io.rankmesh.internal.time.AwakeClock;
@@ -56,12 +58,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Links implements Extension {
   /**
-   * The dispatcher of the link actors. They share it with Artery's streams, so that a message
-   * between a link and a stream wakes fewer threads. This choice also keeps deserialization off the
-   * dispatcher of the cluster's heartbeats.
+   * The link actors share their dispatcher with Artery's streams, so that a message between a link
+   * and a stream wakes fewer threads. This choice also keeps deserialization off the dispatcher of
+   * the cluster's heartbeats.
    */
-  static final DispatcherSelector DISPATCHER =
-      DispatcherSelector.fromConfig("akka.remote.default-remote-dispatcher");
+  static final Props PROPS = MeshProps.on("akka.remote.default-remote-dispatcher");
 
   /** The dispatcher that serializes and deserializes large values. */
   public static final DispatcherSelector SERIALIZATION_DISPATCHER =
@@ -103,12 +104,12 @@ public final class Links implements Extension {
     this.self = system.address().toString();
     this.refs = new ActorRefPort(ActorRefResolver.get(system), new PayloadCodec(system));
     open(ActorRefPort.ID, refs);
-    this.endpoint = system.systemActorOf(LinkEndpoint.create(this), LinkEndpoint.NAME, DISPATCHER);
+    this.endpoint = system.systemActorOf(LinkEndpoint.create(this), LinkEndpoint.NAME, PROPS);
     CoordinatedShutdown.get(system)
         .addTask(
             CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "mesh-links", this::onShutdown);
     this.outcomes = new PendingOutcomes();
-    system.systemActorOf(untilTermination(), "mesh-outcomes", DISPATCHER);
+    system.systemActorOf(untilTermination(), "mesh-outcomes", PROPS);
     Adapter.toClassic(system).registerOnTermination(undelivered::endInterval);
   }
 
@@ -166,7 +167,7 @@ public final class Links implements Extension {
     system
         .scheduler()
         .scheduleOnce(
-            FORGET_AFTER, () -> handedOver.remove(proc, incarnation), system.executionContext());
+            FORGET_AFTER, () -> handedOver.remove(proc, incarnation), MeshProps.executor(system));
   }
 
   /**
@@ -471,7 +472,7 @@ public final class Links implements Extension {
     Link link = new Link(this, address);
     String name = LinkEndpoint.NAME + "-" + made.incrementAndGet();
     try {
-      link.start(system.systemActorOf(Link.LinkSender.create(this, link), name, DISPATCHER));
+      link.start(system.systemActorOf(Link.LinkSender.create(this, link), name, PROPS));
     } catch (IllegalStateException e) { // the ActorSystem is terminating
       link.start(system.ignoreRef());
       link.terminate();

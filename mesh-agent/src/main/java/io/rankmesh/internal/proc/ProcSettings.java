@@ -1,6 +1,5 @@
 package io.rankmesh.internal.proc;
 
-import akka.actor.typed.DispatcherSelector;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.rankmesh.internal.settings.Settings;
@@ -36,12 +35,6 @@ public record ProcSettings(
     Duration reportDelay,
     int terminatedRetention,
     String actorDispatcher) {
-  /**
-   * Dispatcher of agents. User actors and their children run elsewhere, because they may block
-   * their threads forever.
-   */
-  public static final DispatcherSelector AGENT_DISPATCHER =
-      DispatcherSelector.fromConfig("akka.actor.internal-dispatcher");
 
   /**
    * Reads the section {@code mesh.proc}.

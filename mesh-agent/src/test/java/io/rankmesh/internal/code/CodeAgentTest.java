@@ -13,6 +13,7 @@ import io.rankmesh.internal.protocol.CodeMessage.Keep;
 import io.rankmesh.internal.protocol.CodeMessage.Kept;
 import io.rankmesh.internal.protocol.CodeMessage.Piece;
 import io.rankmesh.internal.protocol.CodeMessage.Read;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
@@ -75,7 +76,7 @@ class CodeAgentTest {
     Path cache = directory.resolve("cache" + ++agents);
     CodeSettings settings = new CodeSettings(cache, 2 * BYTES, TIMEOUT);
     return kit.spawn(
-        CodeAgent.create(settings, InstantSource.system(), () -> keepers), CodeAgent.DISPATCHER);
+        CodeAgent.create(settings, InstantSource.system(), () -> keepers), MeshProps.BLOCKING);
   }
 
   private static CompletableFuture<List<Path>> load(ActorRef<Object> host, CodeJar... jars) {

@@ -13,6 +13,7 @@ import io.rankmesh.internal.code.ClassPathJars;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodeSettings;
 import io.rankmesh.internal.protocol.CodeMessage;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
@@ -55,7 +56,7 @@ class CodeOfProcsTest {
     ActorRef<Object> agent =
         kit.spawn(
             CodeAgent.create(settings, InstantSource.system(), () -> List.of(keeper.getRef())),
-            CodeAgent.DISPATCHER);
+            MeshProps.BLOCKING);
     host = new TestHost(kit, TestHost.LONG, START_TIMEOUT, agent.narrow());
     host.isLeased = true;
     host.spawn(new Environment.Jvm(List.of(), code.jars()), TestHost.TRAIN, 0);

@@ -12,6 +12,7 @@ import io.rankmesh.internal.code.ClassPathJars;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodeSettings;
 import io.rankmesh.internal.protocol.CodeMessage;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.ProcId;
 import java.io.IOException;
@@ -63,7 +64,7 @@ class FilesOfProgramsTest {
     ActorRef<Object> agent =
         kit.spawn(
             CodeAgent.create(settings, InstantSource.system(), () -> List.of(keeper.getRef())),
-            CodeAgent.DISPATCHER);
+            MeshProps.BLOCKING);
     host = new TestHost(kit, TestHost.LONG, Duration.ZERO, agent.narrow());
   }
 

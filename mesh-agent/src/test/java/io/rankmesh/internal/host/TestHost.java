@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.DispatcherSelector;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.Environment;
@@ -20,6 +19,7 @@ import io.rankmesh.internal.host.output.OutputSettings;
 import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.host.HostMessage;
@@ -70,8 +70,7 @@ final class TestHost implements AutoCloseable {
   static final Duration LONG = Duration.ofHours(1);
   static final FailureDetection DETECTION = new FailureDetection(LONG, LONG);
   static final long START = 7;
-  static final String THREADS =
-      "akka.actor.default-blocking-io-dispatcher.thread-pool-executor.fixed-pool-size";
+  static final String THREADS = "mesh.blocking-dispatcher.thread-pool-executor.fixed-pool-size";
   static final int SPOOL_BYTES = 512 * 1024;
   static final OutputSettings OUTPUT =
       new OutputSettings(Path.of("target"), SPOOL_BYTES, LONG, LONG);
@@ -361,8 +360,7 @@ final class TestHost implements AutoCloseable {
   }
 
   private CompletableFuture<Void> onStarterThread(Runnable task) {
-    return CompletableFuture.runAsync(
-        task, kit.system().dispatchers().lookup(DispatcherSelector.blocking()));
+    return CompletableFuture.runAsync(task, MeshProps.blockingExecutor(kit.system()));
   }
 
   /** Stops the host, which ends its processes. Fails if a process is still running. */

@@ -9,6 +9,7 @@ import io.rankmesh.admin.Inspection.ProcSnapshot;
 import io.rankmesh.agent.ProcAgent;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
@@ -83,9 +84,8 @@ final class NodeProc {
         isSole
             ? node.kit
                 .system()
-                .systemActorOf(
-                    ProcAgent.create(setup), ProcAddress.JVM_AGENT, ProcSettings.AGENT_DISPATCHER)
-            : node.kit.spawn(ProcAgent.create(setup), ProcSettings.AGENT_DISPATCHER);
+                .systemActorOf(ProcAgent.create(setup), ProcAddress.JVM_AGENT, MeshProps.AGENT)
+            : node.kit.spawn(ProcAgent.create(setup), MeshProps.AGENT);
   }
 
   void join() {

@@ -12,10 +12,10 @@ import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldWatch;
-import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.messaging.ReplyRefs;
 import io.rankmesh.internal.messaging.Router;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.routing.AskFailure;
@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  * procs.
  *
  * <p>A gather is not an actor, because starting, watching and stopping one takes more messages than
- * a small request does. Events are handled one at a time and in order, as {@link Callbacks},
- * because the sink runs the caller's code.
+ * a small request does. Events are handled one at a time and in order, on a dispatcher that adds
+ * threads if the caller's sink or a large reply takes long.
  */
 public final class Gather<R> implements WorldWatch.Listener {
 
@@ -57,7 +57,7 @@ public final class Gather<R> implements WorldWatch.Listener {
   private final Queue<Cancellable> timers = new ConcurrentLinkedQueue<>();
   private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
   private final AtomicInteger unhandled = new AtomicInteger(1); // plus 1 until start() ends
-  private final Executor threads = Callbacks.threads();
+  private final Executor threads;
   private @Nullable Deadlines deadlines; // set before the first event is handled
   private boolean isAwaitingCauses;
 
@@ -91,6 +91,7 @@ public final class Gather<R> implements WorldWatch.Listener {
       Request<R, ?> request,
       CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> settled) {
     this.system = system;
+    this.threads = MeshProps.executor(system);
     this.timing = timing;
     this.settled = settled;
     this.state = new GatherState<>(request, new PayloadCodec(system));
@@ -282,7 +283,7 @@ public final class Gather<R> implements WorldWatch.Listener {
   }
 
   private void schedule(Duration delay, Runnable action) {
-    timers.add(system.scheduler().scheduleOnce(delay, action, system.executionContext()));
+    timers.add(system.scheduler().scheduleOnce(delay, action, MeshProps.executor(system)));
     if (settled.isDone()) {
       timers.forEach(Cancellable::cancel);
     }

@@ -11,6 +11,7 @@ import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.membership.MeshVersion;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.settings.UnknownSettings;
+import io.rankmesh.internal.settings.UnsupportedSettings;
 import io.rankmesh.internal.time.AwakeClock;
 import java.time.Duration;
 import java.util.List;
@@ -122,8 +123,8 @@ public final class Attachment {
   /**
    * Checks the arguments of an attach request.
    *
-   * @throws IllegalArgumentException if the ActorSystem cannot be reached from outside, or a
-   *     contact is not the address of a node
+   * @throws IllegalArgumentException if the ActorSystem cannot be reached from outside or has an
+   *     unsupported setting, or a contact is not the address of a node
    */
   public static void check(ActorSystem<?> system, List<String> contacts) {
     if (system.address().hasLocalScope()) {
@@ -133,6 +134,7 @@ public final class Attachment {
               + " has akka.actor.provider = local and cannot receive replies from a mesh; set it to"
               + " remote, or to cluster");
     }
+    UnsupportedSettings.check(system.settings().config());
     if (contacts.isEmpty()) {
       throw new IllegalArgumentException(
           "attach: no contacts given; specify at least one node of the mesh");

@@ -3,7 +3,6 @@ package io.rankmesh.internal.client;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.Environment.CodeJar;
@@ -13,6 +12,7 @@ import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.protocol.CodeMessage;
 import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.store.Backups;
 import io.rankmesh.internal.store.StoreDirectory;
 import io.rankmesh.internal.time.WallClock;
@@ -61,8 +61,7 @@ public final class BackupRequest {
     CompletableFuture<List<Path>> jars = client.pending();
     ActorRef<Object> download = client.start(download(code, jars), "backup");
     return jars.thenApplyAsync(
-            files -> write(records, worlds, files),
-            system.dispatchers().lookup(DispatcherSelector.blocking()))
+            files -> write(records, worlds, files), MeshProps.blockingExecutor(system))
         .whenComplete((saved, failure) -> download.tell(new Stop()))
         .exceptionally(
             failure -> {
@@ -83,7 +82,7 @@ public final class BackupRequest {
                   var find = new CodeMessage.FindKeepers(context.getSelf().narrow());
                   timers.startTimerWithFixedDelay(
                       find, Duration.ZERO, client.settings().retryInterval());
-                  ActorRef<Object> loader = context.spawn(agent, "code", CodeAgent.DISPATCHER);
+                  ActorRef<Object> loader = context.spawn(agent, "code", MeshProps.BLOCKING);
                   loader.tell(load);
                   return Behaviors.receiveMessage(message -> on(message, () -> loader.tell(load)));
                 }));

@@ -19,6 +19,7 @@ import io.rankmesh.internal.protocol.CodeMessage;
 import io.rankmesh.internal.protocol.CodeMessage.Keepers;
 import io.rankmesh.internal.protocol.CodeMessage.Kept;
 import io.rankmesh.internal.protocol.CodeMessage.Piece;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.shell.NativeText;
 import io.rankmesh.internal.shell.UserEnvironment;
 import io.rankmesh.internal.time.Timers;
@@ -112,11 +113,7 @@ public final class CodeUpload {
       return CompletableFuture.completedFuture(complete(spec, List.of()));
     }
     CompletableFuture<WorldSpec> sent = client.pending();
-    client
-        .system()
-        .dispatchers()
-        .lookup(CodeAgent.DISPATCHER)
-        .execute(() -> start(client, spec, sent));
+    MeshProps.blockingExecutor(client.system()).execute(() -> start(client, spec, sent));
     return sent;
   }
 
@@ -181,7 +178,7 @@ public final class CodeUpload {
             .systemActorOf(
                 create(client, ready, code, sent),
                 "mesh-code-upload-" + UUID.randomUUID(),
-                CodeAgent.DISPATCHER);
+                MeshProps.BLOCKING);
       } catch (RuntimeException e) {
         code.close();
         throw e;

@@ -23,6 +23,7 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.client.RetriedRequest.Request;
 import io.rankmesh.internal.protocol.Timeouts;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.system.Change;
@@ -108,7 +109,7 @@ public final class ControlPlaneClient {
     this(
         system,
         system.systemActorOf(
-            contacts.behavior(), "mesh-contacts-" + NAMES.incrementAndGet(), Props.empty()),
+            contacts.behavior(), "mesh-contacts-" + NAMES.incrementAndGet(), MeshProps.DEFAULT),
         contacts::current);
   }
 
@@ -168,7 +169,7 @@ public final class ControlPlaneClient {
    * terminating, which fails all {@link #pending} requests.
    */
   public <T> ActorRef<T> start(Behavior<T> behavior, String purpose) {
-    return start(behavior, purpose, Props.empty());
+    return start(behavior, purpose, MeshProps.DEFAULT);
   }
 
   /** Starts an actor with the given props. */

@@ -19,6 +19,7 @@ import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId.WorldRef;
 import java.util.LinkedHashSet;
@@ -117,7 +118,7 @@ public final class WorldWatch implements WorldSubscription.Listener {
     subscriber().tell(new WorldSubscription.Sync(synced));
     return CompletableFuture.anyOf(terminated, synced)
         // The caller's stages must not run on the subscription's thread, which they could block.
-        .whenCompleteAsync((any, failure) -> {}, client.system().executionContext())
+        .whenCompleteAsync((any, failure) -> {}, MeshProps.executor(client.system()))
         .thenApply(
             any -> {
               synced.complete(Done.getInstance());

@@ -2,13 +2,13 @@ package io.rankmesh.internal.discovery;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.Timers;
 import java.time.Duration;
 import java.util.Collections;
@@ -77,7 +77,7 @@ public final class JoinReporter {
             context ->
                 Timers.withTimers(
                     timers -> new JoinReporter(context, timers, name, reason).running()));
-    system.systemActorOf(behavior, "mesh-join-reporter", Props.empty());
+    system.systemActorOf(behavior, "mesh-join-reporter", MeshProps.DEFAULT);
   }
 
   private Behavior<Command> running() {

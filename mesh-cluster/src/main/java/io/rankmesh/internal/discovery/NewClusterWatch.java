@@ -2,13 +2,13 @@ package io.rankmesh.internal.discovery;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
 import io.rankmesh.MeshRoles;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.Timers;
 import java.time.Duration;
 import java.util.List;
@@ -51,7 +51,7 @@ public final class NewClusterWatch {
   public static void start(ActorSystem<?> system, String name, DiscoverySettings settings) {
     NewClusterWatch watch = new NewClusterWatch(Cluster.get(system), name, settings);
     system.systemActorOf(
-        Timers.withTimers(watch::joining), "mesh-new-cluster-watch", Props.empty());
+        Timers.withTimers(watch::joining), "mesh-new-cluster-watch", MeshProps.DEFAULT);
   }
 
   private Behavior<Tick> joining(Timers<Tick> timers) {

@@ -4,12 +4,12 @@ import akka.actor.ActorSelection;
 import akka.actor.Address;
 import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Adapter;
 import akka.remote.artery.tcp.ConfigSSLEngineProvider;
 import com.typesafe.config.Config;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.settings.MeshProps;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -74,7 +74,7 @@ public final class SeedDiagnosis {
   private SeedDiagnosis(ActorSystem<?> system) {
     this.system = system;
     this.artery = system.settings().config().getConfig("akka.remote.artery");
-    this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+    this.blocking = MeshProps.blockingExecutor(system);
   }
 
   /**

@@ -6,7 +6,6 @@ import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.Props;
 import akka.actor.typed.eventstream.EventStream;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -18,6 +17,7 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.internal.downing.ProcessProbe;
 import io.rankmesh.internal.downing.ProcessProbe.Result;
 import io.rankmesh.internal.downing.WaitingNode;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.Timers;
 import java.time.Duration;
@@ -114,7 +114,7 @@ public final class SeedJoiner {
                     timers ->
                         new SeedJoiner(context, timers, name, settings, isReturning, former)
                             .running()));
-    system.systemActorOf(behavior, "mesh-seed-joiner", Props.empty());
+    system.systemActorOf(behavior, "mesh-seed-joiner", MeshProps.DEFAULT);
   }
 
   private Behavior<Command> running() {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import akka.actor.AbstractActorWithTimers;
 import akka.actor.ActorRef;
+import akka.actor.Deploy;
 import akka.actor.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Receive;
@@ -19,6 +20,7 @@ import com.typesafe.config.Config;
 import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.internal.downing.DowningStrategy.Wait;
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.ProtocolMessage;
 import java.time.Duration;
@@ -89,7 +91,9 @@ final class DowningActor extends AbstractActorWithTimers {
       LeaseSettings settings,
       Supplier<CompletableFuture<List<String>>> discovery) {
     return Props.create(
-        DowningActor.class, () -> new DowningActor(stableAfter, settings, discovery));
+            DowningActor.class, () -> new DowningActor(stableAfter, settings, discovery))
+        .withDeploy(Deploy.local())
+        .withMailbox(MeshProps.MAILBOX);
   }
 
   @Override

@@ -8,7 +8,7 @@ import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
 import io.rankmesh.internal.host.HostLease;
-import io.rankmesh.internal.proc.ProcSettings;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.time.Duration;
 import java.util.List;
@@ -65,7 +65,7 @@ public final class Leases implements Extension, HostLease {
     system.systemActorOf(
         LeaseAgent.create(settings, this::isServing, next -> state = next),
         LeaseAgent.NAME,
-        ProcSettings.AGENT_DISPATCHER);
+        MeshProps.AGENT);
   }
 
   /** Returns the leases of a cluster node. The first call starts its agent. */

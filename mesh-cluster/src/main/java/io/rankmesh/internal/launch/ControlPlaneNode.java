@@ -2,15 +2,20 @@ package io.rankmesh.internal.launch;
 
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
+import akka.actor.ExtendedActorSystem;
+import akka.actor.PoisonPill;
+import akka.actor.Props;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.eventstream.EventStream;
+import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
-import akka.cluster.typed.ClusterSingleton;
-import akka.cluster.typed.ClusterSingletonSettings;
-import akka.cluster.typed.SingletonActor;
+import akka.cluster.singleton.ClusterSingletonManager;
+import akka.cluster.singleton.ClusterSingletonManagerSettings;
+import akka.cluster.singleton.ClusterSingletonProxy;
+import akka.cluster.singleton.ClusterSingletonProxySettings;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.concurrent.Background;
@@ -21,8 +26,8 @@ import io.rankmesh.internal.downing.MeshStopped;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.membership.ClusterMembership;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
-import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.protocol.StoredData.Bucket;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.store.DistributedWorldStore;
 import io.rankmesh.internal.store.StoreSettings;
 import io.rankmesh.internal.store.WorldCode;
@@ -45,6 +50,10 @@ import org.slf4j.LoggerFactory;
 final class ControlPlaneNode implements DistributedWorldStore.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneNode.class);
   private static final String SINGLETON = "mesh-system";
+  private static final String MANAGER = "singletonManager" + SINGLETON;
+
+  /** How many messages a node buffers while it looks for the control plane; Akka's maximum. */
+  private static final int PROXY_BUFFER_SIZE = 10_000;
 
   private final ActorSystem<?> system;
   private final WorldCode code;
@@ -79,11 +88,27 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
    * @param whenElected behavior of the control plane if it runs on this node
    */
   static ActorRef<SystemMessage> find(ActorSystem<?> system, Behavior<SystemMessage> whenElected) {
-    return ClusterSingleton.get(system)
-        .init(
-            SingletonActor.of(whenElected, SINGLETON)
-                .withProps(ProcSettings.AGENT_DISPATCHER)
-                .withSettings(ClusterSingletonSettings.create(system).withRole(MeshRoles.SYSTEM)));
+    // Only the classic API can choose the mailboxes of the manager and the proxy.
+    ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
+    if (Cluster.get(system).selfMember().hasRole(MeshRoles.SYSTEM)) {
+      Props manager =
+          ClusterSingletonManager.props(
+              Adapter.props(() -> whenElected, MeshProps.AGENT),
+              PoisonPill.getInstance(),
+              ClusterSingletonManagerSettings.create(classic)
+                  .withSingletonName(SINGLETON)
+                  .withRole(MeshRoles.SYSTEM));
+      classic.systemActorOf(manager.withMailbox(MeshProps.MAILBOX), MANAGER);
+    }
+    Props proxy =
+        ClusterSingletonProxy.props(
+            "/system/" + MANAGER,
+            ClusterSingletonProxySettings.create(classic)
+                .withSingletonName(SINGLETON)
+                .withRole(MeshRoles.SYSTEM)
+                .withBufferSize(PROXY_BUFFER_SIZE));
+    return Adapter.toTyped(
+        classic.systemActorOf(proxy.withMailbox(MeshProps.MAILBOX), "mesh-system-proxy"));
   }
 
   /** Completes when the control plane, on this node or another, has stopped the system. */
@@ -129,7 +154,9 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
       terminated.complete(Done.getInstance());
     } else {
       Duration soon = Duration.ofMillis(100);
-      system.scheduler().scheduleOnce(soon, () -> terminateLast(latest), system.executionContext());
+      system
+          .scheduler()
+          .scheduleOnce(soon, () -> terminateLast(latest), MeshProps.executor(system));
     }
   }
 
@@ -145,7 +172,7 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
   public void onMeshStopped() {
     system.eventStream().tell(new EventStream.Publish<>(new MeshStopped()));
     if (!isTerminatingLast.get()) {
-      terminated.completeAsync(Done::getInstance, system.executionContext());
+      terminated.completeAsync(Done::getInstance, MeshProps.executor(system));
     }
   }
 

@@ -4,7 +4,6 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.eventstream.EventStream;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
@@ -18,6 +17,7 @@ import io.rankmesh.internal.discovery.FormerCluster;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.downing.WaitingNode;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.store.StoreDirectory;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.io.IOException;
@@ -99,9 +99,7 @@ final class MemberRecorder {
     MemberRecorder recorder = new MemberRecorder(system, file, former, isNew, restart);
     ActorRef<Object> actor =
         system.systemActorOf(
-            Behaviors.withTimers(recorder::running),
-            "mesh-member-recorder",
-            DispatcherSelector.blocking());
+            Behaviors.withTimers(recorder::running), "mesh-member-recorder", MeshProps.BLOCKING);
     recorder.cluster.subscriptions().tell(Subscribe.create(actor.narrow(), MemberEvent.class));
     system.eventStream().tell(new EventStream.Subscribe<>(WaitingNode.Call.class, actor.narrow()));
   }

@@ -6,7 +6,6 @@ import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Behaviors;
@@ -36,7 +35,9 @@ import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.process.output.OutputSink;
 import io.rankmesh.internal.protocol.CodeMessage;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.settings.UnknownSettings;
+import io.rankmesh.internal.settings.UnsupportedSettings;
 import io.rankmesh.internal.store.StoreSettings;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.WallClock;
@@ -66,6 +67,7 @@ public final class MeshNode implements Extension {
   private final CompletableFuture<Done> terminated = new CompletableFuture<>();
 
   private MeshNode(ActorSystem<?> system) {
+    UnsupportedSettings.check(system.settings().config());
     this.system = system;
     this.actorTypes = actorTypes(system);
     this.self = Cluster.get(system).selfMember();
@@ -88,17 +90,14 @@ public final class MeshNode implements Extension {
     }
     if (self.hasRole(MeshRoles.SYSTEM) || self.hasRole(MeshRoles.HOST)) {
       Leases.get(system);
-      system
-          .dispatchers()
-          .lookup(DispatcherSelector.blocking())
-          .execute(() -> warnIfExposed(system));
+      MeshProps.blockingExecutor(system).execute(() -> warnIfExposed(system));
     }
     MeshVersion.publish(system);
     ManualDowning.start(system);
     ContactList.start(system);
     system.systemActorOf(
-        Receptionist.create(controlPlane), NodeActors.RECEPTIONIST, ProcSettings.AGENT_DISPATCHER);
-    system.systemActorOf(linkNotifier(), "mesh-link-notifier", ProcSettings.AGENT_DISPATCHER);
+        Receptionist.create(controlPlane), NodeActors.RECEPTIONIST, MeshProps.AGENT);
+    system.systemActorOf(linkNotifier(), "mesh-link-notifier", MeshProps.AGENT);
     if (self.hasRole(MeshRoles.HOST)) {
       ExitWatch.startForHost(system);
       // Programs run in the directory of their host's agent, and must not fill the store's disk.
@@ -151,7 +150,7 @@ public final class MeshNode implements Extension {
     return system.systemActorOf(
         CodeAgent.create(settings, WallClock::now, () -> codeKeepers(system)),
         name,
-        CodeAgent.DISPATCHER);
+        MeshProps.BLOCKING);
   }
 
   /** Returns the CodeAgents of the control plane's nodes that are up and reachable. */
@@ -230,8 +229,7 @@ public final class MeshNode implements Extension {
             ProcSettings.from(system.settings().config()),
             AwakeClock::instant,
             this::onHostStopped);
-    system.systemActorOf(
-        HostAgent.create(setup), NodeActors.HOST_AGENT, ProcSettings.AGENT_DISPATCHER);
+    system.systemActorOf(HostAgent.create(setup), NodeActors.HOST_AGENT, MeshProps.AGENT);
     CoordinatedShutdown.get(system)
         .addTask(CoordinatedShutdown.PhaseServiceStop(), "mesh-host-leave", this::leave);
   }

@@ -21,6 +21,7 @@ import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
@@ -108,6 +109,6 @@ final class ProcNode {
             onTerminated);
     String suffix = proc.equals(environment.proc()) ? "" : "-" + proc.rank();
     return system.systemActorOf(
-        ProcAgent.create(setup), ProcAddress.JVM_AGENT + suffix, ProcSettings.AGENT_DISPATCHER);
+        ProcAgent.create(setup), ProcAddress.JVM_AGENT + suffix, MeshProps.AGENT);
   }
 }

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.system.HostReport.ProcsStopped;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Join;
@@ -35,10 +36,14 @@ final class Receptionist {
 
   private static SystemMessage withRelayedReply(SystemMessage message, ActorContext<?> context) {
     if (message instanceof Join join) {
-      return join.withReplyTo(context.spawnAnonymous(replyRelay(join.replyTo())).narrow());
+      return join.withReplyTo(
+          context.spawnAnonymous(replyRelay(join.replyTo()), MeshProps.SAME_AS_PARENT).narrow());
     }
     return message instanceof ProcsStopped stopped
-        ? stopped.withReplyTo(context.spawnAnonymous(replyRelay(stopped.replyTo())).narrow())
+        ? stopped.withReplyTo(
+            context
+                .spawnAnonymous(replyRelay(stopped.replyTo()), MeshProps.SAME_AS_PARENT)
+                .narrow())
         : message;
   }
 

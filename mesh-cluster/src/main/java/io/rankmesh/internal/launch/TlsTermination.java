@@ -7,10 +7,10 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
-import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
+import io.rankmesh.internal.settings.MeshProps;
 import java.time.Duration;
 
 /**
@@ -45,7 +45,7 @@ public final class TlsTermination extends ExtensionId<Extension> {
       system.systemActorOf(
           closer((ExtendedActorSystem) system.classicSystem(), delay),
           "mesh-tls-termination",
-          Props.empty());
+          MeshProps.DEFAULT);
     }
     return new Extension() {};
   }

@@ -2,7 +2,6 @@ package io.rankmesh.internal.membership;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent;
@@ -12,6 +11,7 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.controlplane.Membership;
 import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.internal.downing.CreatorProbe;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.util.List;
 import java.util.Set;
@@ -27,7 +27,7 @@ public record ClusterMembership(ActorSystem<?> system, Cluster cluster) implemen
         system.systemActorOf(
             MembershipFeed.create(subscriber, storedHosts),
             "mesh-membership-" + UUID.randomUUID(),
-            Props.empty());
+            MeshProps.DEFAULT);
     cluster.subscribe(
         Adapter.toClassic(feed),
         ClusterEvent.MemberEvent.class,

@@ -9,7 +9,7 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.internal.proc.ProcSettings;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.util.List;
@@ -53,7 +53,7 @@ public final class ContactList {
               }
               return Behaviors.same();
             });
-    system.systemActorOf(behavior, NAME, ProcSettings.AGENT_DISPATCHER);
+    system.systemActorOf(behavior, NAME, MeshProps.AGENT);
   }
 
   private static Optional<Contacts> contacts(CurrentClusterState state) {

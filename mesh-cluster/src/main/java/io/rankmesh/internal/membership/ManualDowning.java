@@ -17,7 +17,7 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.discovery.SeedDiagnosis;
 import io.rankmesh.internal.downing.Leases;
-import io.rankmesh.internal.proc.ProcSettings;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.time.Duration;
@@ -63,7 +63,7 @@ public final class ManualDowning {
               onDown(context, down);
               return Behaviors.same();
             });
-    system.systemActorOf(behavior, NAME, ProcSettings.AGENT_DISPATCHER);
+    system.systemActorOf(behavior, NAME, MeshProps.AGENT);
   }
 
   /** Only the node of the control plane knows the removed hosts whose leases it is waiting for. */

@@ -1,11 +1,11 @@
 package io.rankmesh.internal.membership;
 
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.settings.MeshProps;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +35,7 @@ public record MeshVersion(String release, int protocol) {
   public static void publish(ActorSystem<?> system) {
     MeshVersion own = of(system.settings().config());
     system.systemActorOf(
-        Behaviors.empty(), ACTOR + own.protocol + ":" + own.release, Props.empty());
+        Behaviors.empty(), ACTOR + own.protocol + ":" + own.release, MeshProps.DEFAULT);
   }
 
   /**

@@ -22,6 +22,7 @@ import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.output.HostPoll.Health;
 import io.rankmesh.internal.output.HostPoll.State;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.host.HostMessage.OutputBatch;
 import io.rankmesh.protocol.host.HostMessage.ReadOutput;
@@ -146,7 +147,8 @@ final class OutputReceiver {
     isDraining = !scope.follows() || unknownWorld.isPresent();
     if (!isDraining) {
       context.spawnAnonymous(
-          WorldSubscription.create(client, scope.filter(), new Feed(context.getSelf())));
+          WorldSubscription.create(client, scope.filter(), new Feed(context.getSelf())),
+          MeshProps.SAME_AS_PARENT);
     }
     searches++;
     context.getSelf().tell(new Found(Optional.of(state)));

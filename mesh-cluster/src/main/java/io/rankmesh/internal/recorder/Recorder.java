@@ -2,7 +2,6 @@ package io.rankmesh.internal.recorder;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.AskPattern;
@@ -25,6 +24,7 @@ import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.protocol.LastState;
 import io.rankmesh.internal.protocol.Timeouts;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.host.HostMessage;
@@ -108,7 +108,7 @@ public final class Recorder {
     this.subscription =
         context.spawnAnonymous(
             WorldSubscription.create(client, SnapshotFilter.all(), new Feed(adapter)),
-            DispatcherSelector.sameAsParent());
+            MeshProps.SAME_AS_PARENT);
     this.replies = new LargeReplies(LinkTransport.get(client.system()));
     this.history = new MeshHistory(settings, this::onDiscarded);
     this.rounds = new SamplingRounds(worlds -> history.sample(WallClock.now(), worlds));
@@ -139,7 +139,7 @@ public final class Recorder {
         .systemActorOf(
             Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume()),
             NAME,
-            DispatcherSelector.fromConfig("mesh.recorder-dispatcher"));
+            MeshProps.on("mesh.recorder-dispatcher"));
   }
 
   private Behavior<Command> running() {

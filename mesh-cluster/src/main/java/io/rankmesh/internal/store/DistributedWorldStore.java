@@ -6,10 +6,10 @@ import akka.actor.typed.ActorSystem;
 import io.rankmesh.MeshException;
 import io.rankmesh.internal.controlplane.WorldStore;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
-import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.protocol.StoredData;
 import io.rankmesh.internal.protocol.StoredData.Bucket;
 import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.store.core.Leader;
 import io.rankmesh.internal.store.core.Replica;
 import io.rankmesh.internal.time.WallClock;
@@ -81,10 +81,9 @@ public final class DistributedWorldStore implements WorldStore {
         system.systemActorOf(
             ReplicaActor.create(settings, members, listener, directory, stored),
             ReplicaActor.NAME,
-            ReplicaActor.DISPATCHER);
+            ReplicaActor.PROPS);
     this.copier =
-        system.systemActorOf(
-            RecordCopier.create(settings), "mesh-record-copier", ProcSettings.AGENT_DISPATCHER);
+        system.systemActorOf(RecordCopier.create(settings), "mesh-record-copier", MeshProps.AGENT);
   }
 
   @Override
@@ -125,7 +124,7 @@ public final class DistributedWorldStore implements WorldStore {
   private <T> CompletableFuture<T> ask(Function<CompletableFuture<T>, Object> request) {
     CompletableFuture<T> reply = new CompletableFuture<>();
     replica.tell(request.apply(reply));
-    return reply.thenApplyAsync(Function.identity(), system.executionContext());
+    return reply.thenApplyAsync(Function.identity(), MeshProps.executor(system));
   }
 
   /** Completes when the copies have been sent, so that they arrive before later commands. */

@@ -11,8 +11,8 @@ import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.membership.NodeActors;
-import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostMessage;
@@ -81,8 +81,7 @@ final class RecordCollector {
             context ->
                 new RecordCollector(context, reachable.isEmpty() ? hosts : reachable, result)
                     .ask(hosts, timeout, attempts));
-    system.systemActorOf(
-        collector, "mesh-records-" + UUID.randomUUID(), ProcSettings.AGENT_DISPATCHER);
+    system.systemActorOf(collector, "mesh-records-" + UUID.randomUUID(), MeshProps.AGENT);
     return result;
   }
 

@@ -3,7 +3,7 @@ package io.rankmesh.internal.store;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.Props;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -14,6 +14,7 @@ import io.rankmesh.internal.membership.ControlPlaneMembers;
 import io.rankmesh.internal.protocol.ReplicaMessage;
 import io.rankmesh.internal.protocol.StoredData;
 import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.store.core.Leader;
 import io.rankmesh.internal.store.core.Replica;
 import io.rankmesh.internal.time.AwakeClock;
@@ -36,8 +37,7 @@ final class ReplicaActor implements Replica.Context {
   static final String NAME = "mesh-store";
 
   /** Gives the replica and its disk a thread each. */
-  static final DispatcherSelector DISPATCHER =
-      DispatcherSelector.fromConfig("mesh.store-dispatcher");
+  static final Props PROPS = MeshProps.on("mesh.store-dispatcher");
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaActor.class);
   private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
@@ -81,7 +81,7 @@ final class ReplicaActor implements Replica.Context {
     this.disk =
         directory
             .map(knownDirectory -> DiskStore.create(knownDirectory, settings.warningInterval()))
-            .map(behavior -> context.spawn(behavior, "disk", DISPATCHER));
+            .map(behavior -> context.spawn(behavior, "disk", PROPS));
     this.place =
         directory.map(knownDirectory -> knownDirectory.path().toString()).orElse("in memory");
     this.transport = LinkTransport.get(context.getSystem());

@@ -14,6 +14,7 @@ import io.rankmesh.internal.messaging.Cast;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.protocol.Timeouts;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.proc.MeshAgentMessage.GspawnResult;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
@@ -95,7 +96,7 @@ public record MemberSpawner(
         system
             .scheduler()
             .scheduleWithFixedDelay(
-                interval, interval, () -> renewal.accept(lease), system.executionContext());
+                interval, interval, () -> renewal.accept(lease), MeshProps.executor(system));
     spawned.whenComplete((started, failure) -> timer.cancel());
   }
 

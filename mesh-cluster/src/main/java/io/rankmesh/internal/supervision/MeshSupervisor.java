@@ -56,7 +56,7 @@ public final class MeshSupervisor {
   private final Optional<Consumer<MemberFailure>> failureListener;
 
   /** Calls the listeners, and completes the futures that promise to follow them. */
-  private final Callbacks callbacks = new Callbacks();
+  private final Callbacks callbacks;
 
   private final List<CompletableFuture<List<MemberFailure>>> queries = new ArrayList<>();
   private final MemberCalls calls;
@@ -130,6 +130,7 @@ public final class MeshSupervisor {
     this.failure = failure;
     this.terminated = terminated;
     this.calls = settings.calls();
+    this.callbacks = new Callbacks(context.getExecutionContext());
     this.failureListener = settings.ownership().failureListener();
     this.renewal = calls.renewal();
     FailurePolicy policy = settings.ownership().policy();

@@ -15,9 +15,14 @@ public final class Callbacks implements Executor {
       ElasticPool.unbounded(
           "mesh-callback", Math.min(16, Runtime.getRuntime().availableProcessors() + 1));
 
-  private final Executor threads = threads();
+  private final Executor threads;
   private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
   private final AtomicInteger unfinished = new AtomicInteger();
+
+  /** Creates a queue of callbacks on an executor that adds threads for the blocked ones. */
+  public Callbacks(Executor threads) {
+    this.threads = threads;
+  }
 
   /** Returns an executor for concurrent callbacks, which get the caller's context class loader. */
   public static Executor threads() {

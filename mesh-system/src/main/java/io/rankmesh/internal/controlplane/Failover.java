@@ -3,11 +3,11 @@ package io.rankmesh.internal.controlplane;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.internal.protocol.Unavailable;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.system.HostReport;
 import io.rankmesh.protocol.system.SystemMessage;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ public final class Failover {
   private Behavior<Object> begin() {
     ActorRef<ControlPlaneCommand> child =
         context.spawnAnonymous(
-            newEpoch.apply(context.getSelf().narrow()), DispatcherSelector.sameAsParent());
+            newEpoch.apply(context.getSelf().narrow()), MeshProps.SAME_AS_PARENT);
     context.watch(child);
     epoch = Optional.of(child);
     return Behaviors.receive(Object.class)

@@ -2,7 +2,7 @@ package io.rankmesh.internal.host.output;
 
 import akka.Done;
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.ActorContext;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Environment.Ready;
@@ -11,6 +11,7 @@ import io.rankmesh.internal.process.output.OutputForwarder;
 import io.rankmesh.internal.process.output.ProcessOutput;
 import io.rankmesh.internal.process.output.Spool;
 import io.rankmesh.internal.process.output.SpoolDirectory;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.host.HostMessage.ReadOutput;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
@@ -24,8 +25,7 @@ import java.util.regex.Pattern;
 
 /** The output of a host's procs, as its agent uses it. Thread-safe; no method blocks. */
 public final class OutputStore {
-  private static final DispatcherSelector DISPATCHER =
-      DispatcherSelector.fromConfig("mesh.output-dispatcher");
+  private static final Props PROPS = MeshProps.on("mesh.output-dispatcher");
 
   private final OutputSettings settings;
   private final OutputForwarder echo;
@@ -43,8 +43,7 @@ public final class OutputStore {
       ActorContext<?> host, String node, OutputSettings settings, OutputForwarder echo) {
     this.settings = settings;
     this.echo = echo;
-    this.server =
-        host.spawn(OutputServer.create(node, settings, isListening), "output", DISPATCHER);
+    this.server = host.spawn(OutputServer.create(node, settings, isListening), "output", PROPS);
     this.directory = new SpoolDirectory(settings.directory(), settings.spoolBytes(), this::changed);
   }
 

@@ -3,7 +3,6 @@ package io.rankmesh.internal.proc.agent;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.admin.ProcHealth;
@@ -11,6 +10,7 @@ import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcMode;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.SupervisionEvents;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
@@ -155,8 +155,7 @@ public final class Supervisor {
                 agent.tell(acknowledged);
                 return Behaviors.same();
               });
-      ackReceiver =
-          Optional.of(context.spawnAnonymous(behavior, DispatcherSelector.sameAsParent()));
+      ackReceiver = Optional.of(context.spawnAnonymous(behavior, MeshProps.SAME_AS_PARENT));
     }
     return ackReceiver.get();
   }

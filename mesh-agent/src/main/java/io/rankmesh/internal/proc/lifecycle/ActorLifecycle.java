@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -22,6 +21,7 @@ import io.rankmesh.internal.proc.core.ActorLeases;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.core.ActorLedger.Origin;
 import io.rankmesh.internal.proc.messaging.ProcMessaging;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
@@ -173,7 +173,7 @@ public final class ActorLifecycle {
         context.spawn(
             Behaviors.intercept(() -> guard, begin(actor, messages, factory)),
             name,
-            DispatcherSelector.fromConfig(setup.settings().actorDispatcher()));
+            MeshProps.on(setup.settings().actorDispatcher()));
     context.watch(ref);
     Child child = new Child(ref, guard, runtime, messages, begun, refusal, new ArrayList<>());
     children.put(actor, child);

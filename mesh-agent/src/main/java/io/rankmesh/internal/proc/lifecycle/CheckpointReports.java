@@ -1,6 +1,7 @@
 package io.rankmesh.internal.proc.lifecycle;
 
 import akka.actor.typed.ActorSystem;
+import io.rankmesh.internal.settings.MeshProps;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -35,7 +36,7 @@ final class CheckpointReports {
     isPaused = unsent.isPresent();
     if (isPaused) {
       flush();
-      system.scheduler().scheduleOnce(PAUSE, this::sendAndPause, system.executionContext());
+      system.scheduler().scheduleOnce(PAUSE, this::sendAndPause, MeshProps.executor(system));
     }
   }
 

@@ -6,6 +6,7 @@ import io.rankmesh.actor.ActorRuntime.PeerProgress;
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.internal.code.ProgramFiles;
 import io.rankmesh.internal.proc.lifecycle.BlockingTasks.Task;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.topology.ActorId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -145,7 +146,7 @@ public final class GuardedRuntime implements ActorRuntime {
     tasks.forEach(task -> task.result().cancel(true));
     if (!tasks.isEmpty()) {
       Runnable check = () -> tasks.forEach(task -> warn(task, stopTimeout));
-      system.scheduler().scheduleOnce(stopTimeout, check, system.executionContext());
+      system.scheduler().scheduleOnce(stopTimeout, check, MeshProps.executor(system));
     }
   }
 

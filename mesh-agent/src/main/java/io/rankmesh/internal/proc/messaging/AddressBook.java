@@ -18,8 +18,8 @@ import io.rankmesh.internal.messaging.Port;
 import io.rankmesh.internal.messaging.Route;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.proc.ProcAgentCommand;
-import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
@@ -258,7 +258,7 @@ public final class AddressBook {
           .scheduleOnce(
               setup.settings().retryInterval(),
               () -> commands.tell(new ProcAgentCommand.RetryAddresses()),
-              system.dispatchers().lookup(ProcSettings.AGENT_DISPATCHER));
+              MeshProps.executor(system));
     }
   }
 

@@ -26,10 +26,10 @@ import io.rankmesh.internal.messaging.Outcome;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcClient;
-import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLeases;
 import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
@@ -344,7 +344,7 @@ public final class ProcMessaging implements LinkedProc {
               return Behaviors.same();
             });
     ActorRef<SuppressedDeadLetter> logger =
-        system.systemActorOf(behavior, "mesh-unhandled-messages", ProcSettings.AGENT_DISPATCHER);
+        system.systemActorOf(behavior, "mesh-unhandled-messages", MeshProps.AGENT);
     Adapter.toClassic(system)
         .eventStream()
         .subscribe(Adapter.toClassic(logger), SuppressedDeadLetter.class);

@@ -6,6 +6,7 @@ import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.internal.messaging.ReplyRefs;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.proc.ProcMessage.FindMember;
 import io.rankmesh.protocol.proc.ProcMessage.MemberState;
 import io.rankmesh.topology.ActorId;
@@ -107,7 +108,7 @@ public final class Rendezvous {
     ReplyRefs refs = ReplyRefs.get(system);
     String replyTo = refs.newName();
     Consumer<Object> handler =
-        reply -> state.completeAsync(() -> (MemberState) reply, system.executionContext());
+        reply -> state.completeAsync(() -> (MemberState) reply, MeshProps.executor(system));
     Runnable forget = () -> refs.close(replyTo, handler);
     refs.open(replyTo, handler);
     state.whenComplete((reply, failure) -> forget.run());
@@ -135,7 +136,7 @@ public final class Rendezvous {
                     .scheduleOnce(
                         setup.settings().retryInterval(),
                         () -> send(to, request, state, forget),
-                        system.executionContext());
+                        MeshProps.executor(system));
               }
             });
   }

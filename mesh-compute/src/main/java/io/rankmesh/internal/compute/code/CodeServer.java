@@ -4,7 +4,6 @@ import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Behaviors;
@@ -18,6 +17,7 @@ import io.rankmesh.internal.code.ManifestClassPath;
 import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.internal.compute.transport.LargeValues;
 import io.rankmesh.internal.link.LinkTransport;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.shell.NestedJars;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -131,7 +131,7 @@ public final class CodeServer implements Extension {
                 .onMessage(Discarded.class, this::onDiscarded)
                 .build(),
             "mesh-code-server",
-            DispatcherSelector.blocking());
+            MeshProps.BLOCKING);
     this.leases = new SessionLeases(system, actor, this::takeUnreachableKeys);
   }
 

@@ -10,6 +10,7 @@ import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.messaging.ReplyRefs;
+import io.rankmesh.internal.settings.MeshProps;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -163,7 +164,9 @@ final class DriverClassLoader extends ClassLoader {
     Runnable request = () -> driver.tell(new Fetch(kind, source, name, refs.ref(replyTo)));
     request.run();
     Cancellable retries =
-        system.scheduler().scheduleWithFixedDelay(RETRY, RETRY, request, system.executionContext());
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(RETRY, RETRY, request, MeshProps.executor(system));
     result.whenComplete(
         (bytes, failure) -> {
           retries.cancel();

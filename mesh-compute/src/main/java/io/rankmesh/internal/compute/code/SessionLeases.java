@@ -12,6 +12,7 @@ import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.compute.transport.Connections;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.settings.MeshProps;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,7 @@ public final class SessionLeases {
     this.interval = ClientSettings.from(system.settings().config()).actorLease().dividedBy(3);
     system
         .scheduler()
-        .scheduleWithFixedDelay(interval, interval, this::renew, system.executionContext());
+        .scheduleWithFixedDelay(interval, interval, this::renew, MeshProps.executor(system));
     atExit(
         system,
         () ->

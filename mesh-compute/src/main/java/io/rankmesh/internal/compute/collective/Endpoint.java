@@ -12,6 +12,7 @@ import io.rankmesh.internal.compute.collective.Matching.Wait;
 import io.rankmesh.internal.compute.collective.Packet.Content;
 import io.rankmesh.internal.compute.collective.Packet.Stream;
 import io.rankmesh.internal.compute.graph.GraphCodec;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import java.nio.ByteBuffer;
@@ -96,7 +97,7 @@ public final class Endpoint {
     this.self = spawn.proc();
     this.name = spawn.meshName() + "/" + name;
     this.codec = codec;
-    this.executor = system.executionContext();
+    this.executor = MeshProps.executor(system);
     this.isSingleThreaded = isSingleThreaded;
     this.firstProbeNanos =
         FIRST_PROBE_NANOS * Math.max(1, spawn.members().size() / RANKS_PER_INTERVAL);

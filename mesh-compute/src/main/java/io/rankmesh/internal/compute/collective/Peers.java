@@ -14,6 +14,7 @@ import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.proc.messaging.ActorPorts;
 import io.rankmesh.internal.proc.messaging.Rendezvous;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.proc.ProcMessage.FindMember;
 import io.rankmesh.protocol.proc.ProcMessage.MemberState;
@@ -123,9 +124,9 @@ final class Peers implements Connections.Receiver {
     closed.complete(Done.getInstance());
   }
 
-  /** Completes on Akka's default dispatcher, also when the actor terminates. */
+  /** Completes on a dispatcher of the mesh, also when the actor terminates. */
   CompletableFuture<Done> whenClosed() {
-    return closed.thenApplyAsync(Function.identity(), system.executionContext());
+    return closed.thenApplyAsync(Function.identity(), MeshProps.executor(system));
   }
 
   private Route route(int rank) {
@@ -269,7 +270,7 @@ final class Peers implements Connections.Receiver {
                   settle(returned(failure));
                 } else {
                   Duration next = Collections.min(List.of(retry.multipliedBy(2), LONGEST_RETRY));
-                  Background.after(retry, system.executionContext())
+                  Background.after(retry, MeshProps.executor(system))
                       .execute(() -> lookUp(next, sinceNanos, wasReturned || failure != null));
                 }
               });

@@ -5,7 +5,6 @@ import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
-import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.ActorMesh;
@@ -32,6 +31,7 @@ import io.rankmesh.internal.compute.job.JobMember.AtCheckpoint;
 import io.rankmesh.internal.compute.job.JobMember.Outcome;
 import io.rankmesh.internal.error.ErrorText;
 import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.topology.ActorId;
@@ -127,7 +127,7 @@ public final class Job {
             context ->
                 Timers.withTimers(timers -> new Job(context, timers, ranks, spec, result).start()));
     try {
-      ranks.system().systemActorOf(job, "mesh-job-" + UUID.randomUUID(), Props.empty());
+      ranks.system().systemActorOf(job, "mesh-job-" + UUID.randomUUID(), MeshProps.DEFAULT);
     } catch (IllegalStateException terminating) {
       result.completeExceptionally(terminated(ranks));
     }

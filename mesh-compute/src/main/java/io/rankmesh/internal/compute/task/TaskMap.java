@@ -24,6 +24,7 @@ import io.rankmesh.internal.compute.code.CodeServer.Prepared;
 import io.rankmesh.internal.compute.graph.Digests;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.settings.MeshProps;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -62,7 +63,8 @@ public record TaskMap<T, R>(
       Attributes.inputBuffer(1, 1)
           .and(ActorAttributes.withSupervisionStrategy(Supervision.getStoppingDecider()));
 
-  private static final Attributes BLOCKING = ATTRIBUTES.and(ActorAttributes.IODispatcher());
+  private static final Attributes BLOCKING =
+      ATTRIBUTES.and(ActorAttributes.dispatcher(MeshProps.BLOCKING_DISPATCHER));
 
   /** Returns the map as a flow. Each materialization is a run of its own. */
   public Flow<T, TaskResult<R>, NotUsed> flow() {

@@ -9,6 +9,7 @@ import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.internal.launch.SslEngines;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.os.PortRange;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.topology.ProcId;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -62,8 +63,8 @@ public final class Connections implements Extension {
     this.links = Links.get(system);
     this.timeout = Duration.ofNanos(links.settings().delivery());
     this.ports = PortRange.from(system.settings().config()).orElse(PortRange.DEFAULT);
-    system.scheduler().scheduleWithFixedDelay(TICK, TICK, this::onTick, system.executionContext());
-    system.scheduler().scheduleWithFixedDelay(TICK, TICK, this::flush, system.executionContext());
+    system.scheduler().scheduleWithFixedDelay(TICK, TICK, this::onTick, MeshProps.executor(system));
+    system.scheduler().scheduleWithFixedDelay(TICK, TICK, this::flush, MeshProps.executor(system));
     system.classicSystem().registerOnTermination(this::close);
   }
 
@@ -209,8 +210,7 @@ public final class Connections implements Extension {
 
   /** A thread that a job's own thread had created would keep the classes of its driver. */
   void start(String name, Runnable task) {
-    system
-        .executionContext()
+    MeshProps.executor(system)
         .execute(
             () -> {
               Thread thread = new Thread(null, task, "mesh-data: " + name, 0, false);
