@@ -26,6 +26,7 @@ import io.rankmesh.internal.launch.ProcHost;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.recorder.Recorder;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -171,7 +172,7 @@ public final class Mesh implements Extension, AutoCloseable {
     }
     Duration timeout = ClientSettings.from(system.settings().config()).attachTimeout();
     return Callbacks.forCaller(
-        Attachment.start(system, List.copyOf(contacts), source, timeout)
+        Attachment.start(system, Addresses.nodes(contacts), source, timeout)
             .thenApply(client -> new Mesh(client, client.pending(), () -> {})));
   }
 

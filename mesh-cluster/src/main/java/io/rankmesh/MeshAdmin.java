@@ -28,6 +28,7 @@ import io.rankmesh.internal.diagnosis.Inspector;
 import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.membership.ManualDowning;
 import io.rankmesh.internal.output.OutputFeed;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.store.Backups;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.HistoryQuery;
@@ -319,12 +320,14 @@ public final class MeshAdmin {
    *     mesh.client.create-world-timeout} plus the longest grace period.
    */
   public CompletableFuture<Done> drain(String node) {
-    return Callbacks.forCaller(new Rollouts(client).drain(new Change.Drain(node, false)));
+    return Callbacks.forCaller(
+        new Rollouts(client).drain(new Change.Drain(Addresses.node(node), false)));
   }
 
   /** Drains a host like {@link #drain}, but stops the ranks that cannot move. */
   public CompletableFuture<Done> forceDrain(String node) {
-    return Callbacks.forCaller(new Rollouts(client).drain(new Change.Drain(node, true)));
+    return Callbacks.forCaller(
+        new Rollouts(client).drain(new Change.Drain(Addresses.node(node), true)));
   }
 
   /**
@@ -334,7 +337,7 @@ public final class MeshAdmin {
    * @return fails with {@link MeshException} if the host does not exist or is already shutting down
    */
   public CompletableFuture<Done> cancelDrain(String node) {
-    return Callbacks.forCaller(new Rollouts(client).cancelDrain(node));
+    return Callbacks.forCaller(new Rollouts(client).cancelDrain(Addresses.node(node)));
   }
 
   /** Stops the matching worlds like {@link Mesh#stop(WorldId...)}. */
@@ -417,7 +420,7 @@ public final class MeshAdmin {
     }
     Duration timeout = ClientSettings.from(system.settings().config()).attachTimeout();
     return Callbacks.forCaller(
-        ManualDowning.request(system, List.copyOf(contacts), List.copyOf(nodes), timeout));
+        ManualDowning.request(system, Addresses.nodes(contacts), Addresses.nodes(nodes), timeout));
   }
 
   /** Returns a builder of {@code mesh} command lines that reach this mesh from this machine. */

@@ -4,12 +4,14 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.launch.NodePort;
 import io.rankmesh.internal.os.PortRange;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.settings.ToleratedSilence;
 import io.rankmesh.internal.settings.UnsupportedSettings;
@@ -198,6 +200,9 @@ public final class NodeConfig {
     }
     Config chosen = own.withFallback(ConfigFactory.defaultOverrides()).withFallback(application);
     Config known = chosen.resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+    Config addresses = canonicalAddresses(known);
+    chosen = addresses.withFallback(chosen);
+    known = addresses.withFallback(known);
     if (DiscoverySettings.seedIndex(known) == 0) {
       chosen = chosen.withFallback(FIRST_SEED);
     }
@@ -222,6 +227,24 @@ public final class NodeConfig {
         .withFallback(debugging(all))
         .withFallback(all)
         .withFallback(admission(all));
+  }
+
+  private static Config canonicalAddresses(Config known) {
+    Map<String, Object> addresses = new HashMap<>();
+    if (known.hasPath(DiscoverySettings.HOSTNAME)) {
+      addresses.put(
+          DiscoverySettings.HOSTNAME, Addresses.host(known.getString(DiscoverySettings.HOSTNAME)));
+    }
+    String seeds = DiscoverySettings.SEEDS;
+    if (known.hasPath(seeds) && known.getValue(seeds) instanceof ConfigObject numbered) {
+      // System properties give a list as numbered keys, and Akka refuses a change of that type.
+      numbered.forEach(
+          (index, seed) ->
+              addresses.put(seeds + "." + index, Addresses.node(String.valueOf(seed.unwrapped()))));
+    } else if (known.hasPath(seeds)) {
+      addresses.put(seeds, Addresses.nodes(known.getStringList(seeds)));
+    }
+    return ConfigFactory.parseMap(addresses);
   }
 
   private static Config debugging(Config all) {

@@ -418,6 +418,18 @@ class ArchitectureTest {
         .check(MAIN);
   }
 
+  /** TemporaryFiles creates {@code java.io.tmpdir} again if it was deleted. */
+  @Test
+  void neverAssumesThatTheTemporaryDirectoryExists() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(packages("examples..", "benchmarks.."))
+        .should()
+        .accessTargetWhere(
+            target(fullNameMatching("java.*[.]createTemp(File|Directory)[(]java.lang.String.*")))
+        .check(MAIN);
+  }
+
   @Test
   void neverSleeps() {
     noClasses().should().callMethodWhere(target(name("sleep"))).check(MAIN);

@@ -7,6 +7,7 @@ import io.rankmesh.cli.application.Application;
 import io.rankmesh.cli.application.ApplicationLoader;
 import io.rankmesh.cli.application.Examples;
 import io.rankmesh.cli.options.TlsOptions;
+import io.rankmesh.internal.os.TemporaryFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,7 +47,7 @@ final class WarmUpCommand implements Callable<Integer> {
     ConfigFactory.invalidateCaches();
     Application wordCount = Examples.wordCount();
     ApplicationLoader.add(wordCount.classPath());
-    Path file = Files.createTempFile("mesh-warm-up", ".txt");
+    Path file = TemporaryFiles.newFile("mesh-warm-up", ".txt");
     try (LocalMesh local = LocalMesh.start()) {
       Files.writeString(file, "a few words, a few times");
       String address = local.mesh().address();

@@ -16,6 +16,7 @@ import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.settings.Addresses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -132,7 +133,7 @@ public final class MeshHttp implements AutoCloseable {
   private URI url(InetAddress address) {
     String host = address.getHostAddress();
     int port = binding.localAddress().getPort();
-    return URI.create("http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
+    return URI.create("http://" + Addresses.host(host) + ":" + port);
   }
 
   /** Grants open requests no grace period, so that no client can delay the exit of a node. */

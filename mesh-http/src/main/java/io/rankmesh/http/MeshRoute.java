@@ -31,6 +31,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.rankmesh.Mesh;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.feed.ReplyCache;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.metrics.MeshMetrics;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -65,6 +66,7 @@ public final class MeshRoute implements AutoCloseable {
   private final MeshMetrics metrics;
   private final EventStreams events;
   private final Route api;
+  private final Cancellable tokenCheck;
   private final Cancellable shutdownTask;
 
   private record Check(String status) {}
@@ -79,6 +81,14 @@ public final class MeshRoute implements AutoCloseable {
     this.events = new EventStreams(mesh, settings);
     this.api = new ApiRoutes(new ApiHandlers(mesh), events).route();
     metrics.bindTo(registry);
+    this.tokenCheck =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(
+                settings.heartbeat(),
+                settings.heartbeat(),
+                tokenFile::restore,
+                MeshProps.blockingExecutor(system));
     // Open event streams would otherwise delay the graceful termination of the server.
     this.shutdownTask =
         CoordinatedShutdown.get(system)
@@ -179,6 +189,7 @@ public final class MeshRoute implements AutoCloseable {
   private CompletableFuture<Done> release() {
     events.close();
     metrics.close();
+    tokenCheck.cancel();
     tokenFile.close();
     return CompletableFuture.completedFuture(Done.getInstance());
   }

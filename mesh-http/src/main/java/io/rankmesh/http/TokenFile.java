@@ -5,6 +5,7 @@ import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
 import static java.util.Objects.requireNonNull;
 
+import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ final class TokenFile implements AutoCloseable {
   private final Path path;
   private final boolean isTemporary;
   private final String token;
+  private boolean isClosed;
 
   private TokenFile(Path path, boolean isTemporary) throws IOException {
     this.path = path;
@@ -54,7 +56,7 @@ final class TokenFile implements AutoCloseable {
     try {
       return configured.isPresent()
           ? new TokenFile(createIfAbsent(configured.get().toAbsolutePath()), false)
-          : new TokenFile(createIn(Path.of(System.getProperty("java.io.tmpdir"))), true);
+          : new TokenFile(createIn(TemporaryFiles.root()), true);
     } catch (IOException e) {
       String file = configured.map(Path::toString).orElse("a temporary file");
       throw invalid("cannot read or create " + file + ": " + e + "; choose another file");
@@ -107,9 +109,26 @@ final class TokenFile implements AutoCloseable {
     return token;
   }
 
+  /** Writes a temporary file again if it was deleted. */
+  synchronized void restore() {
+    if (isTemporary && !isClosed && Files.notExists(path)) {
+      try {
+        Path copy = TemporaryFiles.newFile("rankmesh-", ".token");
+        try {
+          Files.move(Files.writeString(copy, token + "\n"), path);
+        } finally {
+          Files.deleteIfExists(copy);
+        }
+      } catch (IOException e) {
+        // The token stays valid, and the next call tries again.
+      }
+    }
+  }
+
   /** Deletes a temporary file. If that fails, the file is harmless: no server accepts its token. */
   @Override
-  public void close() {
+  public synchronized void close() {
+    isClosed = true;
     if (isTemporary) {
       path.toFile().delete();
     }

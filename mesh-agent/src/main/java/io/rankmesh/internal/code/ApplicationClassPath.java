@@ -12,9 +12,13 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -75,6 +79,30 @@ public final class ApplicationClassPath {
     return hashes.get().contains(jar.sha256());
   }
 
+  /**
+   * Keeps the resources in this JVM's jars readable after the jars are deleted. The JDK opens a jar
+   * by name once more when it reads the first resource, and then keeps it open.
+   */
+  public static void keepOpen() {
+    keepOpen(ClassLoader.getSystemClassLoader(), ofJvm());
+  }
+
+  static void keepOpen(ClassLoader loader, List<Path> classPath) {
+    Set<String> opened = new HashSet<>();
+    for (Path file : classPath) {
+      try (JarFile jar = new JarFile(file.toFile())) {
+        Optional<String> resource = jar.stream().findFirst().map(JarEntry::getName);
+        if (resource.isPresent() && opened.add(resource.get())) {
+          for (URL url : Collections.list(loader.getResources(resource.get()))) {
+            url.openStream().close();
+          }
+        }
+      } catch (IOException e) {
+        // A directory, or a file that the class loader skips too.
+      }
+    }
+  }
+
   /** Returns the class path of this JVM, and then its module path. */
   private static List<Path> ofJvm() {
     return Stream.concat(
@@ -95,7 +123,7 @@ public final class ApplicationClassPath {
     for (URL url : loader.getURLs()) {
       Matcher inJar = IN_JAR.matcher(url.toString());
       if (url.getProtocol().equals("file")) {
-        files.add(path(url.toString().substring("file:".length())));
+        files.add(NestedJars.restore(path(url.toString().substring("file:".length()))));
       } else if (inJar.matches()) {
         Path jar = path(inJar.group("jar"));
         files.add(inJar.group("entry").isEmpty() ? jar : nested.unpack(jar, inJar.group("entry")));

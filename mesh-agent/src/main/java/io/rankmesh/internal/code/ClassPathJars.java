@@ -3,6 +3,7 @@ package io.rankmesh.internal.code;
 import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.FileVisitOption;
@@ -30,6 +31,7 @@ public final class ClassPathJars implements AutoCloseable {
 
   private final List<CodeJar> jars = new ArrayList<>();
   private final Map<String, Path> byHash = new HashMap<>();
+  private final Map<String, Path> directories = new HashMap<>(); // by hash
   private final List<Path> temporary = new ArrayList<>();
 
   private ClassPathJars() {}
@@ -56,19 +58,24 @@ public final class ClassPathJars implements AutoCloseable {
     if (!Files.exists(entry)) {
       throw new IOException(entry + " does not exist");
     }
-    Path file = entry;
-    String name = String.valueOf(entry.getFileName());
-    if (Files.isDirectory(entry)) {
-      name += "/";
-      file = Files.createTempFile("rankmesh-", ".jar");
-      temporary.add(file);
-      try (OutputStream out = Files.newOutputStream(file)) {
-        write(entry, out);
-      }
-    }
+    boolean isDirectory = Files.isDirectory(entry);
+    Path file = isDirectory ? pack(entry) : entry;
+    String name = entry.getFileName() + (isDirectory ? "/" : "");
     CodeJar jar = new CodeJar(name, ContentStore.hash(file), Files.size(file));
     jars.add(jar);
     byHash.put(jar.sha256(), file);
+    if (isDirectory) {
+      directories.put(jar.sha256(), entry);
+    }
+  }
+
+  private Path pack(Path directory) throws IOException {
+    Path file = TemporaryFiles.newFile("rankmesh-", ".jar");
+    temporary.add(file);
+    try (OutputStream out = Files.newOutputStream(file)) {
+      write(directory, out);
+    }
+    return file;
   }
 
   /**
@@ -108,9 +115,15 @@ public final class ClassPathJars implements AutoCloseable {
     return List.copyOf(jars);
   }
 
-  /** Returns the file with the content of one of these jars. */
-  public Path file(CodeJar jar) {
-    return requireNonNull(byHash.get(jar.sha256()));
+  /** Returns the file with the content of one of these jars. Replaces a deleted temporary jar. */
+  public Path file(CodeJar jar) throws IOException {
+    Path file = requireNonNull(byHash.get(jar.sha256()));
+    Path directory = directories.get(jar.sha256());
+    if (directory != null && Files.notExists(file)) {
+      file = pack(directory);
+      byHash.put(jar.sha256(), file);
+    }
+    return file;
   }
 
   /** Deletes the temporary jars. */

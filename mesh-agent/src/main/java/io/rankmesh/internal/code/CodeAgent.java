@@ -13,6 +13,7 @@ import io.rankmesh.internal.protocol.CodeMessage;
 import io.rankmesh.internal.protocol.CodeMessage.Kept;
 import io.rankmesh.internal.protocol.CodeMessage.Piece;
 import io.rankmesh.internal.settings.MeshProps;
+import io.rankmesh.topology.WorldId;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -70,7 +71,8 @@ public final class CodeAgent {
    * deleted until {@link Release}.
    *
    * @param user identifies the user of the jars. A new request of the same user replaces the old
-   *     one.
+   *     one. The jars of a {@link WorldId} may be the only copies, so they survive a deletion of
+   *     the cache.
    * @param progress periodically receives a progress message during the download
    * @param files completed with the files in the same order, or failed with an {@link IOException}
    */
@@ -226,14 +228,18 @@ public final class CodeAgent {
     List<Path> files = new ArrayList<>();
     for (CodeJar jar : load.jars()) {
       try {
-        store().find(jar).ifPresent(files::add);
+        Optional<Path> file = store().find(jar);
+        if (file.isPresent() && load.user() instanceof WorldId) {
+          store().pin(jar, file.get());
+        }
+        file.ifPresent(files::add);
       } catch (IOException e) {
         fail(load, jar, reason(e));
       }
     }
     if (files.size() == load.jars().size()) {
       load.files().complete(files);
-    } else if (!load.files().isDone()) { // a jar was corrupted on disk
+    } else if (!load.files().isDone()) { // a jar was damaged or deleted
       load(load, Optional.empty());
     }
   }
@@ -253,6 +259,7 @@ public final class CodeAgent {
 
   private void dropUnused() {
     Set<String> used = used();
+    store.ifPresent(open -> close(() -> open.unpinExcept(used)));
     List.copyOf(downloads.values()).stream()
         .filter(download -> !used.contains(download.jar().sha256()))
         .forEach(this::remove);

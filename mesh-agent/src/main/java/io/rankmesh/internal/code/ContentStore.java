@@ -4,13 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.admin.Environment.CodeJar;
 import io.rankmesh.internal.os.PrivateDirectory;
-import java.io.Closeable;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 
 /**
  * Jars on disk, named by the SHA-256 hash of their content. The size of the store is limited; the
@@ -36,13 +38,17 @@ import java.util.Set;
  * <p>Each store has a directory of its own, which no other process uses at the same time. A later
  * process finds its jars. Stores of the same user on one machine share the content of jars through
  * hard links, and each store deletes only its own link. Not thread-safe, except for {@link #read}.
+ *
+ * <p>The directory may be deleted at any time. The store then continues in a new one.
  */
 public final class ContentStore implements AutoCloseable {
   private static final String JAR = ".jar";
   private static final String PART = ".part";
 
-  private final Path directory;
-  private final Closeable lock;
+  /** How often an operation is tried while someone is deleting the directory. */
+  private static final int ATTEMPTS = 5;
+
+  private final Path parent;
   private final long maxBytes;
   private final InstantSource clock;
 
@@ -51,9 +57,19 @@ public final class ContentStore implements AutoCloseable {
 
   private final Map<String, Part> parts = new HashMap<>();
 
-  private ContentStore(Path directory, Closeable lock, long maxBytes, InstantSource clock) {
-    this.directory = directory;
-    this.lock = lock;
+  /** Open files by hash, whose content outlives their deletion. */
+  private final Map<String, FileChannel> pinned = new HashMap<>();
+
+  private Path directory;
+  private Optional<PrivateDirectory.Lock> lock = Optional.empty();
+
+  private interface Operation<T> {
+    T run() throws IOException;
+  }
+
+  private ContentStore(Path parent, long maxBytes, InstantSource clock) {
+    this.parent = parent;
+    this.directory = parent;
     this.maxBytes = maxBytes;
     this.clock = clock;
   }
@@ -68,17 +84,45 @@ public final class ContentStore implements AutoCloseable {
    */
   public static ContentStore open(Path parent, long maxBytes, InstantSource clock)
       throws IOException {
-    PrivateDirectory.create(parent);
-    for (int number = 0; ; number++) {
-      Path directory = Files.createDirectories(parent.resolve("" + number));
-      Optional<Closeable> lock = PrivateDirectory.lock(directory);
-      if (lock.isPresent()) {
-        for (Path part : PrivateDirectory.list(directory, "*" + PART)) {
-          Files.delete(part);
+    ContentStore store = new ContentStore(parent, maxBytes, clock);
+    String leftovers = "{*" + PART + "," + ProgramFiles.PREFIX + "*}";
+    store
+        .locked(() -> PrivateDirectory.list(store.directory, leftovers))
+        .forEach(ProgramFiles::delete);
+    return store;
+  }
+
+  /** Runs an operation in a directory that exists and belongs to this store. */
+  private <T> T locked(Operation<T> operation) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        if (lock.isEmpty() || !lock.get().isHeld()) {
+          lockFreeDirectory();
         }
-        PrivateDirectory.list(directory, ProgramFiles.PREFIX + "*").forEach(ProgramFiles::delete);
-        return new ContentStore(directory, lock.get(), maxBytes, clock);
+        return operation.run();
+      } catch (NoSuchFileException e) {
+        if (attempt == ATTEMPTS) {
+          throw e;
+        }
       }
+    }
+  }
+
+  private void lockFreeDirectory() throws IOException {
+    unlock();
+    checked.clear();
+    PrivateDirectory.createCache(parent);
+    for (int number = 0; lock.isEmpty(); number++) {
+      directory = parent.resolve("" + number);
+      PrivateDirectory.createOrCheck(directory);
+      lock = PrivateDirectory.lock(directory);
+    }
+  }
+
+  private void unlock() throws IOException {
+    if (lock.isPresent()) {
+      lock.get().close();
+      lock = Optional.empty();
     }
   }
 
@@ -87,7 +131,16 @@ public final class ContentStore implements AutoCloseable {
    * Deletes a file whose content does not match the hash.
    */
   public Optional<Path> find(CodeJar jar) throws IOException {
-    Path file = file(jar, JAR);
+    return locked(() -> findIntact(jar));
+  }
+
+  private Optional<Path> findIntact(CodeJar jar) throws IOException {
+    Path file = file(jar);
+    FileChannel content = pinned.get(jar.sha256());
+    if (content != null && Files.notExists(file)) {
+      Files.copy(Channels.newInputStream(content.position(0)), file);
+      pin(jar, file); // frees the space of the deleted file
+    }
     if (jar.bytes() == 0 && Files.notExists(file)) {
       Files.createFile(file);
     }
@@ -106,6 +159,23 @@ public final class ContentStore implements AutoCloseable {
     return Optional.of(file);
   }
 
+  /** Keeps the file of a jar open, so that {@link #find} can restore it after a deletion. */
+  void pin(CodeJar jar, Path file) throws IOException {
+    FileChannel previous = pinned.put(jar.sha256(), FileChannel.open(file));
+    if (previous != null) {
+      previous.close();
+    }
+  }
+
+  /** Closes the pinned files, except those with these hashes. */
+  void unpinExcept(Set<String> inUse) throws IOException {
+    for (String hash : List.copyOf(pinned.keySet())) {
+      if (!inUse.contains(hash)) {
+        requireNonNull(pinned.remove(hash)).close();
+      }
+    }
+  }
+
   /**
    * Adds a jar that another store on this machine has. Deletes other jars if there is not enough
    * room.
@@ -115,13 +185,17 @@ public final class ContentStore implements AutoCloseable {
    * @throws IOException if there is no room for the jar; the message states the reason
    */
   public boolean share(CodeJar jar, Set<String> inUse) throws IOException {
-    Optional<Path> file = findIn(requireNonNull(directory.getParent()), jar);
+    return locked(() -> link(jar, inUse));
+  }
+
+  private boolean link(CodeJar jar, Set<String> inUse) throws IOException {
+    Optional<Path> file = findIn(parent, jar);
     if (file.isEmpty()) {
       return false;
     }
     makeRoom(jar, inUse);
     try {
-      Files.createLink(file(jar, JAR), file.get());
+      Files.createLink(file(jar), file.get());
     } catch (IOException | UnsupportedOperationException e) {
       return false; // deleted in the meantime, or a file system without links
     }
@@ -145,7 +219,7 @@ public final class ContentStore implements AutoCloseable {
    */
   public void add(CodeJar jar, Path file, Set<String> inUse) throws IOException {
     makeRoom(jar, inUse);
-    Files.copy(file, file(jar, JAR), StandardCopyOption.REPLACE_EXISTING);
+    Files.copy(file, file(jar), StandardCopyOption.REPLACE_EXISTING);
     checked.remove(jar.sha256());
     force(List.of(find(jar).orElseThrow(() -> new IOException(file + " is damaged"))));
   }
@@ -157,8 +231,12 @@ public final class ContentStore implements AutoCloseable {
    * @throws IOException if there is no room for the jar; the message states the reason
    */
   public Part create(CodeJar jar, Set<String> inUse) throws IOException {
-    makeRoom(jar, inUse);
-    Part part = new Part(jar);
+    Part part =
+        locked(
+            () -> {
+              makeRoom(jar, inUse);
+              return new Part(jar);
+            });
     parts.put(jar.sha256(), part);
     return part;
   }
@@ -199,8 +277,8 @@ public final class ContentStore implements AutoCloseable {
     }
   }
 
-  private Path file(CodeJar jar, String suffix) {
-    return directory.resolve(jar.sha256() + suffix);
+  private Path file(CodeJar jar) {
+    return directory.resolve(jar.sha256() + JAR);
   }
 
   /** Returns the SHA-256 hash of a file as hexadecimal digits. */
@@ -243,19 +321,22 @@ public final class ContentStore implements AutoCloseable {
     for (Part part : List.copyOf(parts.values())) {
       part.close();
     }
-    lock.close();
+    unpinExcept(Set.of());
+    unlock();
   }
 
   /** A jar that is being written sequentially. */
   public final class Part implements AutoCloseable {
     private final CodeJar jar;
     private final MessageDigest digest = sha256();
+    private final Path path;
     private final OutputStream file;
     private long bytes;
 
     private Part(CodeJar jar) throws IOException {
       this.jar = jar;
-      this.file = new DigestOutputStream(Files.newOutputStream(file(jar, PART)), digest);
+      this.path = directory.resolve(UUID.randomUUID() + PART);
+      this.file = new DigestOutputStream(Files.newOutputStream(path), digest);
     }
 
     /** Returns the number of bytes that were written. */
@@ -269,19 +350,25 @@ public final class ContentStore implements AutoCloseable {
     }
 
     /**
-     * Finishes writing, and adds the jar to the store if its content matches the hash.
+     * Finishes writing, and adds the jar to the store unless it is damaged or was deleted.
      *
      * @return whether the jar was added
      */
     public boolean finish() throws IOException {
       boolean isIntact = HexFormat.of().formatHex(digest.digest()).equals(jar.sha256());
-      if (isIntact) {
-        Files.move(file(jar, PART), file(jar, JAR), StandardCopyOption.ATOMIC_MOVE);
-        Files.setLastModifiedTime(file(jar, JAR), FileTime.from(clock.instant()));
-        checked.put(jar.sha256(), bytes);
-      }
+      boolean isAdded = isIntact && locked(this::publish);
       close();
-      return isIntact;
+      return isAdded;
+    }
+
+    private boolean publish() throws IOException {
+      if (Files.notExists(path)) {
+        return false;
+      }
+      Files.setLastModifiedTime(path, FileTime.from(clock.instant()));
+      Files.move(path, file(jar), StandardCopyOption.ATOMIC_MOVE);
+      checked.put(jar.sha256(), bytes);
+      return true;
     }
 
     /** Deletes the file unless the jar was added to the store. */
@@ -289,7 +376,7 @@ public final class ContentStore implements AutoCloseable {
     public void close() throws IOException {
       parts.remove(jar.sha256(), this);
       file.close();
-      Files.deleteIfExists(file(jar, PART));
+      Files.deleteIfExists(path);
     }
   }
 }

@@ -42,6 +42,11 @@ public final class ProgramFiles {
     String[] listed = new File(directory).list();
     List<String> names =
         directory.isEmpty() || listed == null ? List.of() : Stream.of(listed).sorted().toList();
+    if (!directory.isEmpty() && listed == null) {
+      throw new IllegalArgumentException(
+          "%s has lost its files, because %s was deleted; restart the rank to get new copies"
+              .formatted(proc, directory));
+    }
     if (!names.contains(name)) {
       throw new IllegalArgumentException(
           "%s has no file named %s; its files are %s. Ship one to JVM procs with withFile(..) of the WorldSpec, or with `mesh run --file PATH`"

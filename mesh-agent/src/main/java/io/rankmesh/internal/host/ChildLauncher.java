@@ -229,7 +229,7 @@ final class ChildLauncher {
     ProcessOutput output = outputs.begin(launch);
     launches.stream().skip(1).forEach(other -> output.addOutputOf(outputs.begin(other)));
     ProcIncarnation proc = launch.proc();
-    CompletableFuture<List<Path>> code =
+    CompletableFuture<List<Path>> admitted =
         authorize(launch, allocation)
             .thenCompose(authorized -> code(launch))
             .thenCompose(
@@ -237,6 +237,9 @@ final class ChildLauncher {
                     acquirePermit(launch)
                         .thenCompose(now -> admission(launch))
                         .thenApply(now -> jars));
+    // The cache may have been deleted while the proc was waiting for its turn.
+    CompletableFuture<List<Path>> code = admitted.thenCompose(earlier -> code(launch));
+    code.whenComplete((jars, stopped) -> admitted.cancel(false));
     CompletableFuture<ChildProcess> launched =
         code.thenApplyAsync(
             jars -> launchNow(launches, jars, localRank, allocation, output), blocking);

@@ -3,10 +3,12 @@ package io.rankmesh.internal.host;
 import com.typesafe.config.Config;
 import io.rankmesh.internal.host.output.OutputSettings;
 import io.rankmesh.internal.os.PortRange;
+import io.rankmesh.internal.os.PrivateDirectory;
 import io.rankmesh.internal.process.environment.JvmCommand;
 import io.rankmesh.internal.settings.ProcStartTimeout;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.topology.Labels;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,6 +72,18 @@ public record HostSettings(
   JvmCommand jvmCommand(List<Path> classPath, String mainClass) {
     // If the file is missing, JDK 17 does not use its own default archive either.
     return JvmCommand.ofThisJvm(
-        classPath, mainClass, jvmOptions, sharedArchive.filter(Files::isRegularFile));
+        classPath, mainClass, jvmOptions, sharedArchive.filter(HostSettings::isUsable));
+  }
+
+  /** An archive contains code, and another user may have replaced a deleted cache. */
+  private static boolean isUsable(Path archive) {
+    try {
+      if (archive.startsWith(PrivateDirectory.ofUserCache())) {
+        PrivateDirectory.createCache(PrivateDirectory.ofUserCache());
+      }
+      return Files.isRegularFile(archive);
+    } catch (IOException notPrivate) {
+      return false;
+    }
   }
 }

@@ -49,7 +49,7 @@ public final class NamedPipes implements Closeable {
     try {
       return Files.createTempDirectory(Path.of("/dev/shm"), DIRECTORY_PREFIX);
     } catch (IOException notLinux) {
-      return Files.createTempDirectory(DIRECTORY_PREFIX);
+      return TemporaryFiles.newDirectory(DIRECTORY_PREFIX);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.os;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -9,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -29,6 +32,39 @@ public final class PrivateDirectory {
   private static final String ROOT = "root";
   private static final boolean POSIX =
       FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
+
+  /** The lock of a directory. */
+  public static final class Lock implements Closeable {
+    private final Path file;
+    private final FileChannel channel;
+    private final Optional<Object> inode;
+
+    private Lock(Path file, FileChannel channel) {
+      this.file = file;
+      this.channel = channel;
+      this.inode = inode(file);
+    }
+
+    /** Returns false once the lock file was deleted, even if another one has taken its place. */
+    public boolean isHeld() {
+      return inode.isPresent() && inode.equals(inode(file));
+    }
+
+    private static Optional<Object> inode(Path file) {
+      try {
+        Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+        return Optional.of(key == null ? file : key); // Windows has no keys
+      } catch (IOException deleted) {
+        return Optional.empty();
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      channel.close();
+      LOCKED.remove(file);
+    }
+  }
 
   private PrivateDirectory() {}
 
@@ -52,6 +88,36 @@ public final class PrivateDirectory {
       throw new IOException(directory + " is owned or writable by other users");
     }
     restrict(directory);
+  }
+
+  /**
+   * Like {@link #create}, for a directory that may be in the user's cache. That cache can be in
+   * {@code /tmp}, where another user can take its name after a deletion.
+   */
+  public static void createCache(Path directory) throws IOException {
+    if (directory.startsWith(ofUserCache())) {
+      createUnlessTaken(requireNonNull(ofUserCache().getParent()));
+    }
+    create(directory);
+  }
+
+  /**
+   * Creates a private directory if it does not exist. An existing one may be shared, as {@code
+   * /tmp} is.
+   *
+   * @throws IOException also if another user owns it, and anybody could have created it
+   */
+  public static Path createUnlessTaken(Path directory) throws IOException {
+    Path parent = directory.toAbsolutePath().getParent();
+    if (!createOrCheck(directory)
+        && !isOwn(directory)
+        && !owner(directory).equals(ROOT)
+        && parent != null
+        && !allowsAtMost(parent, "rwxrwxr-x")) {
+      throw new IOException(
+          directory + " is owned by another user; delete it, or choose a directory of your own");
+    }
+    return directory;
   }
 
   /** Creates the directory if it does not exist. Returns false if others can write to it. */
@@ -119,7 +185,7 @@ public final class PrivateDirectory {
    *
    * @return empty if the directory is already locked, in this JVM or by another process
    */
-  public static Optional<Closeable> lock(Path directory) throws IOException {
+  public static Optional<Lock> lock(Path directory) throws IOException {
     Path file = directory.resolve("lock").toAbsolutePath().normalize();
     if (!LOCKED.add(file)) {
       return Optional.empty();
@@ -132,11 +198,7 @@ public final class PrivateDirectory {
       throw e;
     }
     boolean isLocked = channel.tryLock() != null;
-    Closeable lock =
-        () -> {
-          channel.close();
-          LOCKED.remove(file);
-        };
+    Lock lock = new Lock(file, channel);
     if (isLocked) {
       return Optional.of(lock);
     }

@@ -2,6 +2,7 @@ package io.rankmesh.internal.proc;
 
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.ActorTypeProvider;
+import io.rankmesh.internal.error.Throwables;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -62,9 +63,10 @@ public final class ActorTypes {
         provider.actorTypes().forEach(type -> all.add(new Registered(type, by)));
       }
     } catch (ServiceConfigurationError | LinkageError | RuntimeException e) {
+      String problem = e instanceof LinkageError ? Throwables.describe(e) : e.getMessage();
       String cause = e.getCause() == null ? "" : ", caused by " + e.getCause();
       throw new IllegalArgumentException(
-          "the actor types on the class path can't be loaded: " + e.getMessage() + cause, e);
+          "the actor types on the class path can't be loaded: " + problem + cause, e);
     }
     return new ActorTypes(all);
   }
@@ -104,7 +106,7 @@ public final class ActorTypes {
       } catch (ReflectiveOperationException | LinkageError | RuntimeException e) {
         problem =
             "; its class can't be loaded (%s); ship it with withJvmProcs() and withCode(..) of the WorldSpec, or start the host with `mesh host --classpath PATH`"
-                .formatted(e);
+                .formatted(Throwables.describe(e));
       }
     }
     if (registered.isPresent()) {

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.ZipEntry;
@@ -36,8 +37,13 @@ public final class NestedJars {
   /** A shared lock on each directory, held until this JVM exits. */
   private static final Map<Path, FileChannel> IN_USE = new HashMap<>();
 
+  /** Where each file that this JVM has unpacked came from. */
+  private static final Map<Path, Origin> ORIGINS = new ConcurrentHashMap<>();
+
   private final Path cache;
   private final Path directory;
+
+  private record Origin(NestedJars cache, Path jar, String entry) {}
 
   /** Writes the content of a file. */
   private interface Content {
@@ -61,9 +67,12 @@ public final class NestedJars {
   public Path unpack(Path file, String name) throws IOException {
     try (ZipFile jar = new ZipFile(file.toFile())) {
       ZipEntry library = jar.getEntry(name);
-      return library == null || library.isDirectory()
-          ? unpackDirectory(jar, name + "/")
-          : cached(library.getCrc(), name, out -> copy(jar, library, out));
+      Path unpacked =
+          library == null || library.isDirectory()
+              ? unpackDirectory(jar, name + "/")
+              : cached(library.getCrc(), name, out -> copy(jar, library, out));
+      ORIGINS.put(unpacked, new Origin(this, file, name));
+      return unpacked;
     } catch (IOException e) {
       throw new IOException(
           ("can't unpack %s of %s: %s; if the cache is the cause, set XDG_CACHE_HOME or"
@@ -71,6 +80,16 @@ public final class NestedJars {
               .formatted(name, file, e),
           e);
     }
+  }
+
+  /** Returns an entry of a class path. Unpacks it again if it was deleted from the cache. */
+  public static Path restore(Path file) throws IOException {
+    Origin origin = ORIGINS.get(file);
+    if (origin == null) {
+      return file;
+    }
+    PrivateDirectory.createCache(origin.cache().cache);
+    return Files.exists(file) ? file : origin.cache().unpack(origin.jar(), origin.entry());
   }
 
   private Path unpackDirectory(ZipFile jar, String prefix) throws IOException {
@@ -104,7 +123,7 @@ public final class NestedJars {
   /** Returns a file in the cache, writing it first if it is missing. */
   private Path cached(long version, String name, Content content) throws IOException {
     synchronized (IN_USE) {
-      PrivateDirectory.create(cache);
+      PrivateDirectory.createCache(cache);
       lock();
       Path target =
           directory.resolve(Long.toHexString(version)).resolve(Path.of(name).getFileName());

@@ -99,6 +99,28 @@ class ApplicationClassPathTest {
   }
 
   @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void unpacksAJarAgainAfterTheCacheWasDeleted() throws IOException {
+    Path unpacked = files(nestedLibrary()).get(0);
+    ProgramFiles.delete(directory.resolve("cache"));
+
+    assertThat(files(loader(null, unpacked.toUri().toURL()))).containsExactly(unpacked);
+    assertThat(unpacked).exists();
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void theResourcesOfADeletedJarStayReadable() throws IOException {
+    Path jar = Files.write(directory.resolve("a.jar"), zip(Map.of("a.txt", "a".getBytes(UTF_8))));
+    ClassLoader loader = loader(null, jar.toUri().toURL());
+
+    ApplicationClassPath.keepOpen(loader, List.of(directory, jar));
+    Files.delete(jar);
+
+    assertThat(loader.getResourceAsStream("a.txt")).hasContent("a");
+  }
+
+  @Test
   void deletesUnpackedFilesThatWereNotUsedForAMonth() throws IOException {
     Path used = unpacked("1a2b", "used.jar");
     Path old = unpacked("3c4d", "old.jar");

@@ -60,4 +60,14 @@ class ClassPathJarsTest {
         .isThrownBy(() -> ClassPathJars.of(List.of(directory.resolve("missing.jar"))))
         .withMessageEndingWith("missing.jar does not exist");
   }
+
+  @Test
+  void writesADeletedTemporaryJarAgain() throws IOException {
+    try (ClassPathJars jars = ClassPathJars.of(List.of(classes("classes", "A.class")))) {
+      CodeJar jar = jars.jars().get(0);
+      Files.delete(jars.file(jar));
+
+      assertThat(ContentStore.hash(jars.file(jar))).isEqualTo(jar.sha256());
+    }
+  }
 }

@@ -17,6 +17,7 @@ import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
+import io.rankmesh.topology.WorldId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client sends a jar to a node of the control plane, and hosts load it from there. */
@@ -218,5 +221,36 @@ class CodeAgentTest {
     assertThat(kept.receiveMessage().problem().orElseThrow())
         .contains("large.jar can't be loaded on akka://")
         .contains("mesh.code.cache-size");
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void theOnlyCopyOfAWorldsCodeOutlivesTheCache() throws IOException {
+    upload();
+    keepers.add(keeper);
+    CompletableFuture<List<Path>> ofWorld = new CompletableFuture<>();
+    keeper
+        .unsafeUpcast()
+        .tell(new CodeAgent.Load(new WorldId("train"), List.of(jar), text -> {}, ofWorld));
+    Waiting.get(ofWorld);
+
+    for (int time = 0; time < 2; time++) {
+      ProgramFiles.delete(directory.resolve("cache1"));
+      assertThat(Waiting.get(load(agent(), jar)).get(0)).hasSameBinaryContentAs(file);
+    }
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void aDownloadStartsAgainIfTheCacheIsDeleted() throws IOException {
+    keeper.tell(new Keep(List.of(jar), client.getRef(), kept.getRef()));
+    send(client.expectMessageClass(Read.class));
+    settle(keeper);
+    ProgramFiles.delete(directory.resolve("cache1"));
+
+    for (long sent = Piece.MAX_BYTES; sent < BYTES; sent += Piece.MAX_BYTES) {
+      send(client.expectMessageClass(Read.class));
+    }
+    upload();
   }
 }

@@ -2,8 +2,10 @@ package io.rankmesh.internal.code;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class ContentStoreTest {
@@ -189,5 +193,51 @@ class ContentStoreTest {
     assertThat(ContentStore.read(file, 2, 4)).asString().isEqualTo("2345");
     assertThat(ContentStore.read(file, 8, 4)).asString().isEqualTo("89");
     assertThat(ContentStore.read(file, 10, 4)).isEmpty();
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  @DisplayName("SY-10: a deleted store is created again, private and for one node only")
+  void createsADeletedStoreAgain() throws IOException {
+    add('a', 10);
+    ProgramFiles.delete(directory.resolve("code"));
+
+    CodeJar jar = add('a', 10);
+
+    assertThat(store.find(jar)).isPresent();
+    assertThat(PrivateDirectory.isPrivate(directory.resolve("code"))).isTrue();
+    try (ContentStore other = openStore()) {
+      assertThat(other.find(jar)).isEmpty();
+    }
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  @DisplayName(
+      "SY-10: nothing is loaded from a directory that others have put in the store's place")
+  void refusesAReplacedDirectory() throws IOException {
+    CodeJar jar = add('a', 10);
+    Path file = store.find(jar).orElseThrow();
+    ProgramFiles.delete(directory.resolve("code"));
+    Files.createFile(Files.createDirectories(file.getParent()).resolve("lock"));
+    Files.write(file, content('x', 10));
+    directory.resolve("code").toFile().setWritable(true, false);
+
+    assertThatIOException()
+        .isThrownBy(() -> store.find(jar))
+        .withMessageContaining("writable by other users");
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void keepsTheFilesOfRunningProgramsIfOnlyItsLockIsDeleted() throws IOException {
+    Path file = store.find(add('a', 10)).orElseThrow();
+    Path running = Files.createDirectory(file.resolveSibling(ProgramFiles.PREFIX + "train"));
+    Files.delete(file.resolveSibling("lock"));
+
+    add('b', 10);
+
+    assertThat(running).exists();
+    assertThat(file.resolveSibling("lock")).exists();
   }
 }

@@ -170,7 +170,7 @@ class ReadOutputTest extends HostTest {
   @Test
   @DisplayName("without a spool file a reader loses nothing, and others learn the cause")
   void anUnwritableDirectoryIsReported() {
-    Path missing = directory.resolve("missing");
+    Path missing = Path.of("/dev/null/spools");
     try (TestHost broken = hostWith(missing, TestHost.LONG)) {
       TestReader reader = readerOf(broken);
       broken.spawn(TestHost.sh("seq 30000"), TRAIN, 0);

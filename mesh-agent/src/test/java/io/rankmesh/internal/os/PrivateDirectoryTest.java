@@ -36,4 +36,19 @@ class PrivateDirectoryTest {
         .isThrownBy(() -> PrivateDirectory.create(link))
         .withMessageContaining("other users");
   }
+
+  @Test
+  @DisplayName(
+      "SY-10: a deleted temporary directory is created again, unless another user was first")
+  void createsATemporaryDirectoryAgain(@TempDir Path shared) throws IOException {
+    Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwxrwxrwx"));
+    Path directory = PrivateDirectory.createUnlessTaken(shared.resolve("tmp"));
+    assertThat(PrivateDirectory.isPrivate(directory)).isTrue();
+
+    assumeTrue(PrivateDirectory.user().equals("root"), "only root can give a directory away");
+    Files.setAttribute(directory, "unix:uid", 65534);
+    assertThatIOException()
+        .isThrownBy(() -> PrivateDirectory.createUnlessTaken(directory))
+        .withMessageContaining("another user");
+  }
 }

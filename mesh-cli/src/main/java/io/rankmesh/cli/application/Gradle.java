@@ -1,5 +1,6 @@
 package io.rankmesh.cli.application;
 
+import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,7 +37,7 @@ final class Gradle extends BuildTool {
 
   @Override
   Code compile(Path project) throws IOException {
-    Path directory = Files.createTempDirectory("mesh-run");
+    Path directory = TemporaryFiles.newDirectory("mesh-run");
     Path script = directory.resolve(INIT_SCRIPT);
     Path result = directory.resolve("result.properties");
     try (InputStream text = Gradle.class.getResourceAsStream(INIT_SCRIPT)) {

@@ -12,17 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds and checks the main class of an application, without running any of its code. */
 final class MainClasses implements AutoCloseable {
   private static final String CLASS = ".class";
-  private static final Pattern CLASS_VERSION = Pattern.compile("\\(class file version (\\d+)\\.0");
-
-  /** The class files of Java N have the version N + 44. */
-  private static final int CLASS_VERSION_OFFSET = 44;
 
   /** The name and the descriptor of a main method, as entries of a constant pool. */
   private static final List<String> MAIN_CONSTANTS =
@@ -84,15 +78,7 @@ final class MainClasses implements AutoCloseable {
               + " of the manifest, or to the project's runtime dependencies")
           .formatted(missing.getMessage());
     }
-    Matcher version = CLASS_VERSION.matcher(String.valueOf(error.getMessage()));
-    if (error instanceof UnsupportedClassVersionError && version.find()) {
-      String newer = Throwables.message(error).split(" ", 2)[0].replace('/', '.');
-      int needed = Integer.parseInt(version.group(1)) - CLASS_VERSION_OFFSET;
-      return ("can't run on Java %1$s, because %2$s was compiled for Java %3$s; set JAVA_HOME to"
-              + " Java %3$s or later, or compile for Java %1$s")
-          .formatted(Runtime.version().feature(), newer, needed);
-    }
-    return "can't be loaded: " + error;
+    return "can't be loaded: " + Throwables.describe(error);
   }
 
   private List<String> findAll() throws IOException {

@@ -1,5 +1,6 @@
 package io.rankmesh.cli.application;
 
+import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ final class Maven extends BuildTool {
 
   @Override
   Code compile(Path project) throws IOException {
-    Path result = Files.createTempFile("mesh-run", ".classpath");
+    Path result = TemporaryFiles.newFile("mesh-run", ".classpath");
     try {
       run(
           project,

@@ -1,6 +1,9 @@
 package io.rankmesh.cli.application;
 
+import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,6 +13,9 @@ import java.util.stream.Stream;
 
 /** An application in one Java source file. */
 final class SourceFile {
+  /** The oldest Java on which a host can run. */
+  private static final int OLDEST_JAVA = 17;
+
   private SourceFile() {}
 
   static boolean isOne(Path file) {
@@ -18,7 +24,8 @@ final class SourceFile {
 
   /**
    * Compiles a file against the mesh's libraries, into a directory that is deleted when this JVM
-   * exits. The compiler prints to stderr.
+   * exits. The classes run on every host, unless the file needs a newer Java. The compiler prints
+   * to stderr.
    *
    * @throws IllegalArgumentException if there is no compiler, or the file has errors
    */
@@ -29,7 +36,7 @@ final class SourceFile {
                 () ->
                     new IllegalArgumentException(
                         file + ": this Java has no compiler; set JAVA_HOME to a JDK"));
-    Path temporary = Files.createTempDirectory("rankmesh-classes-"); // private to the user
+    Path temporary = TemporaryFiles.newDirectory("rankmesh-classes-"); // private to the user
     // getOrCreateWorld compares the name of this directory, so it must be the same in each run.
     Path classes = Files.createDirectory(temporary.resolve("classes"));
     String[] arguments = {
@@ -44,7 +51,10 @@ final class SourceFile {
       classes.toString(),
       file.toString()
     };
-    int exitCode = javac.run(System.err, System.err, arguments);
+    int exitCode =
+        Runtime.version().feature() > OLDEST_JAVA && compileForOldestJava(javac, arguments)
+            ? 0
+            : javac.run(System.err, System.err, arguments);
     try (Stream<Path> written = Files.walk(temporary)) {
       written.forEach(path -> path.toFile().deleteOnExit()); // deleted in reverse order
     }
@@ -54,5 +64,17 @@ final class SourceFile {
               + " can't be compiled; if it uses other libraries, create a project with `mesh new`");
     }
     return new Code(List.of(classes), List.of(), Optional.empty());
+  }
+
+  /** Returns whether the file was compiled. Prints nothing otherwise. */
+  private static boolean compileForOldestJava(ToolProvider javac, String[] arguments) {
+    StringWriter warnings = new StringWriter();
+    PrintWriter out = new PrintWriter(warnings);
+    Stream<String> all = Stream.concat(Stream.of("--release=" + OLDEST_JAVA), Stream.of(arguments));
+    boolean isCompiled = javac.run(out, out, all.toArray(String[]::new)) == 0;
+    if (isCompiled) {
+      System.err.print(warnings);
+    }
+    return isCompiled;
   }
 }

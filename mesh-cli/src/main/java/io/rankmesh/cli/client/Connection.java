@@ -139,9 +139,9 @@ public final class Connection implements AutoCloseable {
   }
 
   private static boolean isListening(URI seed) {
-    String host = seed.getHost().replaceAll("[\\[\\]]", "");
+
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(host, seed.getPort()), CONNECT_TIMEOUT_MS);
+      socket.connect(new InetSocketAddress(seed.getHost(), seed.getPort()), CONNECT_TIMEOUT_MS);
       return true;
     } catch (IOException refused) {
       return false;

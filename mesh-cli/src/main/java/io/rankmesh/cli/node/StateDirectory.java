@@ -1,5 +1,6 @@
 package io.rankmesh.cli.node;
 
+import io.rankmesh.internal.settings.Addresses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ final class StateDirectory {
     Path parent =
         (Path.of(state).isAbsolute() ? Path.of(state) : Path.of(home, ".local", "state"))
             .resolve("rankmesh");
-    Path directory = parent.resolve(host + "_" + port);
+    Path directory = parent.resolve(Addresses.withoutBrackets(host) + "_" + port);
     try {
       Files.createDirectories(parent);
     } catch (IOException e) {

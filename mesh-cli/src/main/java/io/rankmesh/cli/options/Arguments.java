@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.view.Measures;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
@@ -142,7 +143,9 @@ public final class Arguments {
   public static final class Seed implements ITypeConverter<String> {
     @Override
     public String convert(String text) {
-      String node = text.contains("://") ? text : "akka://" + NodeConfig.SYSTEM_NAME + "@" + text;
+      String node =
+          Addresses.node(
+              text.contains("://") ? text : "akka://" + NodeConfig.SYSTEM_NAME + "@" + text);
       require(isNode(node), "look like 127.0.0.1:25520 or " + DEFAULT_SEED, text);
       return node;
     }

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.NodeConfig;
+import io.rankmesh.internal.settings.Addresses;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -106,13 +107,13 @@ public final class NodeOptions {
       throw new IllegalArgumentException(
           "--bind is empty; give the address of this machine, such as 10.0.0.1");
     }
-    if (!hostname.contains(":") && !Arguments.Seed.isNode("akka://mesh@" + hostname + ":1")) {
+    if (!Arguments.Seed.isNode("akka://mesh@" + Addresses.host(hostname) + ":1")) {
       throw new IllegalArgumentException(
           "host name "
               + hostname
               + ": other nodes can't use it; a name has letters, digits, '-' and '.', but no '_'");
     }
-    if (hostname.equals("0.0.0.0") || hostname.equals("::")) {
+    if (List.of("0.0.0.0", "[::]").contains(Addresses.host(hostname))) {
       throw new IllegalArgumentException(
           "host name "
               + hostname

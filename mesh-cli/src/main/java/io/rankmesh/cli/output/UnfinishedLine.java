@@ -4,11 +4,11 @@ import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.util.Optional;
 
 /** The start of a line of any length. What exceeds a small buffer goes to an unlinked file. */
@@ -53,7 +53,7 @@ final class UnfinishedLine {
       overflow =
           Optional.of(
               FileChannel.open(
-                  Files.createTempFile("rankmesh-line-", ""), READ, WRITE, DELETE_ON_CLOSE));
+                  TemporaryFiles.newFile("rankmesh-line-", ""), READ, WRITE, DELETE_ON_CLOSE));
     }
     ByteBuffer bytes = ByteBuffer.wrap(newest.toByteArray());
     while (bytes.hasRemaining()) {

@@ -9,6 +9,7 @@ import io.rankmesh.cli.application.ClassPath;
 import io.rankmesh.cli.options.NodeOptions;
 import io.rankmesh.cli.options.TlsOptions;
 import io.rankmesh.internal.os.Exits;
+import io.rankmesh.internal.os.TemporaryFiles;
 import io.rankmesh.internal.shell.ShellCommand;
 import io.rankmesh.internal.shell.UserEnvironment;
 import io.rankmesh.topology.ProcId;
@@ -97,7 +98,7 @@ final class ApplicationJob implements Workload {
     properties(client).forEach((name, value) -> options.add("-D" + name + "=" + value));
     options.add("-cp");
     options.add(ClassPath.with(application.classPath()));
-    optionsFile = Optional.of(Files.createTempFile("rankmesh-", ".args")); // private to the user
+    optionsFile = Optional.of(TemporaryFiles.newFile("rankmesh-", ".args")); // private to the user
     return Files.write(
         optionsFile.get(),
         options.stream().map(ApplicationJob::quoted).toList(),

@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 
 class SourceFileTest {
@@ -20,5 +22,22 @@ class SourceFileTest {
     Path second = SourceFile.compile(file).classPath().get(0);
 
     assertThat(second).isNotEqualTo(first).hasFileName(first.getFileName().toString());
+  }
+
+  @Test
+  void compilesForTheOldestJavaOfAHost(@TempDir Path directory) throws IOException {
+    assertThat(release(directory, "class Job {}")).isEqualTo(17);
+  }
+
+  @Test
+  @EnabledForJreRange(min = JRE.JAVA_21)
+  void compilesForThisJavaIfTheFileNeedsIt(@TempDir Path directory) throws IOException {
+    assertThat(release(directory, "class Job { Object threads = Thread.ofVirtual(); }"))
+        .isEqualTo(Runtime.version().feature());
+  }
+
+  private static int release(Path directory, String source) throws IOException {
+    Code code = SourceFile.compile(Files.writeString(directory.resolve("Job.java"), source));
+    return Files.readAllBytes(code.classPath().get(0).resolve("Job.class"))[7] - 44;
   }
 }

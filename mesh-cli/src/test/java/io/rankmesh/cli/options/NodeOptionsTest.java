@@ -127,13 +127,13 @@ class NodeOptionsTest {
   void refusesAHostNameThatAkkaCanNotUse() {
     assertThatThrownBy(() -> load(Optional.empty(), "--bind=mesh_worker"))
         .hasMessageStartingWith("host name mesh_worker: other nodes can't use it");
-    for (String valid : new String[] {"worker-1.example.org", "localhost", "10.0.0.1", "::1"}) {
+    for (String valid : new String[] {"worker-1.example.org", "localhost", "10.0.0.1", "[::1]"}) {
       assertThat(load(Optional.empty(), "--bind=" + valid).getString(HOSTNAME)).isEqualTo(valid);
     }
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.0.0.0", "::"})
+  @ValueSource(strings = {"0.0.0.0", "::", "[::]", "0:0:0:0:0:0:0:0"})
   void refusesAnAddressThatOtherNodesCanNotReach(String any) {
     assertThatThrownBy(() -> load(Optional.empty(), "--bind=" + any))
         .hasMessageStartingWith("host name " + any + ": other nodes can't use it");

@@ -10,6 +10,7 @@ import io.rankmesh.internal.discovery.SeedDiagnosis;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.membership.MeshVersion;
 import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.UnknownSettings;
 import io.rankmesh.internal.settings.UnsupportedSettings;
 import io.rankmesh.internal.time.AwakeClock;
@@ -145,7 +146,7 @@ public final class Attachment {
   private static void checkContact(String contact) {
     boolean isNode;
     try {
-      isNode = AddressFromURIString.parse(contact).hasGlobalScope();
+      isNode = AddressFromURIString.parse(Addresses.node(contact)).hasGlobalScope();
     } catch (Exception e) { // Scala's MalformedURLException is checked and undeclared.
       isNode = false;
     }

@@ -9,6 +9,7 @@ import io.rankmesh.MeshException;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.settings.Addresses;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.List;
@@ -131,10 +132,7 @@ public final class AddressSource {
   private String address(ResolvedTarget target) {
     String host = target.host().replaceFirst("\\.$", "");
     return "akka://%s@%s:%s"
-        .formatted(
-            NodeConfig.SYSTEM_NAME,
-            host.contains(":") ? "[" + host + "]" : host,
-            target.getPort().orElse(port));
+        .formatted(NodeConfig.SYSTEM_NAME, Addresses.host(host), target.getPort().orElse(port));
   }
 
   /** Returns the text that {@link #parse} accepts. */

@@ -28,7 +28,7 @@ public record DiscoverySettings(
   public static final String NODES = "mesh.control-plane-nodes";
 
   private static final String DOWNING = "akka.cluster.downing-provider-class";
-  private static final String HOSTNAME = "akka.remote.artery.canonical.hostname";
+  public static final String HOSTNAME = "akka.remote.artery.canonical.hostname";
   private static final String PORT = "akka.remote.artery.canonical.port";
   private static final int MOST_NODES = 99;
   private static final int LAST_PORT = 65_535;

@@ -9,6 +9,7 @@ import akka.remote.artery.tcp.ConfigSSLEngineProvider;
 import com.typesafe.config.Config;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.MeshProps;
 import java.io.EOFException;
 import java.io.IOException;
@@ -20,10 +21,12 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.nio.file.FileSystemException;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -93,6 +96,14 @@ public final class SeedDiagnosis {
   public static CompletableFuture<Optional<String>> ofEach(
       ActorSystem<?> system, List<String> seeds) {
     return reasons(system, seeds).thenApply(SeedDiagnosis::text);
+  }
+
+  /**
+   * Returns why a connection to a node fails, such as {@code whose certificate has expired; ...}.
+   * Empty if the node may only be slow. Blocks.
+   */
+  public static Optional<String> ofConnection(ActorSystem<?> system, Address node) {
+    return new SeedDiagnosis(system).connectionProblem(node);
   }
 
   /** Returns the reason of each seed that does not reply. */
@@ -228,6 +239,9 @@ public final class SeedDiagnosis {
       return Optional.of(CLOSED);
     } catch (SocketTimeoutException e) {
       return Optional.empty(); // a silent node is diagnosed next
+    } catch (FileSystemException e) {
+      return Optional.of(
+          "but the keys of this program can't be read (%s); restore them".formatted(e));
     } catch (GeneralSecurityException e) {
       return Optional.empty(); // then Akka can't use the keys either, and has reported that
     }
@@ -253,6 +267,9 @@ public final class SeedDiagnosis {
     if (causes.stream().anyMatch(CertificateExpiredException.class::isInstance)) {
       return "whose certificate has expired; renew it";
     }
+    if (causes.stream().anyMatch(CertificateNotYetValidException.class::isInstance)) {
+      return "whose certificate is not valid yet; check the clock of this machine";
+    }
     if (causes.stream().anyMatch(CertPathValidatorException.class::isInstance)
         || causes.stream().anyMatch(CertPathBuilderException.class::isInstance)) {
       return "whose keys differ from "
@@ -264,7 +281,7 @@ public final class SeedDiagnosis {
       return CLOSED;
     }
     String message = String.valueOf(causes.get(causes.size() - 1).getMessage());
-    return message.startsWith("Received fatal alert")
+    return message.contains("Received fatal alert")
         ? REFUSED
         : "but the TLS connection failed: " + message;
   }
@@ -291,6 +308,7 @@ public final class SeedDiagnosis {
     }
     int port = seed.getPort().orElseThrow();
     return hosts
+        .map(Addresses::host)
         .distinct()
         .filter(name -> isOpen(name, port))
         .flatMap(

@@ -35,6 +35,7 @@ import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.process.output.OutputSink;
 import io.rankmesh.internal.protocol.CodeMessage;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.settings.UnknownSettings;
 import io.rankmesh.internal.settings.UnsupportedSettings;
@@ -71,6 +72,7 @@ public final class MeshNode implements Extension {
     this.system = system;
     this.actorTypes = actorTypes(system);
     this.self = Cluster.get(system).selfMember();
+    requireCanonical(self.address().getHost().orElseThrow());
     CodeSettings cached = CodeSettings.from(system.settings().config());
     Optional<CodeSettings> stored =
         store(system, self).map(store -> cached.withCache(StoreSettings.code(store)));
@@ -113,6 +115,15 @@ public final class MeshNode implements Extension {
    */
   public static MeshNode get(ActorSystem<?> system) {
     return ID.apply(system);
+  }
+
+  /** Akka drops messages that spell the address of their recipient differently. */
+  private static void requireCanonical(String host) {
+    if (!host.equals(Addresses.host(host))) {
+      throw new IllegalArgumentException(
+          "akka.remote.artery.canonical.hostname: procs and clients can't reach this node as %s; write \"%s\", also in the seed nodes"
+              .formatted(host, Addresses.host(host)));
+    }
   }
 
   private static void warnIfExposed(ActorSystem<?> system) {

@@ -7,6 +7,7 @@ import akka.actor.ActorSelection;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.agent.ProcAgent;
+import io.rankmesh.internal.code.ApplicationClassPath;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.host.HostAgentCommand.Heartbeat;
 import io.rankmesh.internal.membership.NodeActors;
@@ -71,6 +72,7 @@ public final class ProcMain {
     System.setIn(InputStream.nullInputStream()); // actors must not read the host's messages
     Signals.handle("USR1", () -> {}); // until user code installs its own handlers
     Signals.handle("USR2", () -> {});
+    ApplicationClassPath.keepOpen();
     try {
       ProcEnvironment environment = ProcEnvironment.from(System.getenv());
       List<ProcId> procs = environment.procsOfJvm(System.getenv());

@@ -13,6 +13,8 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.agent.ProcAgent;
+import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.discovery.SeedDiagnosis;
 import io.rankmesh.internal.host.HostSettings;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.membership.NodeActors;
@@ -22,6 +24,7 @@ import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
 import io.rankmesh.internal.settings.MeshProps;
+import io.rankmesh.internal.settings.ProcStartTimeout;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
@@ -29,6 +32,7 @@ import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.ProcId.ProcAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +41,9 @@ import java.util.function.IntConsumer;
 /** The ActorSystem and the agents of the procs of a JVM. */
 final class ProcNode {
   private static final String CLUSTER_MEMBER = "mesh.proc.cluster-member";
+
+  /** The host may be silent for a fifth of the start timeout. The rest is left to find out why. */
+  private static final int SILENCE_DIVISOR = 5;
 
   private ProcNode() {}
 
@@ -68,15 +75,45 @@ final class ProcNode {
     Address address = AddressFromURIString.parse(host.address());
     Config all =
         InheritedSettings.of(config.withAddress(address.getHost().orElseThrow(), 0), application);
-    return NodePort.start(
-        all,
-        PortRange.from(all).or(() -> defaultRange),
-        bound ->
-            ActorSystem.create(
-                Behaviors.empty(),
-                address.system(),
-                ActorSystemSetup.create(
-                    BootstrapSetup.create(bound), new ProcHost(host.address()))));
+    ActorSystem<Void> system =
+        NodePort.start(
+            all,
+            PortRange.from(all).or(() -> defaultRange),
+            bound ->
+                ActorSystem.create(
+                    Behaviors.empty(),
+                    address.system(),
+                    ActorSystemSetup.create(
+                        BootstrapSetup.create(bound), new ProcHost(host.address()))));
+    explainIfUnreachable(system, address);
+    return system;
+  }
+
+  /**
+   * Prints why the proc can't connect to its host, which quotes stderr if the proc does not join.
+   * Akka's own warning may be turned off, or be logged elsewhere.
+   */
+  private static void explainIfUnreachable(ActorSystem<?> system, Address host) {
+    Duration timeout = ProcStartTimeout.from(system.settings().config());
+    if (timeout.isZero()) {
+      return;
+    }
+    Background.fromAkka(
+            system
+                .classicSystem()
+                .actorSelection(host + "/system/" + NodeActors.RECEPTIONIST)
+                .resolveOne(timeout.dividedBy(SILENCE_DIVISOR)))
+        .whenCompleteAsync(
+            (found, silent) -> {
+              if (silent != null) {
+                SeedDiagnosis.ofConnection(system, host)
+                    .ifPresent(
+                        why ->
+                            System.err.println(
+                                "the proc can't connect to its host " + host + ", " + why));
+              }
+            },
+            MeshProps.blockingExecutor(system));
   }
 
   /** Starts the agent of a proc of this JVM. {@code onTerminated} receives the exit code. */

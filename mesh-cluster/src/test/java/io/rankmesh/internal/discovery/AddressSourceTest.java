@@ -26,6 +26,7 @@ class AddressSourceTest {
                           """
                       akka.discovery.config.services.shop.endpoints = [
                         { host = "10.0.0.2", port = 4711 }, { host = "10.0.0.1" }, { host = "::1" }
+                        { host = "0:0:0:0:0:0:0:1" }, { host = "[::1]" }
                       ]
                       """)
                       .withFallback(ConfigFactory.defaultApplication())));

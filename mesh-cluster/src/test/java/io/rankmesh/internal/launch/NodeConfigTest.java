@@ -7,9 +7,11 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
+import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.downing.LeaseSettings;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -193,5 +195,28 @@ class NodeConfigTest {
             node.over(ConfigFactory.parseString("akka.remote.artery.transport = aeron-udp"))
                 .getString(detector))
         .isEqualTo("akka.remote.PhiAccrualFailureDetector");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"fd00::a", "[fd00::a]", "FD00:0:0:0:0:0:0:000A"})
+  void aNodeFindsItselfAmongItsSeedsInAnyFormOfItsIpv6Address(String host) {
+    Config config =
+        NodeConfig.withRoles(MeshRoles.SYSTEM)
+            .withAddress(host, 7)
+            .over(
+                ConfigFactory.parseString(
+                    "akka.cluster.seed-nodes = [\"akka://mesh@[fd00:0::a]:7\"]"));
+
+    assertThat(DiscoverySettings.hostAndPort(config)).isEqualTo("[fd00::a]:7");
+    assertThat(DiscoverySettings.seedIndex(config)).isZero();
+  }
+
+  @Test
+  void seedsFromSystemPropertiesKeepTheirNumberedKeys() {
+    String first = "akka.cluster.seed-nodes.0";
+    Config config =
+        NodeConfig.detached().over(ConfigFactory.parseMap(Map.of(first, "akka://mesh@[0::1]:7")));
+
+    assertThat(config.getString(first)).isEqualTo("akka://mesh@[::1]:7");
   }
 }

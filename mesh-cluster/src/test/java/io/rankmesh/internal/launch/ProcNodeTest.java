@@ -13,9 +13,11 @@ import io.rankmesh.internal.process.environment.ProcConfig;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
@@ -118,5 +120,27 @@ class ProcNodeTest {
   void ignoresAnApplicationConfThatItsHostHasIgnored() {
     assertThat(ProcConfig.ofHost(Map.of(ProcConfig.HAS_CODE, "false")).isEmpty()).isTrue();
     assertThat(ProcConfig.ofHost(Map.of(ProcConfig.HAS_CODE, "true")).isEmpty()).isFalse();
+  }
+
+  @Test
+  void printsWhyItCanNotConnectToItsHost() {
+    PrintStream stderr = System.err;
+    CompletableFuture<String> printed = new CompletableFuture<>();
+    System.setErr(
+        new PrintStream(stderr) {
+          @Override
+          public void println(String line) {
+            if (line.contains(HOST.address())) {
+              printed.complete(line);
+            }
+          }
+        });
+    ActorSystem<Void> proc = start("mesh.host.proc-start-timeout = 50ms");
+    try {
+      assertThat(Waiting.get(printed)).contains("can't connect", "nothing listens");
+    } finally {
+      System.setErr(stderr);
+      stop(proc);
+    }
   }
 }

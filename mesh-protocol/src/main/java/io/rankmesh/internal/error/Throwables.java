@@ -3,9 +3,18 @@ package io.rankmesh.internal.error;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.concurrent.CompletionException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads exceptions, whose cause and message may be null. */
 public final class Throwables {
+  /** The JVM reveals the class and its version only in the message. */
+  private static final Pattern NEWER_CLASS =
+      Pattern.compile("(\\S+) has been compiled .*?\\(class file version (\\d+)\\.");
+
+  /** The class files of Java N have the version N + 44. */
+  private static final int CLASS_VERSION_OFFSET = 44;
+
   private Throwables() {}
 
   /** Returns the exception with which a future has failed, without the wrappers of its stages. */
@@ -43,5 +52,22 @@ public final class Throwables {
   public static String message(Throwable failure) {
     Throwable cause = unwrap(failure);
     return cause.getMessage() == null ? cause.toString() : cause.getMessage();
+  }
+
+  /** Returns {@code toString()}, but with Java versions instead of class file versions. */
+  public static String describe(Throwable failure) {
+    if (failure instanceof UnsupportedClassVersionError) {
+      Matcher newer = NEWER_CLASS.matcher(message(failure));
+      if (newer.lookingAt()) {
+        return ("%1$s: this process runs Java %2$s, but %3$s was compiled for Java %4$s; set JAVA_HOME"
+                + " to Java %4$s or later on its machine, or compile with --release %2$s")
+            .formatted(
+                failure.getClass().getName(),
+                Runtime.version().feature(),
+                newer.group(1).replace('/', '.'),
+                Integer.parseInt(newer.group(2)) - CLASS_VERSION_OFFSET);
+      }
+    }
+    return failure.toString();
   }
 }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.protocol.routing.Payload;
 import java.io.IOException;
 import java.lang.invoke.MethodType;
@@ -145,6 +146,6 @@ public final class PayloadCodec {
         cause instanceof JsonProcessingException json
             ? json.getOriginalMessage()
             : cause.getMessage();
-    return message == null || cause instanceof LinkageError ? cause.toString() : message;
+    return message == null || cause instanceof LinkageError ? Throwables.describe(cause) : message;
   }
 }

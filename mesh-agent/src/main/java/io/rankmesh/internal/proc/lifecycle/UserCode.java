@@ -2,6 +2,7 @@ package io.rankmesh.internal.proc.lifecycle;
 
 import akka.actor.ActorInitializationException;
 import io.rankmesh.admin.StackTrace;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,8 @@ public final class UserCode {
         && cause.getCause() != null) {
       cause = cause.getCause();
     }
-    return new Cause.Failed(cut(cause + linkageCauses(cause), MAX_TEXT), StackTrace.of(cause));
+    return new Cause.Failed(
+        cut(Throwables.describe(cause) + linkageCauses(cause), MAX_TEXT), StackTrace.of(cause));
   }
 
   /** Returns the causes of a LinkageError, whose own text does not contain the reason. */

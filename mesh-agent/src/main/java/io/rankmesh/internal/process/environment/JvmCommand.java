@@ -1,6 +1,7 @@
 package io.rankmesh.internal.process.environment;
 
 import io.rankmesh.internal.os.Exits;
+import io.rankmesh.internal.os.TemporaryFiles;
 import io.rankmesh.internal.shell.UserEnvironment;
 import java.io.File;
 import java.io.IOException;
@@ -196,7 +197,7 @@ public record JvmCommand(
     if (first == 0 || command.stream().noneMatch(JvmCommand::isTooLong)) {
       return builder.start();
     }
-    Path file = Files.createTempFile("rankmesh-", ".args"); // only the user has access
+    Path file = TemporaryFiles.newFile("rankmesh-", ".args"); // only the user has access
     boolean started = false;
     try {
       List<String> arguments = command.subList(first, command.size());

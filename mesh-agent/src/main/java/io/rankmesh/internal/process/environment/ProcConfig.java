@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigValue;
 import io.rankmesh.internal.os.PrivateDirectory;
+import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
@@ -92,9 +93,15 @@ public final class ProcConfig implements AutoCloseable {
       close();
       deleteAbandoned();
       while (file.isEmpty()) { // another host may delete the directory until it is locked
-        file = lock(Files.createTempDirectory(DIRECTORY)); // only the user has access
+        file = lock(TemporaryFiles.newDirectory(DIRECTORY)); // only the user has access
       }
-      Files.writeString(file.get().path(), passedOn().root().render(ConfigRenderOptions.concise()));
+      try {
+        Files.writeString(
+            file.get().path(), passedOn().root().render(ConfigRenderOptions.concise()));
+      } catch (IOException e) {
+        close(); // a later proc must not read a truncated file
+        throw e;
+      }
     }
     return file.get().path();
   }
@@ -106,8 +113,7 @@ public final class ProcConfig implements AutoCloseable {
 
   /** Deletes the files of hosts that were killed. */
   private static void deleteAbandoned() throws IOException {
-    Path parent = Path.of(System.getProperty("java.io.tmpdir"));
-    for (Path directory : PrivateDirectory.list(parent, DIRECTORY + "*")) {
+    for (Path directory : PrivateDirectory.list(TemporaryFiles.root(), DIRECTORY + "*")) {
       try {
         if (PrivateDirectory.isPrivate(directory) && Files.exists(directory.resolve("lock"))) {
           Optional<SettingsFile> abandoned = lock(directory);

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.process.output;
 
+import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -43,7 +44,7 @@ public final class SpoolDirectory {
    * Unlike a channel, it survives the interrupt of a thread.
    */
   RandomAccessFile newFile() throws IOException {
-    Path file = Files.createTempFile(path, "mesh-output-", "");
+    Path file = Files.createTempFile(PrivateDirectory.createUnlessTaken(path), "mesh-output-", "");
     try {
       return new RandomAccessFile(file.toFile(), "rw");
     } finally {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rankmesh.internal.os.ProcessState;
+import io.rankmesh.internal.os.TemporaryFiles;
 import io.rankmesh.internal.shell.UserEnvironment;
 import java.io.File;
 import java.io.IOException;
@@ -110,7 +111,7 @@ record PySpy(Path program) {
   /** Returns the threads of a process, the main thread first. Blocks for at most the timeout. */
   List<PythonThread> dump(long pid, Duration timeout) throws Unavailable {
     try {
-      Path output = Files.createTempFile("mesh-py-spy", ".json"); // a read of a pipe could hang
+      Path output = TemporaryFiles.newFile("mesh-py-spy", ".json"); // a read of a pipe could hang
       try {
         int exitCode = run(pid, output, timeout);
         String text = new String(Files.readAllBytes(output), StandardCharsets.UTF_8);

@@ -6,6 +6,7 @@ import io.rankmesh.compute.RankLocal;
 import io.rankmesh.compute.TaskContext;
 import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.internal.compute.transport.LargeValues;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.topology.ProcId;
 import java.lang.reflect.Field;
 import java.net.InetAddress;
@@ -126,7 +127,7 @@ public final class RankScope implements TaskContext, AutoCloseable {
     return site.system
         .address()
         .getHost()
-        .map(host -> host.replaceAll("[\\[\\]]", ""))
+        .map(Addresses::withoutBrackets)
         .orElseGet(InetAddress.getLoopbackAddress()::getHostAddress);
   }
 

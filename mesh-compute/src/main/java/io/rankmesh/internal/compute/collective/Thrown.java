@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.compute.RemoteException;
+import io.rankmesh.internal.error.Throwables;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -55,7 +56,7 @@ record Thrown(List<Link> chain) implements MeshSerializable {
   private static String text(Throwable exception) {
     String text;
     try {
-      text = String.valueOf(exception.toString());
+      text = String.valueOf(Throwables.describe(exception));
     } catch (Throwable e) {
       return exception.getClass().getName() + ", whose toString threw " + e.getClass().getName();
     }

@@ -5,6 +5,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.serialization.JavaSerializer;
 import io.rankmesh.internal.code.CodePolicy;
+import io.rankmesh.internal.error.Throwables;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -192,7 +193,7 @@ public final class GraphCodec {
       while (cause.getCause() != null) {
         cause = cause.getCause();
       }
-      throw new IllegalArgumentException(failure + " a value: " + cause, e);
+      throw new IllegalArgumentException(failure + " a value: " + Throwables.describe(cause), e);
     }
   }
 }

@@ -2,12 +2,12 @@ package io.rankmesh.internal.compute.task;
 
 import static java.util.Objects.requireNonNull;
 
+import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -38,7 +38,7 @@ final class SpillFile {
       if (file == null) {
         file =
             FileChannel.open(
-                Files.createTempFile("rankmesh-", ".results"),
+                TemporaryFiles.newFile("rankmesh-", ".results"),
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE,
                 StandardOpenOption.DELETE_ON_CLOSE);

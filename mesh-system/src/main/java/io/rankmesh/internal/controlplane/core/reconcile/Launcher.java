@@ -9,6 +9,7 @@ import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
 import io.rankmesh.internal.controlplane.core.state.RankState.Unknown;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.protocol.host.HostMessage.OutputSelection.OfReader;
 import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostNode;
@@ -204,7 +205,7 @@ public record Launcher(MeshState state) {
     WorldState world = state.world(request.world()).orElseThrow();
     String node = request.host().node();
     String address = node.substring(node.indexOf('@') + 1, node.lastIndexOf(':'));
-    Rendezvous at = new Rendezvous(address.replaceAll("[\\[\\]]", ""), port, world.procsPerHost());
+    Rendezvous at = new Rendezvous(Addresses.withoutBrackets(address), port, world.procsPerHost());
     world.group(world.group().withRendezvous(Optional.of(at)));
     spawn(world, world.ranks().in(Starting.class));
   }
