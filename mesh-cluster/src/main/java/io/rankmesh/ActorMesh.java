@@ -306,9 +306,9 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
    * or through its slices, and can't be delivered. By default, they are logged as warnings, at a
    * limited rate.
    *
-   * @param handler called once for each message and member, on any thread, possibly during the
-   *     send. Later messages wait in memory while it blocks. It must not send the message again: a
-   *     lost rank would return it at once.
+   * @param handler called once for each message and member, on any thread, possibly concurrently or
+   *     during the send. Later messages wait in memory while it blocks. It must not send the
+   *     message again: a lost rank would return it at once.
    */
   public ActorMesh<M> withReturnHandler(Consumer<Undeliverable> handler) {
     return new ActorMesh<>(world, shared.withReturnHandler(handler), slice);

@@ -394,7 +394,8 @@ class ArchitectureTest {
   }
 
   private static boolean returnsForeignStage(JavaMethodCall call) {
-    return call.getTarget().getRawReturnType().isAssignableTo(CompletionStage.class)
+    return (call.getTarget().getRawReturnType().isAssignableTo(CompletionStage.class)
+            || call.getName().equals("watchTermination"))
         && !call.getTargetOwner().getName().matches("(java|io.rankmesh)[.].*")
         && !call.getName().equals("runAll"); // nothing waits for the end of CoordinatedShutdown
   }

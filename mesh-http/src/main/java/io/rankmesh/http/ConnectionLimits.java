@@ -17,6 +17,7 @@ import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import com.typesafe.config.Config;
+import io.rankmesh.internal.concurrent.Background;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -63,7 +64,7 @@ final class ConnectionLimits {
         .viaMat(KillSwitches.single(), Keep.right())
         .via(handler)
         .map(response -> inParts(response).addHeader(Connection.create("close")))
-        .watchTermination(this::admit);
+        .watchTermination((connection, closed) -> admit(connection, Background.fromAkka(closed)));
   }
 
   /**

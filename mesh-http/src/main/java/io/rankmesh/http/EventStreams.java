@@ -21,6 +21,7 @@ import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.http.EventBuffer.Entry;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.feed.EventFeed;
 import io.rankmesh.internal.feed.ReplyCache;
 import io.rankmesh.internal.time.WallClock;
@@ -146,7 +147,9 @@ final class EventStreams implements AutoCloseable {
     return events
         .keepAlive(settings.heartbeat(), ServerSentEvent::heartbeat)
         .via(closing.flow())
-        .watchTermination((none, done) -> done.whenComplete((ok, failure) -> permits.release()))
+        .watchTermination(
+            (none, done) ->
+                Background.fromAkka(done).whenComplete((ok, failure) -> permits.release()))
         .preMaterialize(materializer)
         .second();
   }

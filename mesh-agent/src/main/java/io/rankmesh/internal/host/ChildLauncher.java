@@ -59,9 +59,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -89,6 +91,10 @@ final class ChildLauncher {
   private final OutputStore outputs;
   private final StartLimiter starts;
   private final Executor blocking;
+
+  /** The first proc of each JVM that has neither joined nor exited. */
+  private final Set<ProcIncarnation> booting = ConcurrentHashMap.newKeySet();
+
   private final boolean isOnLoopback;
 
   /**
@@ -229,6 +235,9 @@ final class ChildLauncher {
     ProcessOutput output = outputs.begin(launch);
     launches.stream().skip(1).forEach(other -> output.addOutputOf(outputs.begin(other)));
     ProcIncarnation proc = launch.proc();
+    if (!launch.isProgram()) {
+      booting.add(proc);
+    }
     CompletableFuture<List<Path>> admitted =
         authorize(launch, allocation)
             .thenCompose(authorized -> code(launch))
@@ -269,7 +278,7 @@ final class ChildLauncher {
         .exceptionallyCompose(
             failure ->
                 notStarted(launch, Throwables.unwrap(failure), !code.isCompletedExceptionally())
-                    .thenApply(outcome -> exited(proc, outcome)))
+                    .thenApply(end -> new ChildExited(proc, end)))
         .thenAccept(host::tell);
     return new ProcessChild(
         code, launched, exit, blocking, new ProgramInput(launched), Optional.empty());
@@ -280,7 +289,12 @@ final class ChildLauncher {
     return process
         .exit()
         .whenComplete(
-            (exit, failure) -> process.orphanWarning().ifPresent(text -> warn(proc, text)));
+            (exit, failure) -> process.orphanWarning().ifPresent(text -> warn(proc, text)))
+        .thenCompose(
+            exit ->
+                booting.contains(proc) && exit.at().isPresent()
+                    ? health.explain(true, exit)
+                    : CompletableFuture.completedFuture(exit));
   }
 
   private void warn(ProcIncarnation proc, String warning) {
@@ -317,6 +331,7 @@ final class ChildLauncher {
 
   /** Releases the start permit of a proc that has joined or exited. */
   void releasePermit(ProcIncarnation proc) {
+    booting.remove(proc);
     starts.release(proc).ifPresent(this::reportWaiting);
   }
 
@@ -455,22 +470,17 @@ final class ChildLauncher {
    *
    * @param wasAttempted false if the start was refused or cancelled, or its code is missing
    */
-  private CompletableFuture<Outcome> notStarted(
+  private CompletableFuture<ProcExit> notStarted(
       Launch launch, Throwable cause, boolean wasAttempted) {
     String error = cause instanceof IOException ? Throwables.message(cause) : cause.toString();
     Optional<Integer> code =
         cause instanceof CommandException e ? Optional.of(e.exitCode()) : Optional.empty();
-    Optional<String> node = Optional.of(setup.node());
-    Outcome ofWorld = new Outcome.NotStarted(error, code, node, false);
+    ProcExit exit =
+        new ProcExit(
+            new Outcome.NotStarted(error, code, Optional.of(setup.node()), false), List.of());
     return wasAttempted
-        ? health
-            .check(!launch.isProgram())
-            .thenApply(
-                fault ->
-                    fault.isEmpty()
-                        ? ofWorld
-                        : new Outcome.NotStarted(fault.get(), Optional.empty(), node, true))
-        : CompletableFuture.completedFuture(ofWorld);
+        ? health.explain(!launch.isProgram(), exit)
+        : CompletableFuture.completedFuture(exit);
   }
 
   private static ChildExited exited(ProcIncarnation proc, Outcome outcome) {

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.host;
 
+import io.rankmesh.admin.ProcExit;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.process.ProcLauncher;
 import io.rankmesh.internal.process.environment.ProcConfig;
@@ -13,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether a host can start processes. After a launch has failed, it starts a process that
- * needs nothing of the user's. If that fails too, the host is broken until a later trial succeeds.
- * Thread-safe.
+ * Finds out whether a host can start processes. After a launch has failed, or a JVM has exited
+ * before it joined, it starts a process that needs nothing of the user's. If that fails too, the
+ * host is broken until a later trial succeeds. Thread-safe.
  */
 public final class HostHealth {
   private static final Logger LOG = LoggerFactory.getLogger(HostHealth.class);
@@ -51,13 +52,28 @@ public final class HostHealth {
   }
 
   /**
+   * Completes with the exit of a failed start, or with one that blames the host if that is broken.
+   */
+  CompletableFuture<ProcExit> explain(boolean isJvm, ProcExit exit) {
+    return check(isJvm)
+        .thenApply(
+            error ->
+                error.isEmpty()
+                    ? exit
+                    : new ProcExit(
+                        new ProcExit.Outcome.NotStarted(
+                            error.get(), Optional.empty(), Optional.of(node), true),
+                        exit.stderrTail()));
+  }
+
+  /**
    * Starts a trial unless one is running. Completes with its error, if any.
    *
    * @param isJvm whether the failed launch was that of a JVM, which needs more than a program does
    */
   synchronized CompletableFuture<Optional<String>> check(boolean isJvm) {
     if (trial.isDone()) {
-      triesJvm = isJvm && hasLauncher;
+      triesJvm = hasLauncher && (isJvm || (triesJvm && fault.isPresent()));
       trial = CompletableFuture.supplyAsync(this::runTrial, Background.EXECUTOR);
     }
     return trial;
@@ -69,7 +85,7 @@ public final class HostHealth {
         config.file();
       }
       processes.tryOut(
-          triesJvm ? List.of(java.toString(), "--full-version") : List.of("/bin/sh", "-c", ":"));
+          triesJvm ? List.of(java.toString(), "-version") : List.of("/bin/sh", "-c", ":"));
       fault.ifPresent(repaired -> LOG.info("host on {} can start processes again", node));
       fault = Optional.empty();
     } catch (IOException e) {

@@ -3,9 +3,11 @@ package io.rankmesh.internal.process;
 import io.rankmesh.internal.os.Exits;
 import io.rankmesh.internal.os.NamedPipes;
 import io.rankmesh.internal.os.OomKills;
+import io.rankmesh.internal.process.environment.JvmCommand;
 import io.rankmesh.internal.process.output.ProcessOutput;
 import io.rankmesh.internal.process.output.ProcessPipes;
 import io.rankmesh.internal.shell.ShellCommand;
+import io.rankmesh.internal.shell.UserEnvironment;
 import io.rankmesh.topology.ProcId;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -110,7 +112,11 @@ public final class ProcLauncher implements AutoCloseable {
     int code =
         parents.run(
             () -> {
-              ProcessBuilder builder = ShellCommand.builder(command, Map.of(), Optional.empty());
+              ProcessBuilder builder =
+                  ShellCommand.builder(
+                      command,
+                      JvmCommand.withoutAgents(UserEnvironment.variables()),
+                      Optional.empty());
               new NamedPipes(builder).close();
               return Exits.await(
                   ParentThreads.fork(
