@@ -1,6 +1,7 @@
 package io.rankmesh.internal.compute.collective;
 
 import io.rankmesh.internal.compute.graph.Primitive;
+import io.rankmesh.internal.compute.transport.ArrayPool;
 import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -36,6 +37,17 @@ record Body(long size, Consumer<ByteBuffer> writer, Optional<Object> shared) {
     return new Body(elements.size, elements.writer, Optional.of(array));
   }
 
+  /**
+   * Returns a shared body that owns its array. It can be written once, which releases the array.
+   */
+  static Body owning(Primitive type, Object array) {
+    Body elements = shared(type, array);
+    return new Body(
+        elements.size,
+        elements.writer.andThen(out -> ArrayPool.release(type, array)),
+        elements.shared);
+  }
+
   Body followedBy(Body next) {
     return new Body(size + next.size, writer.andThen(next.writer));
   }
@@ -45,7 +57,7 @@ record Body(long size, Consumer<ByteBuffer> writer, Optional<Object> shared) {
       throw new IllegalArgumentException(
           "cannot send %s bytes in one message; send the array in parts".formatted(size));
     }
-    ByteBuffer buffer = ByteBuffer.allocate((int) size);
+    ByteBuffer buffer = ByteBuffer.wrap(ArrayPool.acquire((int) size));
     writer.accept(buffer);
     return buffer.flip();
   }

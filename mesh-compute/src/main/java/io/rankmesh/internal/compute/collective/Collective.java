@@ -194,7 +194,7 @@ public final class Collective {
     Fold<Object> fold =
         new Fold<>(
             partial -> Body.shared(type, partial),
-            content -> content.elements(type),
+            content -> content.takeElements(type),
             (left, right) -> {
               Object partial = Ranges.copy(left, 0, length);
               type.combine(op, partial, right, length);

@@ -3,6 +3,7 @@ package io.rankmesh.internal.compute.collective;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rankmesh.internal.compute.graph.Primitive;
+import io.rankmesh.internal.compute.transport.ArrayPool;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -40,13 +41,16 @@ public record Packet(byte[] bytes, Optional<Body> shared) {
       return new Content(stream, number, call, ByteBuffer.allocate(0), Optional.empty());
     }
 
-    /** Returns the elements as an array, which may be the sender's. */
-    Object elements(Primitive type) {
+    /**
+     * Returns the elements as an array, which may be the sender's. The body is invalid afterwards.
+     */
+    Object takeElements(Primitive type) {
       return shared.orElseGet(
           () -> {
             int count = body.remaining() / type.bytes();
-            Object array = type.newArray(count);
+            Object array = ArrayPool.acquire(type, count);
             copyTo(type, array, 0, count);
+            release(type);
             return array;
           });
     }
@@ -57,9 +61,12 @@ public record Packet(byte[] bytes, Optional<Body> shared) {
           () -> type.unpack(body.duplicate(), array, from, count));
     }
 
-    /** Returns the elements for another rank. */
-    Body toBody(Primitive type) {
-      return shared.map(elements -> Body.shared(type, elements)).orElseGet(() -> Body.of(body));
+    /** Recycles the memory of a packet whose sender has kept no reference to it. */
+    @SuppressWarnings("ByteBufferBackingArray") // the whole array is released, with the header
+    void release(Primitive type) {
+      shared.ifPresentOrElse(
+          elements -> ArrayPool.release(type, elements),
+          () -> ArrayPool.release(Primitive.BYTE, body.array()));
     }
   }
 

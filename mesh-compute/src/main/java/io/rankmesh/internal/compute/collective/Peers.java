@@ -8,6 +8,8 @@ import io.rankmesh.MeshException;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.actor.UndeliverableException;
+import io.rankmesh.internal.compute.graph.Primitive;
+import io.rankmesh.internal.compute.transport.ArrayPool;
 import io.rankmesh.internal.compute.transport.Connections;
 import io.rankmesh.internal.compute.transport.TransferException;
 import io.rankmesh.internal.concurrent.Background;
@@ -226,11 +228,13 @@ final class Peers implements Connections.Receiver {
       Consumer<TransferException> onFailure =
           failure -> explain(failure).thenApply(Optional::of).thenAccept(outcome);
       if (!(connections.receiver(to.id()) instanceof Peers sibling)) {
+        byte[] frame = packet.serialize();
         connections
-            .send(to.address(), to.id(), id, packet.serialize())
+            .send(to.address(), to.id(), id, frame)
             .whenComplete(
                 (response, failure) -> {
                   if (failure == null) {
+                    ArrayPool.release(Primitive.BYTE, frame);
                     outcome.accept(Optional.empty());
                   } else {
                     onFailure.accept((TransferException) failure);

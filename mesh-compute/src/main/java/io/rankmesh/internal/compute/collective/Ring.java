@@ -3,6 +3,7 @@ package io.rankmesh.internal.compute.collective;
 import io.rankmesh.compute.Op;
 import io.rankmesh.internal.compute.collective.Packet.Content;
 import io.rankmesh.internal.compute.graph.Primitive;
+import io.rankmesh.internal.compute.transport.ArrayPool;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
@@ -14,11 +15,15 @@ import java.util.stream.IntStream;
  *
  * <p>Blocks are pipelined in segments, so that sending overlaps with combining. Segments that
  * arrive early wait in the mailbox, and take less memory than the array. Ranks of one JVM pass a
- * segment on without a copy.
+ * segment on without a copy. A segment has one owner at a time, and its last owner releases it to
+ * the {@link ArrayPool}.
  */
 final class Ring {
   /** Number of segments that a rank sends before it receives the first. */
-  private static final int WINDOW = 16;
+  private static final int WINDOW = 4;
+
+  /** Leaves room for the header of a packet, so that the packet fits into the pool too. */
+  private static final int SEGMENT_BYTES = ArrayPool.MAX_BYTES - (4 << 10);
 
   private static final int NOBODY = -1;
 
@@ -38,7 +43,9 @@ final class Ring {
     this.type = type;
     this.array = array;
     this.bounds = bounds;
-    this.segment = Collective.SMALL_BYTES / type.bytes();
+    int longest =
+        IntStream.range(0, group.size()).map(i -> bounds[i + 1] - bounds[i]).reduce(1, Math::max);
+    this.segment = Math.min(longest, SEGMENT_BYTES / type.bytes());
   }
 
   /** A part of a block, which is sent as one packet. */
@@ -48,21 +55,23 @@ final class Ring {
    * Leaves the reduced block i on rank i. A partial result belongs to the rank that receives it.
    */
   void reduceScatter(Op op) {
-    Object own = type.newArray(segment);
+    Object own = ArrayPool.acquire(type, segment);
     circulate(
         -1,
         (step, part) -> {
-          Object partial = step == 0 ? copy(part) : receive(group.shifted(-1)).elements(type);
+          Object partial = step == 0 ? copy(part) : receive(group.shifted(-1)).takeElements(type);
           if (step > 0) {
             System.arraycopy(array, part.from(), own, 0, part.count());
             type.combine(op, partial, own, part.count());
           }
           if (step < group.size() - 1) {
-            send(group.shifted(1), Body.shared(type, partial));
+            send(group.shifted(1), Body.owning(type, partial));
           } else {
             System.arraycopy(partial, 0, array, part.from(), part.count());
+            ArrayPool.release(type, partial);
           }
         });
+    ArrayPool.release(type, own);
   }
 
   /** Copies block i from rank i to all ranks. */
@@ -79,10 +88,12 @@ final class Ring {
           if (step > 0 && group.index() != root) {
             Content received = store(group.shifted(-1), part);
             if (passesOn) {
-              send(group.shifted(1), received.toBody(type));
+              forward(received);
+            } else {
+              received.release(type);
             }
           } else if (passesOn) {
-            send(group.shifted(1), Body.shared(type, copy(part)));
+            send(group.shifted(1), Body.owning(type, copy(part)));
           }
         });
   }
@@ -137,7 +148,7 @@ final class Ring {
 
   private void storeBlock(int peer, int block) {
     for (int i = 0; i < segments(block); i++) {
-      store(peer, segment(block, i));
+      store(peer, segment(block, i)).release(type);
     }
   }
 
@@ -148,7 +159,18 @@ final class Ring {
   }
 
   private Object copy(Segment part) {
-    return Ranges.copy(array, part.from(), part.from() + part.count());
+    Object copy = ArrayPool.acquire(type, part.count());
+    System.arraycopy(array, part.from(), copy, 0, part.count());
+    return copy;
+  }
+
+  private void forward(Content received) {
+    if (received.shared().isPresent()) {
+      send(group.shifted(1), Body.owning(type, received.shared().get()));
+    } else {
+      send(group.shifted(1), Body.of(received.body()));
+      received.release(type);
+    }
   }
 
   private void send(int peer, Body body) {

@@ -108,7 +108,7 @@ final class Wire {
   /** Returns an array for a length that the peer has sent; null if the heap has no room. */
   static byte @Nullable [] allocate(int length) {
     try {
-      return length > LARGEST_BYTES ? null : new byte[length];
+      return length > LARGEST_BYTES ? null : ArrayPool.acquire(length);
     } catch (OutOfMemoryError e) {
       return null;
     }
