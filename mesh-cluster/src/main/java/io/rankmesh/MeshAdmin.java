@@ -148,9 +148,10 @@ public final class MeshAdmin {
    */
   public CompletableFuture<List<WorldUsage>> usage(SnapshotFilter filter) {
     if (filter.worldLabels().equals(Labels.none())) {
-      return client
-          .history(new HistoryQuery.AllUsage(filter.worlds()), HistoryReply.Usages.class)
-          .thenApply(HistoryReply.Usages::worlds);
+      return Callbacks.forCaller(
+          client
+              .history(new HistoryQuery.AllUsage(filter.worlds()), HistoryReply.Usages.class)
+              .thenApply(HistoryReply.Usages::worlds));
     }
     return Callbacks.forCaller(
         client

@@ -17,11 +17,12 @@ import io.rankmesh.testkit.TestMesh;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The application occupies threads until the end of each test (SY-12). */
-@MeshTest
+@MeshTest(hosts = 2)
 class BusyApplicationTest {
   private static final ActorType<String, String> FRAGILE =
       ActorType.of(
@@ -79,6 +80,25 @@ class BusyApplicationTest {
     Waiting.until(
         "the restart",
         () -> get(member.deliver("ping").handle((done, failure) -> failure == null)));
+  }
+
+  @Test
+  void theMeshWorksWhileAReturnHandlerBlocks(TestMesh mesh) {
+    World world = mesh.world(WorldSpec.named("spread").withShape("host=2,slot=1"));
+    // On the sender's own node, the cast itself would call the handler.
+    int remote =
+        IntStream.of(0, 1)
+            .filter(rank -> !world.procs().get(rank).node().equals(mesh.mesh().address()))
+            .findFirst()
+            .orElseThrow();
+    world
+        .actors("missing", String.class)
+        .at(remote)
+        .withReturnHandler(returned -> block())
+        .cast("ping");
+    awaitBlocked(1);
+
+    works(mesh, world);
   }
 
   private static void works(TestMesh mesh, World world) {

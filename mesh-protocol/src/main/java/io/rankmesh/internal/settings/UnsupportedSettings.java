@@ -72,7 +72,7 @@ public final class UnsupportedSettings {
     for (String phase : SHUTDOWN_PHASES) {
       refuse(
           "akka.coordinated-shutdown.phases." + phase + ".enabled",
-          path -> !config.getBoolean(path),
+          path -> !config.getBoolean(path) && hasMeshRole(),
           "skips a step of the mesh's shutdown; turn it on");
     }
   }

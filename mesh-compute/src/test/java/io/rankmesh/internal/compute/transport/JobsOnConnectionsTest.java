@@ -25,6 +25,7 @@ import io.rankmesh.internal.link.Links;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
+import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.ValueMesh;
 import java.io.Serializable;
 import java.nio.ByteBuffer;
@@ -37,6 +38,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
@@ -273,5 +275,31 @@ class JobsOnConnectionsTest {
     assertThatThrownBy(lengths.get(0)::orThrow).hasMessageContainingAll("item 0", "-Xmx");
     assertThat(lengths.get(1).orThrow()).isEqualTo(LARGE);
     get(small.stop());
+  }
+
+  @Test
+  @DisplayName("AM-20: concurrent jobs that recycle their segments never see each other's data")
+  void recyclesNoSegmentThatIsStillInUse() {
+    Compute compute = Compute.on(world.slice("slot", Selection.range(0, 2, 1)));
+    List<CompletableFuture<ValueMesh<Boolean>>> jobs =
+        IntStream.of(1, 100)
+            .mapToObj(
+                first ->
+                    compute.run(
+                        rank -> {
+                          boolean isRight = true;
+                          int[] array = new int[3_000_001];
+                          for (int factor : new int[] {first, first + 1}) {
+                            Arrays.setAll(array, i -> factor * i + rank.index());
+                            rank.allReduce(array, Op.SUM);
+                            isRight &=
+                                IntStream.range(0, array.length)
+                                    .allMatch(i -> array[i] == 4 * factor * i + 6);
+                          }
+                          return isRight;
+                        }))
+            .toList();
+
+    jobs.forEach(job -> assertThat(get(job).values()).containsOnly(true));
   }
 }
