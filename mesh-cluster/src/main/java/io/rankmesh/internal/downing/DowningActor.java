@@ -152,6 +152,9 @@ final class DowningActor extends AbstractActorWithTimers {
     if (verdict.waitsFor() != waitsFor) {
       waitsFor = verdict.waitsFor();
       getTimers().startTimerWithFixedDelay(Tick.CALL, Tick.CALL, CALLS);
+      if (waitsFor == Wait.NOTHING) {
+        onWaiting(); // logs the end at once, so that a wait that follows soon is logged too
+      }
     }
   }
 
