@@ -181,7 +181,8 @@ public sealed class WorldSlice permits World {
 
   /**
    * Restarts the ranks of this slice, as {@link MeshAdmin#restart} does. Only the members of actor
-   * meshes with {@link Ownership#restartOnFailure} are spawned again.
+   * meshes with {@link Ownership#restartOnFailure} are spawned again, possibly after the result has
+   * completed; {@link OwnedActorMesh#failures} waits for them.
    *
    * @return the new procs, once all have joined
    */

@@ -23,12 +23,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -51,7 +53,7 @@ class CodeAgentTest {
   private final TestProbe<CodeMessage> client = kit.createTestProbe(CodeMessage.class);
   private final TestProbe<Kept> kept = kit.createTestProbe(Kept.class);
   private ActorRef<CodeMessage> keeper;
-  private int agents;
+  private final List<ActorRef<Object>> agents = new ArrayList<>();
   private Path file;
   private CodeJar jar;
 
@@ -74,12 +76,21 @@ class CodeAgentTest {
     keeper = agent().narrow();
   }
 
+  /** A running agent would create its cache again while JUnit deletes it. */
+  @AfterEach
+  void stopAgents() {
+    agents.forEach(agent -> kit.stop(agent, Waiting.LIMIT));
+  }
+
   /** Starts the agent of a node on another machine. */
   private ActorRef<Object> agent() {
-    Path cache = directory.resolve("cache" + ++agents);
+    Path cache = directory.resolve("cache" + (agents.size() + 1));
     CodeSettings settings = new CodeSettings(cache, 2 * BYTES, TIMEOUT);
-    return kit.spawn(
-        CodeAgent.create(settings, InstantSource.system(), () -> keepers), MeshProps.BLOCKING);
+    ActorRef<Object> agent =
+        kit.spawn(
+            CodeAgent.create(settings, InstantSource.system(), () -> keepers), MeshProps.BLOCKING);
+    agents.add(agent);
+    return agent;
   }
 
   private static CompletableFuture<List<Path>> load(ActorRef<Object> host, CodeJar... jars) {
