@@ -61,11 +61,12 @@ class BusyApplicationTest {
   void theMeshWorksWhileCallbacksOfFuturesBlock(TestMesh mesh) {
     World world = mesh.world("slot=2");
     World program = mesh.world(WorldSpec.named("long").withProgram("sleep", "1000"));
-    for (int callback = 0; callback < 70; callback++) {
+    int callbacks = 300; // more than a dispatcher adds threads for
+    for (int callback = 0; callback < callbacks; callback++) {
       program.exits().thenRun(this::block);
     }
     mesh.kill(program, 0);
-    awaitBlocked(70);
+    awaitBlocked(callbacks);
 
     works(mesh, world);
   }
