@@ -134,14 +134,16 @@ class QuietRunTest {
   }
 
   /**
-   * Akka Cluster has dead letters of its own, and warns of late heartbeats on a busy machine.
-   * Artery warns when a node that exits stops its TCP actors before they have closed a connection.
+   * Akka Cluster has dead letters of its own, such as the last timer message of a singleton proxy
+   * that stops, and warns of late heartbeats on a busy machine. Artery warns when a node that exits
+   * stops its TCP actors before they have closed a connection.
    */
   private static boolean isNoise(ILoggingEvent event) {
     String text = event.getFormattedMessage();
     return event.getLevel().isGreaterOrEqual(Level.WARN)
         ? !text.contains("heartbeat") && !text.contains("The connection closed with error")
         : text.contains("dead letters encountered")
+            && !text.contains("TryToIdentifySingleton")
             && text.matches("(?s).*(rankmesh|/mesh-|SendCurrentClusterState).*");
   }
 }
