@@ -101,7 +101,8 @@ public final class NodeOptions {
    *     the host name or the keys can't be used
    */
   public Config load(NodeConfig node, Config options, Map<String, Object> defaults) {
-    Config settings = options.withFallback(file()).withFallback(ConfigFactory.parseMap(defaults));
+    Config unresolved = options.withFallback(file()).withFallback(ConfigFactory.parseMap(defaults));
+    Config settings = unresolved.resolve();
     String hostname = bind.orElse(settings.getString(HOSTNAME));
     if (hostname.isEmpty()) {
       throw new IllegalArgumentException(
@@ -123,7 +124,7 @@ public final class NodeOptions {
     tls.warnIfInsecure();
     return tls.applyTo(withOthers(node, settings))
         .withAddress(hostname, settings.getInt(PORT))
-        .over(settings.withFallback(ConfigFactory.defaultApplication()));
+        .over(unresolved.withFallback(ConfigFactory.defaultApplication()));
   }
 
   /**
@@ -135,7 +136,10 @@ public final class NodeOptions {
     return load(NodeConfig.detached(), anyPort.withFallback(options), defaults);
   }
 
-  /** Returns the settings of {@code --config}. */
+  /**
+   * Returns the settings of {@code --config}. They are unresolved, so that {@code +=} appends to a
+   * default.
+   */
   public Config file() {
     return file.map(NodeOptions::read).orElseGet(ConfigFactory::empty);
   }
@@ -147,7 +151,7 @@ public final class NodeOptions {
 
   /** Returns whether the options or the file say how to find a running mesh. */
   public boolean namesMesh() {
-    Config settings = file();
+    Config settings = file().resolve();
     return !others.seeds().isEmpty()
         || !source(settings).equals(OFF)
         || (settings.hasPath(SEEDS) && !settings.getStringList(SEEDS).isEmpty());
@@ -198,7 +202,9 @@ public final class NodeOptions {
       throw new IllegalArgumentException(file + ": the file does not exist or can't be read");
     }
     try {
-      return ConfigFactory.parseFile(file.toFile()).resolve();
+      Config settings = ConfigFactory.parseFile(file.toFile());
+      settings.resolve(); // throws if a substitution has no value
+      return settings;
     } catch (ConfigException e) {
       throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
     }

@@ -72,6 +72,17 @@ class NodeOptionsTest {
   }
 
   @Test
+  void letsTheFileAppendToADefault() throws Exception {
+    String options = "mesh.host.jvm.options";
+
+    Config config = load(Optional.empty(), "--config", file(options + " += -ea"));
+
+    assertThat(config.getStringList(options))
+        .containsAll(load(Optional.empty()).getStringList(options))
+        .endsWith("-ea");
+  }
+
+  @Test
   void overridesTheFileWithOptions() throws Exception {
     String file =
         file(
