@@ -81,7 +81,6 @@
     <dependency>
       <groupId>io.rankmesh</groupId>
       <artifactId>mesh-compute</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <!-- For the option discover. -->
     <dependency>

@@ -2,11 +2,16 @@ package io.rankmesh.cli;
 
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.LocalMesh;
+import io.rankmesh.Mesh;
 import io.rankmesh.TlsKeys;
+import io.rankmesh.World;
+import io.rankmesh.WorldSpec;
 import io.rankmesh.cli.application.Application;
 import io.rankmesh.cli.application.ApplicationLoader;
 import io.rankmesh.cli.application.Examples;
 import io.rankmesh.cli.options.TlsOptions;
+import io.rankmesh.compute.Compute;
+import io.rankmesh.compute.Op;
 import io.rankmesh.internal.os.TemporaryFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,12 +61,23 @@ final class WarmUpCommand implements Callable<Integer> {
       System.setProperty("akka.cluster.seed-nodes.0", address);
       System.setProperty("akka.remote.artery.canonical.hostname", "127.0.0.1");
       ConfigFactory.invalidateCaches();
+      runJob();
       Class<?> main =
           Thread.currentThread().getContextClassLoader().loadClass(wordCount.mainClass());
       return new CommandLine(main)
           .execute("--shape=host=1,slot=2", "--procs=local", file.toString());
     } finally {
       Files.delete(file);
+    }
+  }
+
+  /** The function captures an array that is large enough to travel over a data connection. */
+  private static void runJob() {
+    byte[] large = new byte[1 << 20];
+    try (Mesh mesh = Mesh.connect()) {
+      World world = mesh.createWorld(WorldSpec.named("job").withShape("slot=2")).join();
+      Compute.on(world).run(rank -> rank.allReduce(large.length, Op.SUM)).join();
+      world.stop().join();
     }
   }
 

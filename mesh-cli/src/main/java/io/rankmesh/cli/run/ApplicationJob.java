@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * the command, such as Ctrl-C, reaches it only once.
  */
 final class ApplicationJob implements Workload {
+  /** Keeps the serial collector from copying large results while the others are still arriving. */
+  private static final String PRETENURE_LARGE_ARRAYS = "-XX:PretenureSizeThreshold=16m";
+
   private final Application application;
   private final List<String> driverOptions;
   private final List<String> arguments;
@@ -70,6 +73,7 @@ final class ApplicationJob implements Workload {
   public void launch(Config client) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(PRETENURE_LARGE_ARRAYS);
     command.addAll(jvmOptions());
     debug.ifPresent(session -> command.addAll(session.driverOptions()));
     command.add("@" + writeOptions(client));
