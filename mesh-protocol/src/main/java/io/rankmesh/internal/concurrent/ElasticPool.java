@@ -102,6 +102,19 @@ public final class ElasticPool extends ThreadPoolExecutor {
     return pool;
   }
 
+  /** Queues the task for the existing threads if the operating system refuses a new one. */
+  @Override
+  public void execute(Runnable task) {
+    try {
+      super.execute(task);
+    } catch (OutOfMemoryError noThread) {
+      if (getPoolSize() == 0) {
+        throw noThread;
+      }
+      getQueue().add(task);
+    }
+  }
+
   @Override
   protected void beforeExecute(Thread thread, Runnable task) {
     worker.get().step();
@@ -150,8 +163,12 @@ public final class ElasticPool extends ThreadPoolExecutor {
     // hundreds of blocking tasks.
     int extra = getQueue().isEmpty() ? held : 2 * held;
     int width = size.width() + Math.min(extra, size.maxExtra());
-    if (width != getCorePoolSize()) {
-      setCorePoolSize(width);
+    try {
+      if (width != getCorePoolSize()) {
+        setCorePoolSize(width);
+      }
+    } catch (OutOfMemoryError noThread) {
+      setCorePoolSize(size.width()); // the next check tries again
     }
     return anyRuns;
   }

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -17,11 +18,12 @@ class ElasticPoolTest {
   private static final int WIDTH = 2;
   private static final int EXTRA = 3;
 
+  private final AtomicInteger refusals = new AtomicInteger();
   private final ElasticPool pool =
       ElasticPool.start(
           "test",
           new ElasticPool.Size(WIDTH, EXTRA, Duration.ofMillis(5)),
-          ElasticPoolTest::daemon,
+          this::newThread,
           (task, error) -> false);
   private final CountDownLatch released = new CountDownLatch(1);
 
@@ -49,6 +51,16 @@ class ElasticPoolTest {
 
     Waiting.get(first);
     Waiting.get(second);
+  }
+
+  @Test
+  void losesNoTaskWhileTheSystemRefusesThreads() {
+    hold(1);
+    refusals.set(3);
+
+    CompletableFuture<String> task = supplyAsync(() -> "done", pool);
+
+    assertThat(Waiting.get(task)).isEqualTo("done");
   }
 
   @Test
@@ -110,7 +122,10 @@ class ElasticPoolTest {
     Waiting.await(together);
   }
 
-  private static Thread daemon(Runnable work) {
+  private Thread newThread(Runnable work) {
+    if (refusals.getAndDecrement() > 0) {
+      throw new OutOfMemoryError("unable to create native thread");
+    }
     Thread thread = new Thread(work, "elastic-test");
     thread.setDaemon(true);
     thread.setUncaughtExceptionHandler((failed, failure) -> {});
