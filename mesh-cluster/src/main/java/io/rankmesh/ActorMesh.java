@@ -15,6 +15,7 @@ import io.rankmesh.internal.ask.ActorCalls;
 import io.rankmesh.internal.ask.AskMessages;
 import io.rankmesh.internal.ask.AskTimeout;
 import io.rankmesh.internal.ask.Recipients;
+import io.rankmesh.internal.client.UnfinishedWork;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.link.Links;
@@ -82,9 +83,8 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
       this(name, log, Runnable::run, supervisor);
     }
 
-    Shared withReturnHandler(Consumer<Undeliverable> handler) {
-      return new Shared(
-          name, requireNonNull(handler, "handler"), new Callbacks(Callbacks.threads()), supervisor);
+    Shared withReturnHandler(Consumer<Undeliverable> handler, Executor queue) {
+      return new Shared(name, requireNonNull(handler, "handler"), queue, supervisor);
     }
   }
 
@@ -311,7 +311,12 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
    *     message again: a lost rank would return it at once.
    */
   public ActorMesh<M> withReturnHandler(Consumer<Undeliverable> handler) {
-    return new ActorMesh<>(world, shared.withReturnHandler(handler), slice);
+    return new ActorMesh<>(world, sharedWith(handler), slice);
+  }
+
+  final Shared sharedWith(Consumer<Undeliverable> handler) {
+    return shared.withReturnHandler(
+        handler, UnfinishedWork.get(world.controlPlaneClient().system()).newHandlerQueue());
   }
 
   /**

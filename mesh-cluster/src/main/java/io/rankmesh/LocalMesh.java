@@ -177,6 +177,7 @@ public final class LocalMesh implements AutoCloseable {
       for (ActorSystem<Void> node : nodes) {
         Background.fromAkka(node.getWhenTerminated()).get(CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
       }
+      UnfinishedWork.get(system()).awaitHandlers();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {

@@ -14,6 +14,7 @@ import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.CodeUpload;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.EventStream;
+import io.rankmesh.internal.client.UnfinishedWork;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldCreator;
 import io.rankmesh.internal.client.WorldLookup;
@@ -96,6 +97,7 @@ public final class Mesh implements Extension, AutoCloseable {
 
   /** Returns the same mesh, with an action to run when it is closed and its links are drained. */
   Mesh onClose(Runnable action) {
+    UnfinishedWork work = UnfinishedWork.get(system());
     return new Mesh(
         client,
         ended,
@@ -104,14 +106,15 @@ public final class Mesh implements Extension, AutoCloseable {
             Links.get(system()).drain().join();
           }
           action.run();
+          work.awaitHandlers();
         });
   }
 
   /**
    * Closes the connection that {@link #connect} opened, or stops the mesh that it started in this
    * JVM. Worlds on other nodes keep running. First waits for messages that are still being
-   * transferred, at most for {@code mesh.link.delivery-timeout}. Has no effect on a mesh from
-   * {@link #get} or {@link #attach}.
+   * transferred, at most for {@code mesh.link.delivery-timeout}, and finally up to 10 s for return
+   * handlers. Has no effect on a mesh from {@link #get} or {@link #attach}.
    */
   @Override
   public void close() {

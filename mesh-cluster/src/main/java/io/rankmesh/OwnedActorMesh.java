@@ -27,7 +27,7 @@ public final class OwnedActorMesh<M> extends ActorMesh<M> {
 
   @Override
   public OwnedActorMesh<M> withReturnHandler(Consumer<Undeliverable> handler) {
-    return new OwnedActorMesh<>(world(), shared.withReturnHandler(handler), slice());
+    return new OwnedActorMesh<>(world(), sharedWith(handler), slice());
   }
 
   /**

@@ -3,6 +3,7 @@ package io.rankmesh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import akka.Done;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Greeter.Greet;
@@ -10,12 +11,15 @@ import io.rankmesh.Greeter.Greeting;
 import io.rankmesh.Greeter.Params;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +67,30 @@ class ProgramMeshTest {
     }
 
     assertThat(returned).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
+  void closingWaitsForTheReturnHandler() {
+    AtomicInteger returned = new AtomicInteger();
+    try (LocalMesh running = LocalMesh.start()) {
+      try (Mesh mesh = ProgramMesh.connect(seed(running.mesh().address()))) {
+        World world = Waiting.get(mesh.createWorld(WorldSpec.named("own").withShape("slot=1")));
+        CompletableFuture<Done> terminated = Background.fromAkka(mesh.system().getWhenTerminated());
+        ActorMesh<String> missing =
+            world
+                .actors("missing", String.class)
+                .withReturnHandler(
+                    message -> {
+                      terminated.join();
+                      running.mesh().stop(world.id()).join(); // outlasts the rest of close
+                      returned.incrementAndGet();
+                    });
+        missing.cast("ping");
+      }
+
+      assertThat(returned).hasValue(1);
+    }
   }
 
   @Test

@@ -5,20 +5,27 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
+import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Callbacks;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The jobs of a node that closing its mesh would cut off, unnoticed if nobody waits for them. */
+/** Tracks the jobs and return handlers that closing the mesh of a node would cut off unnoticed. */
 public final class UnfinishedWork implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(UnfinishedWork.class);
   private static final Id ID = new Id();
+  private static final Duration HANDLER_TIMEOUT = Duration.ofSeconds(10);
 
   private final Map<CompletionStage<?>, String> warnings = new ConcurrentHashMap<>();
+  private final Set<CompletableFuture<?>> runningHandlers = ConcurrentHashMap.newKeySet();
 
   private UnfinishedWork(ActorSystem<?> system) {
     CoordinatedShutdown.get(system)
@@ -48,6 +55,29 @@ public final class UnfinishedWork implements Extension {
     warnings
         .keySet()
         .forEach(work -> Optional.ofNullable(warnings.remove(work)).ifPresent(LOG::warn));
+  }
+
+  /** Returns a queue for the calls of one return handler. */
+  public Executor newHandlerQueue() {
+    Executor threads = Callbacks.threads();
+    return new Callbacks(
+        calls -> {
+          CompletableFuture<Void> running = CompletableFuture.runAsync(calls, threads);
+          runningHandlers.add(running);
+          running.whenComplete((done, failure) -> runningHandlers.remove(running));
+        });
+  }
+
+  /** Blocks until the return handlers have received their queued messages, or warns after 10 s. */
+  public void awaitHandlers() {
+    CompletableFuture<Boolean> haveEnded =
+        CompletableFuture.allOf(runningHandlers.toArray(CompletableFuture<?>[]::new))
+            .handle((done, failure) -> true);
+    runningHandlers.clear();
+    if (!Background.completeOnTimeout(haveEnded, false, HANDLER_TIMEOUT).join()) {
+      LOG.warn(
+          "the mesh is closed, but a return handler is still running; it will miss messages if the JVM exits now");
+    }
   }
 
   private static final class Id extends ExtensionId<UnfinishedWork> {
