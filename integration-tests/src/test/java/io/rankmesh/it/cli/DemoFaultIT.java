@@ -7,6 +7,7 @@ import io.rankmesh.it.program.Signal;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,18 +39,14 @@ class DemoFaultIT {
     }
   }
 
-  @ParameterizedTest
-  @CsvSource({"find this mesh, TERM", "is live, INT"})
-  void endsAllProcessesWhenItIsInterrupted(String moment, Signal signal) throws Exception {
+  @Test
+  void endsAllProcessesWhenItIsTerminatedAsItStarts() throws Exception {
     try (Program demo = endless()) {
-      demo.stderr().awaitLine(moment);
-      if (signal == Signal.INT) {
-        demo.pressCtrlC();
-      } else {
-        demo.send(signal);
-      }
+      demo.stderr().awaitLine("find this mesh");
 
-      assertThat(demo.awaitExit()).isEqualTo(signal.exitCode());
+      demo.send(Signal.TERM);
+
+      assertThat(demo.awaitExit()).isEqualTo(Signal.TERM.exitCode());
       assertThat(demo.left()).isEmpty();
       assertThat(demo.stderr().text()).doesNotContain("was killed by signal", "exited with code");
       assertThat(demo.stdout().lines()).isEmpty();

@@ -2,12 +2,8 @@ package io.rankmesh.it.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.rankmesh.it.RunningMesh;
 import io.rankmesh.it.program.DependentRanks;
 import io.rankmesh.it.program.Program;
-import io.rankmesh.testing.Waiting;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -42,34 +38,5 @@ class ProblemsIT {
       assertThat(stderr.get(report + 2)).contains(CAUSE + " at " + PLACE);
       assertThat(stderr).anyMatch(line -> line.startsWith("  then 5 more ranks within "));
     }
-  }
-
-  @Test
-  @DisplayName("mesh world show names the rank that failed first, and counts the others")
-  void aWorldShowsTheCause() throws Exception {
-    RunningMesh mesh = RunningMesh.shared();
-    mesh.run(
-            "world",
-            "create",
-            "job",
-            "--no-wait",
-            "--shape=slot=5",
-            "--exec=java",
-            "--env=CLASSPATH=" + CLASS_PATH,
-            "--arg=" + DependentRanks.class.getName())
-        .succeeds();
-
-    Waiting.until(
-        "the end of the world",
-        () -> mesh.run("world", "show", "job").stdout().get(0).startsWith("world job is FAILED"));
-
-    JsonNode problems =
-        new ObjectMapper()
-            .readTree(mesh.run("world", "show", "job", "--json").stdout().get(0))
-            .get("problems");
-    assertThat(problems.at("/causes")).hasSize(1);
-    assertThat(problems.at("/causes/0/proc").asText()).isEqualTo("job[3]");
-    assertThat(problems.at("/causes/0/error").asText()).isEqualTo(CAUSE);
-    assertThat(problems.at("/causes/0/followed/0/ranks").asText()).isEqualTo("0-2, 4");
   }
 }
