@@ -241,6 +241,12 @@ final class Run {
                 kill(reason);
               }
             },
+            tasks::add)
+        .exceptionallyAsync(
+            failure -> {
+              sayOnce("can't check that the job is stopping: ", failure);
+              return null;
+            },
             tasks::add);
   }
 

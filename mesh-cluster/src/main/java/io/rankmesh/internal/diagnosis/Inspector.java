@@ -174,11 +174,13 @@ public final class Inspector {
     for (ProcInfo proc : chosen.joined(world)) {
       int rank = proc.proc().rank().value();
       if (!known.contains(rank)) {
+        boolean isExpected =
+            proc.health() instanceof ProcHealth.Completed
+                || proc.health() instanceof ProcHealth.Stopped;
         Activity what =
             proc.health() instanceof ProcHealth.Alive
                 ? new Activity.Other("its host does not respond", true)
-                : new Activity.Other(
-                    proc.health().toString(), !(proc.health() instanceof ProcHealth.Completed));
+                : new Activity.Other(proc.health().toString(), !isExpected);
         others.add(new RankActivity(RankSet.range(rank, rank + 1), what));
       }
     }

@@ -198,6 +198,12 @@ public final class JobMember {
     if (predecessor.isDone()) {
       return onPrepared(new Prepared(request, false));
     }
+    context
+        .getLog()
+        .info(
+            "{}: waiting up to {} s for the function of the previous attempt to end",
+            spawn.proc(),
+            request.patience().toSeconds());
     ActorRef<Command> self = context.getSelf();
     predecessor.thenRun(() -> self.tell(new Prepared(request, false)));
     timers.startSingleTimer(Prepared.class, new Prepared(request, true), request.patience());
