@@ -378,14 +378,11 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
   public CompletableFuture<StopReport> stop() {
     Optional<SupervisorHandle> supervisor = shared.supervisor();
     CompletableFuture<StopReport> stopped =
-        new ActorCalls(
-                world,
-                name(),
-                supervisor.flatMap(knownSupervisor -> knownSupervisor.spawner().spawnId()))
+        new ActorCalls(world, name(), supervisor.flatMap(own -> own.spawner().spawnId()))
             .stopReport(slice.baseRanks(), world.settings().stopTimeout());
     supervisor
-        .filter(knownSupervisor -> knownSupervisor.spawner().slice().equals(slice))
-        .ifPresent(knownSupervisor -> knownSupervisor.stopsBy(stopped));
+        .filter(own -> own.spawner().slice().equals(slice))
+        .ifPresent(own -> own.stopsBy(stopped));
     return Callbacks.forCaller(stopped);
   }
 

@@ -325,7 +325,10 @@ public final class NodeConfig {
                 Collections.max(List.of(silence.multipliedBy(3), SHORTEST_HANDSHAKE_TIMEOUT)))));
   }
 
-  /** A silent node is unreachable within seconds, and is removed at the end of the silence. */
+  /**
+   * Returns the cluster settings that mark a silent node as unreachable within seconds, and remove
+   * it after {@code silence}.
+   */
   private static Config downing(Duration silence) {
     Duration pause = Collections.min(List.of(silence.dividedBy(3), LONGEST_HEARTBEAT_PAUSE));
     return ConfigFactory.parseMap(

@@ -77,7 +77,10 @@ final class MessagingBenchmarks {
     }
   }
 
-  /** The first collective of a world opens its connections, and runs before any compilation. */
+  /**
+   * Measures the first and second allToAll of a world. The first also opens the connections, and
+   * runs before JIT compilation.
+   */
   private static void allToAll(Results results, MeshJvms nodes, int ranks) {
     WorldSpec spec =
         WorldSpec.named("exchange").withShape("host=2,slot=" + ranks / 2).withSharedJvms(ranks / 8);

@@ -71,7 +71,10 @@ final class WarmUpCommand implements Callable<Integer> {
     }
   }
 
-  /** The function captures an array that is large enough to travel over a data connection. */
+  /**
+   * Runs a small job to load its classes. The function captures an array that is large enough to
+   * travel over a data connection.
+   */
   private static void runJob() {
     byte[] large = new byte[1 << 20];
     try (Mesh mesh = Mesh.connect()) {

@@ -49,8 +49,8 @@ public interface Communicator {
   /**
    * Returns the subgroup of the members that differ from this one only in the given dimension:
    * {@code MPI_Cart_sub}. A member's index in it is its coordinate in that dimension. In the shape
-   * {@code row=2,column=3}, {@code along("column")} is the three members of the own row. Does not
-   * communicate; repeated calls return the same subgroup.
+   * {@code row=2,column=3}, {@code along("column")} is the three members of this member's row. Does
+   * not communicate; repeated calls return the same subgroup.
    *
    * @throws IllegalArgumentException if the shape has no such dimension
    */

@@ -263,7 +263,7 @@ public record WorldProblems(
     }
 
     /**
-     * The world lacks a host, and this one gets no ranks.
+     * A host that can't start processes, reported while the world lacks a host.
      *
      * @param error why it can't start processes, with the remedy
      */

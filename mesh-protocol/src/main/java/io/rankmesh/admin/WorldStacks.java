@@ -126,7 +126,7 @@ public record WorldStacks(
             lockedBy,
             blocksOthers,
             pendingAsk,
-            task.map(knownTask -> new Task(knownTask.name(), knownTask.isCancelled(), details)));
+            task.map(running -> new Task(running.name(), running.isCancelled(), details)));
       }
     }
 
@@ -190,8 +190,7 @@ public record WorldStacks(
 
       /** Returns this program with another state of its stack, if it has one. */
       public Program withState(State state) {
-        Optional<Stack> next =
-            stack.map(knownStack -> new Stack(state, knownStack.frames(), knownStack.place()));
+        Optional<Stack> next = stack.map(old -> new Stack(state, old.frames(), old.place()));
         return new Program(command, activity, isSuspended, lastLine, next, whyNoStack);
       }
 

@@ -191,7 +191,7 @@ public final class CodeAgent {
     load(new Load(keep.replyTo(), keep.jars(), text -> {}, files), Optional.of(keep.source()));
   }
 
-  /** Returns why the files may not be on the disk. */
+  /** Forces files to disk. Returns the error text if that fails. */
   private Optional<String> force(List<Path> files) {
     try {
       ContentStore.force(files);

@@ -57,7 +57,9 @@ public final class ContentStore implements AutoCloseable {
 
   private final Map<String, Part> parts = new HashMap<>();
 
-  /** Open files by hash, whose content outlives their deletion. */
+  /**
+   * The jars that are kept open, by hash, so that they can be restored if their files are deleted.
+   */
   private final Map<String, FileChannel> pinned = new HashMap<>();
 
   private Path directory;

@@ -24,7 +24,7 @@ import java.util.Optional;
  */
 record Allocation(double heapPercentage, int jvms, Optional<String> refusal) {
   /**
-   * Allocates for processes that have begun in the table.
+   * Reserves memory and open files for processes that are already in the {@link ChildTable}.
    *
    * @param processes the procs of each process
    */
@@ -51,7 +51,7 @@ record Allocation(double heapPercentage, int jvms, Optional<String> refusal) {
         share.shortage().or(() -> reserveFiles(processes)));
   }
 
-  /** Frees the files of a process that has exited or could not be started. */
+  /** Frees the reserved file descriptors of a process that has exited or could not be started. */
   void release(List<Launch> process) {
     if (refusal.isEmpty()) {
       OpenFiles.OF_THIS_JVM.release(files(process));
@@ -64,8 +64,8 @@ record Allocation(double heapPercentage, int jvms, Optional<String> refusal) {
   }
 
   /**
-   * Counts a spool for each rank, and stdout and stderr. A JVM also has stdin and four connections
-   * of Artery.
+   * Returns how many file descriptors the host needs for a process: stdout, stderr and a spool file
+   * per rank. A JVM adds stdin and four Artery connections.
    */
   private static long files(List<Launch> process) {
     return process.size() + (process.get(0).isProgram() ? 2L : 7L);

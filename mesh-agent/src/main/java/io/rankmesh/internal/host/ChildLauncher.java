@@ -402,8 +402,8 @@ final class ChildLauncher {
             launch
                 .group()
                 .map(
-                    knownGroup ->
-                        new ProgramEnvironment(proc.rank(), launch.shape(), localRank, knownGroup));
+                    rendezvous ->
+                        new ProgramEnvironment(proc.rank(), launch.shape(), localRank, rendezvous));
         return programs.launch(
             proc, program, directory, group, identity(launch, localRank), output, term);
       }

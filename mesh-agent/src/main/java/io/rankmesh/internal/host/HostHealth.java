@@ -26,7 +26,9 @@ public final class HostHealth {
   private final ProcConfig config;
   private final Path java;
 
-  /** False for a runtime image without a launcher, which can still run programs. */
+  /**
+   * Whether this runtime has a {@code java} executable. A host without one can still run programs.
+   */
   private final boolean hasLauncher;
 
   private volatile boolean triesJvm;
@@ -42,7 +44,10 @@ public final class HostHealth {
     this.hasLauncher = Files.isExecutable(java);
   }
 
-  /** Returns why the host can't start processes, if so. A broken host then tries again. */
+  /**
+   * Returns why the host can't start processes, or empty if it can. On a broken host, also starts a
+   * new trial.
+   */
   public Optional<String> poll() {
     Optional<String> known = fault;
     if (known.isPresent()) {
@@ -52,7 +57,8 @@ public final class HostHealth {
   }
 
   /**
-   * Completes with the exit of a failed start, or with one that blames the host if that is broken.
+   * Checks the host after a failed start. Returns {@code exit} if the host works, and otherwise an
+   * exit that blames the host.
    */
   CompletableFuture<ProcExit> explain(boolean isJvm, ProcExit exit) {
     return check(isJvm)

@@ -75,7 +75,10 @@ public record HostSettings(
         classPath, mainClass, jvmOptions, sharedArchive.filter(HostSettings::isUsable));
   }
 
-  /** An archive contains code, and another user may have replaced a deleted cache. */
+  /**
+   * Returns whether a class data archive exists and is safe to load. The user's cache must still be
+   * private, because another user may have recreated it after a deletion.
+   */
   private static boolean isUsable(Path archive) {
     try {
       if (archive.startsWith(PrivateDirectory.ofUserCache())) {

@@ -43,7 +43,10 @@ final class LeasedProcs {
   /** Interval of the checks while the lease is missing or about to expire. */
   private static final Duration MIN_INTERVAL = Duration.ofMillis(50);
 
-  /** Reports for thousands of waiting LOCAL procs would overflow the queue of the connection. */
+  /**
+   * The most waiting procs that are reported to the control plane. Reports for thousands of LOCAL
+   * procs would overflow the connection's queue.
+   */
   private static final int MAX_REPORTED = 100;
 
   private final Timers<HostAgentCommand> timers;
@@ -69,7 +72,7 @@ final class LeasedProcs {
     this.kill = kill;
   }
 
-  /** Adds a proc whose start begins. */
+  /** Registers a proc that is about to start, and checks the lease unless it is held. */
   synchronized void add(ProcIncarnation proc) {
     procs.add(proc);
     if (held().isEmpty()) {

@@ -58,9 +58,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Links implements Extension {
   /**
-   * The link actors share their dispatcher with Artery's streams, so that a message between a link
-   * and a stream wakes fewer threads. This choice also keeps deserialization off the dispatcher of
-   * the cluster's heartbeats.
+   * The props of the link actors. The link actors share their dispatcher with Artery's streams, so
+   * that a message between a link and a stream wakes fewer threads. This choice also keeps
+   * deserialization off the dispatcher of the cluster's heartbeats.
    */
   static final Props PROPS = MeshProps.on("akka.remote.default-remote-dispatcher");
 
@@ -133,7 +133,8 @@ public final class Links implements Extension {
   static LinkSettings settings(Config root) {
     String path = "akka.remote.artery.advanced.maximum-frame-size";
     int frame = root.hasPath(path) ? Math.toIntExact(root.getBytes(path)) : 256 * 1024;
-    // The loss of a silent rank is reported after up to 2.1 times the silence, with a better cause.
+    // Outlast the report that a silent rank is lost (2.1 times the tolerated silence), which has a
+    // better cause.
     Duration delivery = ToleratedSilence.times(2.4, root, Duration.ofSeconds(30));
     return LinkSettings.from(
         Settings.at(root, "mesh.link"), delivery, frame, Runtime.getRuntime().maxMemory());

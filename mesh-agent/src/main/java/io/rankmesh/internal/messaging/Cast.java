@@ -143,7 +143,10 @@ public final class Cast {
     }
   }
 
-  /** Lets a sender handle its own overflow, which would otherwise pile up in the executor. */
+  /**
+   * Returns an executor that runs tasks from the current thread directly, and passes the rest to
+   * {@code other}. A fast sender then handles its own returned messages, so they don't pile up.
+   */
   private static Executor thisThreadOr(Executor other) {
     Thread sender = Thread.currentThread();
     return task -> {

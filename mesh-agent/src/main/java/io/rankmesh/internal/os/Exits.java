@@ -18,9 +18,7 @@ public final class Exits {
         task -> ElasticPool.daemon("mesh-exit-" + process.pid(), task).start());
   }
 
-  /**
-   * Completes after the exit of any process. It polls, because only a parent can wait for an exit.
-   */
+  /** Completes when a process exits. Polls, because the process need not be a child of this JVM. */
   public static CompletableFuture<Void> of(ProcessHandle process) {
     CompletableFuture<Void> exited = new CompletableFuture<>();
     poll(process, exited);

@@ -10,16 +10,18 @@ import java.util.function.LongSupplier;
  * reaches its limit can't even accept connections. Thread-safe.
  */
 public final class OpenFiles {
-  /** Shared by all hosts in this JVM, as the limit is. */
+  /** The instance that all hosts in this JVM share, because the limit is per process. */
   public static final OpenFiles OF_THIS_JVM =
       ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
           ? new OpenFiles(unix::getMaxFileDescriptorCount, () -> count(unix))
           : new OpenFiles(() -> Long.MAX_VALUE, () -> 0);
 
-  /** What the launches in progress may have open. */
+  /** The number of descriptors kept free for launches in progress. */
   private static final int FOR_LAUNCHES = 40;
 
-  /** Kept free for guards, shipped code and the connections of clients. */
+  /**
+   * The number of descriptors kept free for guards, shipped code and the connections of clients.
+   */
   private static final int SPARE = 24;
 
   private final LongSupplier limit;
@@ -60,7 +62,7 @@ public final class OpenFiles {
     return Optional.empty();
   }
 
-  /** Returns reserved descriptors. */
+  /** Releases descriptors that {@link #reserve} has granted. */
   public synchronized void release(long files) {
     reserved -= files;
   }

@@ -204,7 +204,7 @@ public record ProcessState(long pid, String command, char state, long ticks) {
   private String sleeping() {
     String function = read(pid, "wchan");
     return WAITS.entrySet().stream()
-        .filter(known -> function.matches(known.getKey()))
+        .filter(entry -> function.matches(entry.getKey()))
         .map(Map.Entry::getValue)
         .findFirst()
         .orElse("waits");

@@ -66,7 +66,7 @@ final class ChildGuard implements AutoCloseable {
   }
 
   synchronized boolean isRunning() {
-    return !closed && guard.filter(knownGuard -> knownGuard.process().isAlive()).isPresent();
+    return !closed && guard.filter(current -> current.process().isAlive()).isPresent();
   }
 
   /**
@@ -89,7 +89,7 @@ final class ChildGuard implements AutoCloseable {
   /** Removes a child that could not be forked, or has exited with all its descendants. */
   synchronized void forget(String mark) {
     requireNonNull(children.remove(mark))
-        .ifPresent(child -> guard.ifPresent(knownGuard -> knownGuard.remove(child.pid())));
+        .ifPresent(child -> guard.ifPresent(current -> current.remove(child.pid())));
     if (children.isEmpty()) {
       guard.ifPresent(GuardProcess::dismiss);
       replaceBy(Optional.empty());
@@ -123,7 +123,7 @@ final class ChildGuard implements AutoCloseable {
 
   /** Returns the guard's process, if one is running. */
   synchronized Optional<ProcessHandle> process() {
-    return guard.map(knownGuard -> knownGuard.process().toHandle());
+    return guard.map(current -> current.process().toHandle());
   }
 
   private void start() throws IOException {

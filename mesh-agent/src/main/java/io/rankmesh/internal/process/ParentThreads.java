@@ -24,7 +24,10 @@ import java.util.function.Consumer;
  * that has forked a process, so these threads never time out and never fail. Thread-safe.
  */
 final class ParentThreads implements AutoCloseable {
-  /** Each launch needs about ten open files, for which {@link OpenFiles} leaves room. */
+  /**
+   * Limits concurrent launches. Each needs about ten open files, for which {@code OpenFiles} leaves
+   * room.
+   */
   private final Semaphore permits = new Semaphore(4, true);
 
   private final Duration timeout;

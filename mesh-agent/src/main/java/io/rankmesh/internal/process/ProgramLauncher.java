@@ -61,7 +61,7 @@ public final class ProgramLauncher {
       Optional<LeaseTerm> term)
       throws IOException {
     Map<String, String> variables = new HashMap<>();
-    group.ifPresent(known -> variables.putAll(known.variables(UserEnvironment.variables())));
+    group.ifPresent(peers -> variables.putAll(peers.variables(UserEnvironment.variables())));
     program
         .variables()
         .forEach(

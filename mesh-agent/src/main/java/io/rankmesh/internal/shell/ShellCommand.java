@@ -177,7 +177,10 @@ public final class ShellCommand {
 
     private Tools() throws IOException {}
 
-    /** Fails while no process can be started, because every tool would then seem to be missing. */
+    /**
+     * Returns the tools of this machine, which are detected once. Throws if no process can be
+     * started, because every tool would then seem to be missing.
+     */
     static synchronized Tools get() throws IOException {
       if (known.isEmpty()) {
         known = Optional.of(new Tools());

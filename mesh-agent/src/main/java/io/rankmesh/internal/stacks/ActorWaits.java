@@ -89,8 +89,8 @@ public final class ActorWaits {
   private void waitForLock(ActorId actor, Optional<ActorId> holder) {
     clear(actor);
     holder
-        .filter(knownActor -> knownActor.world().equals(world) && !knownActor.equals(actor))
-        .ifPresent(knownActor -> add(actor, knownActor));
+        .filter(owner -> owner.world().equals(world) && !owner.equals(actor))
+        .ifPresent(owner -> add(actor, owner));
   }
 
   private void add(ActorId caller, ActorId debtor) {

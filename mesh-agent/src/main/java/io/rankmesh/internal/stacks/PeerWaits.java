@@ -174,7 +174,7 @@ public final class PeerWaits {
 
   private Stream<PeerWait> calls(Activity activity, Stream<ActorId> actors) {
     return activity instanceof Activity.Actor actor && actor.state() == Activity.State.WAITING
-        ? actors.flatMap(knownActor -> calls.getOrDefault(knownActor, List.of()).stream())
+        ? actors.flatMap(id -> calls.getOrDefault(id, List.of()).stream())
         : Stream.of();
   }
 

@@ -66,7 +66,10 @@ final class SourceFile {
     return new Code(List.of(classes), List.of(), Optional.empty());
   }
 
-  /** Returns whether the file was compiled. Prints nothing otherwise. */
+  /**
+   * Tries to compile for {@link #OLDEST_JAVA}, and returns whether that worked. Prints the
+   * compiler's output only on success.
+   */
   private static boolean compileForOldestJava(ToolProvider javac, String[] arguments) {
     StringWriter warnings = new StringWriter();
     PrintWriter out = new PrintWriter(warnings);

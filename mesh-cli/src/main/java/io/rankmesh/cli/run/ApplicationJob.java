@@ -34,7 +34,10 @@ import org.jspecify.annotations.Nullable;
  * the command, such as Ctrl-C, reaches it only once.
  */
 final class ApplicationJob implements Workload {
-  /** Keeps the serial collector from copying large results while the others are still arriving. */
+  /**
+   * A JVM option that allocates the driver's large arrays in the old generation. The serial
+   * collector would otherwise copy a job's large results while more are arriving.
+   */
   private static final String PRETENURE_LARGE_ARRAYS = "-XX:PretenureSizeThreshold=16m";
 
   private final Application application;
@@ -146,7 +149,10 @@ final class ApplicationJob implements Workload {
     debug.ifPresent(session -> session.onOutput(mesh, output, messages));
   }
 
-  /** Reports a death by signal, as a shell does. */
+  /**
+   * Returns the driver's exit code. As a shell does, tells the user if an unexpected signal has
+   * killed the driver.
+   */
   private int exitCode(int code) {
     Outcome outcome = Outcome.of(code);
     if (outcome instanceof Outcome.Signaled && !(isTerminated && StopRequest.explains(outcome))) {
@@ -160,14 +166,17 @@ final class ApplicationJob implements Workload {
     return driver.isPresent();
   }
 
-  /** The worlds keep running until the driver has exited, so that it can take a checkpoint. */
+  /**
+   * Sends SIGTERM to the driver. Its worlds keep running until it has exited, so that it can take a
+   * checkpoint.
+   */
   @Override
   public void terminate(@Nullable Mesh mesh) {
     isTerminated = true;
     driver.ifPresent(Process::destroy);
   }
 
-  /** The driver decides whether the loss of a host is a failure. */
+  /** Returns false, because the driver decides whether the loss of a host is a failure. */
   @Override
   public boolean needsOutputOf(ProcId rank) {
     return false;

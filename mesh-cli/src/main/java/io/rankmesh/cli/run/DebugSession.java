@@ -25,7 +25,10 @@ final class DebugSession {
   private static final String ENABLED = "mesh.debug.enabled=on";
   private static final String LOOPBACK = "127.0.0.1";
 
-  /** For a mesh that the command starts, whose LOCAL procs may wait for the debugged JVM. */
+  /**
+   * Gives long timeouts to a mesh that the command starts, because its LOCAL procs may wait for the
+   * debugged JVM.
+   */
   static final Config MESH_SETTINGS = ConfigFactory.parseString(ENABLED);
 
   /** What a JVM prints, in one write, as soon as a debugger can attach. */
@@ -67,7 +70,9 @@ final class DebugSession {
     }
   }
 
-  /** Announces the port of each incarnation of the rank. */
+  /**
+   * Finds the debugger port in the debugged rank's output, and tells the user once per incarnation.
+   */
   void onOutput(Mesh mesh, RankOutput output, Messages messages) {
     if (output instanceof RankOutput.Bytes bytes && isDebugged(bytes.proc())) {
       ProcId proc = bytes.proc();

@@ -68,8 +68,8 @@ record JobWorlds(String id, Duration gracePeriod) {
   }
 
   /**
-   * Marks the worlds that stopped with a failed driver as failed: those that stopped together with
-   * the last one. They often stop before its exit code is known.
+   * After the driver has failed, marks the job's last world as failed, and those that stopped
+   * together with it. They often stop before the driver's exit code is known.
    */
   CompletableFuture<Void> markFailed(Mesh mesh, String cause) {
     return mesh.admin()
@@ -84,12 +84,14 @@ record JobWorlds(String id, Duration gracePeriod) {
             });
   }
 
-  /** Returns whether one stop can account for two worlds that finished at these times. */
+  /**
+   * Returns whether two worlds finished so close together that the same stop may have ended both.
+   */
   boolean stoppedTogether(Instant earlier, Instant later) {
     return !earlier.plus(gracePeriod).plus(KILL_TIME).isBefore(later);
   }
 
-  /** Returns whether a world of the job exists whose stop has not been stored. */
+  /** Returns whether the control plane has a world of this job that is not stopping. */
   CompletableFuture<Boolean> isRunning(Mesh mesh) {
     return mesh.snapshot(filter())
         .thenApply(all -> !all.worlds().stream().allMatch(WorldSnapshot::isStopping));
@@ -99,7 +101,7 @@ record JobWorlds(String id, Duration gracePeriod) {
     return mesh.admin().signal(filter(), signal);
   }
 
-  /** Passes on the text of {@code mesh stacks} for each world. */
+  /** Passes the output of {@code mesh stacks} for each of the job's worlds to {@code texts}. */
   CompletableFuture<Done> stacks(Mesh mesh, Consumer<String> texts) {
     return forEach(
         mesh,
@@ -110,7 +112,10 @@ record JobWorlds(String id, Duration gracePeriod) {
                     stacks -> texts.accept(TextRenderer.stacks(StacksView.of(stacks), false))));
   }
 
-  /** Passes on each distinct warning once, for the first rank that causes it. */
+  /**
+   * Passes each distinct warning of the job's ranks to {@code lines}, once, with the first rank
+   * that causes it.
+   */
   CompletableFuture<EventSubscription> warnings(Mesh mesh, Consumer<String> lines) {
     Set<String> seen = ConcurrentHashMap.newKeySet();
     return mesh.events(

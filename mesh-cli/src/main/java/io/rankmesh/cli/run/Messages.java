@@ -12,7 +12,7 @@ interface Messages {
     say(text);
   }
 
-  /** Returns messages that appear between the lines of the ranks. */
+  /** Returns an instance that prints each message between the ranks' output lines. */
   static Messages of(OutputPrinter printer) {
     return new Messages() {
       @Override

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 /** A control plane and hosts in this JVM, which exist for one run. */
 final class OwnMesh implements RunMesh {
   /**
-   * The nodes compete with the job for CPUs, and the job decides when they stop. It may be
-   * suspended overnight, which Akka counts toward its quarantine timeouts.
+   * Settings that keep the nodes running until the job stops them. They must tolerate a job that
+   * takes all CPUs, or is suspended overnight.
    */
   private static final Config DEFAULTS =
       ConfigFactory.parseString(

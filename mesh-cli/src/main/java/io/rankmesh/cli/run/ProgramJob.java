@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A program that runs once per rank of one world. */
 final class ProgramJob implements Workload {
-  /** The name of a world becomes part of file names and prefixes. */
+  /** Limits a derived world name, because it becomes part of file names and output prefixes. */
   private static final int MAX_NAME_LENGTH = 64;
 
   private final WorldSpec spec;
@@ -90,7 +90,10 @@ final class ProgramJob implements Workload {
             });
   }
 
-  /** Only a mesh that was restarted without its worlds sends a second state. */
+  /**
+   * Passes an event to {@link RankFailures}. A second {@code Current} event fails the job, because
+   * it means that the mesh was restarted without its worlds.
+   */
   private void onEvent(WorldEvent event) {
     if (event instanceof WorldEvent.Current && accepted.isDone()) {
       onMeshLost(new MeshException("world " + spec.id() + ": the mesh was restarted without it"));
@@ -144,7 +147,10 @@ final class ProgramJob implements Workload {
         .thenAccept(failures::onTerminated);
   }
 
-  /** A job that has recovered from the loss of a host succeeds without its last lines. */
+  /**
+   * Returns false for a restarted rank, so that a job that has recovered can succeed without the
+   * lost host's last lines.
+   */
   @Override
   public boolean needsOutputOf(ProcId rank) {
     return !failures.wasRestarted(rank);

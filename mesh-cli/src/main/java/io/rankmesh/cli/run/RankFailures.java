@@ -31,10 +31,16 @@ import java.util.stream.Stream;
 final class RankFailures {
   private static final int FAILED = 1;
 
-  /** Ranks that fail for the same reason usually do so within this time. */
+  /**
+   * How long to wait for further failures. Ranks that fail for the same reason usually do so within
+   * this time.
+   */
   private static final long GRACE_MS = 1000;
 
-  /** How long a rank may take to exit after it has closed its connections, in grace periods. */
+  /**
+   * How long a rank may take to exit after it has closed its connections, in multiples of {@link
+   * #GRACE_MS}.
+   */
   private static final int GRACES_FOR_CAUSE = 3;
 
   private static final Restarts ANY = new Restarts(1, Duration.ofMinutes(1));
@@ -100,7 +106,8 @@ final class RankFailures {
   }
 
   /**
-   * Handles the outcome of that stop. The job has succeeded only if every rank has exited with 0.
+   * Determines the exit code after this command has stopped the ranks. The job has succeeded only
+   * if every rank has exited with 0.
    */
   synchronized void onTerminated(List<ProcTermination> ranks) {
     OptionalInt code = OptionalInt.empty();
@@ -173,7 +180,7 @@ final class RankFailures {
     }
   }
 
-  /** Ranks that are only unreachable have not failed. */
+  /** Returns the number of failed ranks, without those that are only unreachable. */
   private long failedRanks() {
     return causes.omitted()
         + causes.groups().stream()
@@ -242,7 +249,8 @@ final class RankFailures {
   }
 
   /**
-   * Repeats the first cause, because the output of other ranks may have buried it.
+   * Summarizes the failures, and completes the exit code. The summary repeats the first cause,
+   * because the output of other ranks may have buried it.
    *
    * @param listsAll whether to list all causes, such as the restart limit
    */

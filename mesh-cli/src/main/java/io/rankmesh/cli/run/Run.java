@@ -48,7 +48,10 @@ final class Run {
   /** How long a control plane that responds may take to receive and store a stop. */
   private static final Duration STOP_STORED = Duration.ofSeconds(3);
 
-  /** {@code timeout} signals both a process and its group, which is not a second Ctrl-C. */
+  /**
+   * Two SIGINTs within this time count as one, because the {@code timeout} command signals both a
+   * process and its group.
+   */
   private static final Duration DUPLICATE_SIGNAL = Duration.ofMillis(100);
 
   /** How long Ctrl-Z waits for the hosts. */
@@ -118,7 +121,10 @@ final class Run {
     return code;
   }
 
-  /** Runs on the thread of a shutdown hook. The mesh keeps working until it returns. */
+  /**
+   * Stops the job after a local proc has called System.exit. Runs in a shutdown hook, so the mesh
+   * keeps working until it returns.
+   */
   private void onJvmExit() {
     messages.say(
         "a local proc has called System.exit, which ends the mesh in this JVM; stopping the job");
@@ -227,8 +233,9 @@ final class Run {
   }
 
   /**
-   * The hosts enforce the grace period of ranks, but only if the control plane can store the stop.
-   * The time counts from its first reply, so that a takeover does not shorten the grace period.
+   * Kills the job if the control plane has not stored its stop by the end of the grace period,
+   * because the hosts then can't enforce that period. The time counts from the control plane's
+   * first reply, so a takeover does not shorten it.
    */
   private void killUnlessStopping(String reason) {
     worlds
@@ -285,7 +292,10 @@ final class Run {
     }
   }
 
-  /** Runs on the thread of a signal, so that SIGCONT cancels a suspension that is under way. */
+  /**
+   * Handles SIGTSTP and SIGCONT. Runs on the signal's thread, so that SIGCONT can cancel a
+   * suspension that is under way.
+   */
   private void onJobControl(boolean isStop) {
     isSuspensionRequested = isStop;
     tasks.add(isStop ? this::suspend : this::resume);
@@ -300,7 +310,10 @@ final class Run {
     }
   }
 
-  /** SIGCONT must not overtake a SIGSTOP that is still on its way to a host. */
+  /**
+   * Forwards SIGCONT to the job once the earlier SIGSTOP has been sent, so that it can't overtake
+   * that signal.
+   */
   private void resume() {
     suspension.ifPresent(sent -> sent.thenRunAsync(() -> forward(Signal.CONT), tasks::add));
     suspension = Optional.empty();
@@ -357,7 +370,10 @@ final class Run {
     closePrinter().whenCompleteAsync((closed, error) -> isOver = true, tasks::add);
   }
 
-  /** Uses a thread of its own, because a reader that does not read blocks it. */
+  /**
+   * Closes the printer on a new thread, because that blocks while nobody reads the command's
+   * output.
+   */
   private CompletableFuture<Void> closePrinter() {
     return CompletableFuture.runAsync(printer::close, task -> new Thread(task, "output").start());
   }
@@ -385,7 +401,10 @@ final class Run {
         });
   }
 
-  /** The loss of the control plane fails the job, its output and its stop for the same reason. */
+  /**
+   * Reports a failure unless its message was reported before. A lost control plane would otherwise
+   * be reported for the job, its output and its stop.
+   */
   private void sayOnce(String effect, Throwable failure) {
     if (saidReasons.add(Throwables.message(failure))) {
       messages.say(effect + Throwables.message(failure));

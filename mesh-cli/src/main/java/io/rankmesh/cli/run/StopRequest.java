@@ -16,11 +16,15 @@ record StopRequest(Optional<String> reason, int exitCode, boolean isSignal) {
   static final StopRequest INTERRUPT = signal("SIGINT", 130);
   static final StopRequest TERMINATION = signal("SIGTERM", 143);
 
-  /** Has the exit code of {@code timeout}. */
+  /**
+   * The job has reached {@code --time-limit}. The exit code is that of the {@code timeout} command.
+   */
   static final StopRequest TIME_LIMIT =
       new StopRequest(Optional.of("the time limit is reached"), 124, false);
 
-  /** The printer reports the failure, which also determines the exit code. */
+  /**
+   * The job's output can't be received or written. That failure has its own message and exit code.
+   */
   static final StopRequest OUTPUT_FAILURE = new StopRequest(Optional.empty(), 0, false);
 
   private static StopRequest signal(String name, int exitCode) {

@@ -13,7 +13,10 @@ public final class ProcUnavailableException extends RuntimeException {
     this.isStopping = isStopping;
   }
 
-  /** Returns whether a request has failed for such a reason, and not because of its content. */
+  /**
+   * Returns whether a request has failed because of a proc or the network, rather than the actor or
+   * the message.
+   */
   public static boolean explains(FailureCause cause) {
     return !(cause instanceof FailureCause.ActorTerminated
         || cause instanceof FailureCause.InvalidReply

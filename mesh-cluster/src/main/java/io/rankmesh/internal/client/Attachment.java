@@ -65,8 +65,9 @@ public final class Attachment {
   }
 
   /**
-   * Compares the versions both before the first reply, which a protocol mismatch may prevent, and
-   * after it, because a starting node has no version yet.
+   * Pings the control plane through one contact, and completes {@code result} if it replies.
+   * Compares the protocol versions both before the reply, which a mismatch may prevent, and after
+   * it, because a starting node has no version yet.
    */
   private static CompletableFuture<?> attempt(
       ActorSystem<?> system,

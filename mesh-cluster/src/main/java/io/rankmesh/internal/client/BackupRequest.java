@@ -69,7 +69,10 @@ public final class BackupRequest {
             });
   }
 
-  /** The jars go to this user's cache, and are protected there until the actor stops. */
+  /**
+   * Returns an actor that downloads the jars into the user's cache. They are not evicted until the
+   * actor stops.
+   */
   private Behavior<Object> download(List<CodeJar> code, CompletableFuture<List<Path>> jars) {
     CodeAgent.Load load = new CodeAgent.Load(file, code, text -> {}, jars);
     Behavior<Object> agent =

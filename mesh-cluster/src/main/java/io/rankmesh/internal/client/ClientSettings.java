@@ -133,7 +133,10 @@ public record ClientSettings(
     return reader.isEmpty() ? labels : labels.and(new OutputSelection.OfReader(reader).label());
   }
 
-  /** Outlasts the timeouts of the hosts, so that the error contains the cause that they report. */
+  /**
+   * Returns the default of {@code create-world-timeout}. It exceeds the hosts' own timeouts, so
+   * that the error has the cause that they report.
+   */
   private static Duration derivedCreateWorldTimeout(Config root) {
     Duration start = ProcStartTimeout.from(root);
     Duration transfer = CodeSettings.transferTimeout(root);
@@ -141,15 +144,18 @@ public record ClientSettings(
   }
 
   /**
-   * Outlasts the timeout of the procs, so that the error shows where an actor's start hangs, and
-   * the report of a silent rank's loss.
+   * Returns the default of {@code spawn-timeout}. It leaves time for a proc to report where an
+   * actor's start hangs, and for the control plane to report a silent rank as lost.
    */
   private static Duration derivedSpawnTimeout(Config root) {
     Duration start = Settings.at(root, "mesh.proc").positiveDuration("start-actor-timeout");
     return start.multipliedBy(6).dividedBy(5).plus(ToleratedSilence.from(root).multipliedBy(2));
   }
 
-  /** Outlasts the removal of a silent control plane node, and the takeover by the next one. */
+  /**
+   * Returns the default of {@code control-plane-timeout}: enough to remove a silent control plane
+   * node, and for the next to take over.
+   */
   private static Duration derivedControlPlaneTimeout(Config root) {
     return ToleratedSilence.from(root).plusSeconds(20);
   }

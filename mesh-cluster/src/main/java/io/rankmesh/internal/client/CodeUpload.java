@@ -253,7 +253,10 @@ public final class CodeUpload {
     timers.startSingleTimer(new TimedOut(), idleTimeout);
   }
 
-  /** Looks up the nodes again, because they can change during the upload. */
+  /**
+   * Looks up the control plane nodes again, because they can change during the upload, and logs the
+   * progress.
+   */
   private Behavior<Command> onRetry() {
     NodeActors.codeAgent(context.getSystem(), client.contact())
         .tell(new CodeMessage.FindKeepers(context.messageAdapter(Keepers.class, Found::new)));

@@ -36,7 +36,10 @@ final class ContactPoints {
   /** How long a node may be unresponsive before the next one is tried. */
   private static final Duration SILENCE = Duration.ofSeconds(1);
 
-  /** An update takes longer than this to replace a node. */
+  /**
+   * The interval at which the {@link ContactList} is requested. It is shorter than a rolling update
+   * needs to replace a node.
+   */
   private static final Duration REFRESH = Duration.ofSeconds(5);
 
   private final List<String> seeds;
@@ -114,7 +117,10 @@ final class ContactPoints {
     ContactList.ask(context.getSystem(), current, context.getSelf().narrow());
   }
 
-  /** A lookup fails while the source lists no nodes. The next refresh repeats it. */
+  /**
+   * Looks for control plane nodes through the known hosts and the discovery source. Ignores a
+   * failed lookup, because the next refresh repeats it.
+   */
   private void search(ActorContext<Object> context) {
     var self = context.getSelf();
     hosts.forEach(host -> ContactList.ask(context.getSystem(), host, self.narrow()));
@@ -123,7 +129,10 @@ final class ContactPoints {
             from.addresses(context.getSystem()).thenApply(Discovered::new).thenAccept(self::tell));
   }
 
-  /** A seed that is not listed may be gone, so it must reply again before it is used. */
+  /**
+   * Adopts a new list of control plane nodes. A seed that is not listed may be gone, so it must
+   * reply again before it is used.
+   */
   private void onContacts(ContactList.Contacts contacts, ActorContext<?> context) {
     askedForList = Optional.empty();
     hosts = contacts.hosts();
@@ -153,7 +162,7 @@ final class ContactPoints {
     return current;
   }
 
-  /** Skips the nodes that have never replied, and asks them again. */
+  /** Switches to the next node that has replied before, and pings the nodes that it skips. */
   private void failOver(ActorContext<?> context) {
     int next = (nodes.indexOf(current) + 1) % nodes.size();
     for (; !hasReplied.contains(nodes.get(next)); next = (next + 1) % nodes.size()) {

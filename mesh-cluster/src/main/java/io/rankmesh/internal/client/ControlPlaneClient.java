@@ -63,12 +63,12 @@ import java.util.function.Supplier;
 
 /** Sends requests of the public API to the control plane. Thread-safe. */
 public final class ControlPlaneClient {
-  /** Matches no world, which gives the shortest reply. */
+  /** A filter that matches no world, so that a ping gets the shortest possible reply. */
   private static final SnapshotFilter NOTHING = SnapshotFilter.world(WorldId.SYSTEM);
 
   /**
-   * Shared by the JVM, because actor names must be unique and an ActorSystem may be attached
-   * several times.
+   * Numbers the client's actors. It is static because their names must be unique even if an
+   * ActorSystem is attached several times.
    */
   private static final AtomicLong NAMES = new AtomicLong();
 
@@ -278,7 +278,10 @@ public final class ControlPlaneClient {
             });
   }
 
-  /** A repetition of a refused request may be under way, and would find the name free later. */
+  /**
+   * Stops a world whose creation was refused. A retry of the request may still be in transit, and
+   * could otherwise create the world once its name is free.
+   */
   private void withdraw(WorldRef world) {
     StopScope scope = new StopScope.Worlds(List.of(world));
     controlPlane.tell(new SystemMessage.Stop(scope, Optional.empty(), false, system.ignoreRef()));
@@ -432,7 +435,10 @@ public final class ControlPlaneClient {
             });
   }
 
-  /** Sends a request that warns of an outage, because its caller may have no subscription. */
+  /**
+   * Sends a request, and warns of an {@link Outage} if the reply is late. The caller may have no
+   * subscription that would warn.
+   */
   private <T> CompletableFuture<T> announced(Request<T> request) {
     CompletableFuture<T> result = request(request);
     AwakeClock.after(outage.warnAfter())
@@ -457,8 +463,8 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * Returns the cause to report for a world that is missing after a failover. This client knows its
-   * own stops.
+   * Returns the cause to report for a world that is missing after a failover. It counts as stopped
+   * if this client has asked to stop it.
    */
   TerminationCause whyMissing(WorldRef world) {
     return stops.include(world) ? TerminationCause.STOPPED : new TerminationCause.Forgotten(false);
@@ -471,7 +477,8 @@ public final class ControlPlaneClient {
 
   /**
    * Returns the default lease of this client's actors in a world. If the world stops with this
-   * client, they can't outlive it anyway, and survive its pauses for as long as the world does.
+   * client, the lease is at least {@code silent-creator-timeout}, so that the actors survive any
+   * pause of the client that the world survives.
    */
   public Duration actorLease(WorldRef world) {
     return owned.contains(world)

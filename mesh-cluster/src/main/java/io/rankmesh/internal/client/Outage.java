@@ -20,7 +20,10 @@ final class Outage {
   private final Duration requestTimeout;
   private final Duration warnAfter;
 
-  /** Longer than the grace period, because a takeover can begin at its very end. */
+  /**
+   * The longest wait. It exceeds {@code control-plane-grace}, because a takeover can begin at its
+   * very end.
+   */
   private final Duration limit;
 
   private final Set<Object> stale = new HashSet<>();
@@ -28,7 +31,12 @@ final class Outage {
   private boolean hasWarned;
   private Optional<String> verdict = Optional.empty();
 
-  /** On a control plane node, which logs why it waits, a client warns only of a long outage. */
+  /**
+   * Creates the policy of one client.
+   *
+   * @param isOnControlPlaneNode if true, the client warns only of long outages, because its node
+   *     already logs why it waits
+   */
   Outage(ClientSettings settings, boolean isOnControlPlaneNode) {
     this.isOnControlPlaneNode = isOnControlPlaneNode;
     this.grace = settings.controlPlaneGrace();
@@ -37,7 +45,10 @@ final class Outage {
     this.limit = grace.plus(requestTimeout);
   }
 
-  /** Returns the silence that is worth a warning. A planned hand-over takes less time. */
+  /**
+   * Returns how long the control plane may be silent before the client warns. A planned hand-over
+   * takes less time.
+   */
   Duration warnAfter() {
     return warnAfter;
   }
@@ -48,8 +59,8 @@ final class Outage {
   }
 
   /**
-   * Judges the silence of the control plane. A caller reports it each time that {@code
-   * mesh.client.control-plane-timeout} has passed. Once one caller has given up, all do.
+   * Decides whether to keep waiting for a silent control plane. A caller reports it each time that
+   * {@code mesh.client.control-plane-timeout} has passed. Once one caller has given up, all do.
    *
    * @return the error with which the wait ends; empty if it continues
    */
@@ -88,7 +99,10 @@ final class Outage {
     verdict = Optional.empty();
   }
 
-  /** Records that the control plane responds, but can't bring a subscriber's copy up to date. */
+  /**
+   * Records that the control plane responds, but can't bring a subscriber's cached worlds up to
+   * date.
+   */
   synchronized void onStale(Object subscriber, String reason) {
     onContact();
     if (stale.isEmpty() && !isOnControlPlaneNode) {
@@ -97,7 +111,7 @@ final class Outage {
     stale.add(subscriber);
   }
 
-  /** Records that a subscriber's copy is up to date. */
+  /** Records that a subscriber's cached worlds are up to date. */
   synchronized void onCurrent(Object subscriber) {
     if (stale.remove(subscriber) && stale.isEmpty() && !isOnControlPlaneNode) {
       LOG.warn("system: the control plane reports what happens to the ranks again");

@@ -10,7 +10,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/** The goal that all programs of a world have exited, even if it was removed since. */
+/**
+ * The {@link Goal} of waiting until all programs of a world have exited. It is reached even if the
+ * world was removed afterwards.
+ */
 final class ProgramExits implements Goal<CachedWorld, ValueMesh<ProcExit>> {
   private static final ProcExit COMPLETED = new ProcExit(new Outcome.Exited(0), List.of());
   private static final ProcExit UNKNOWN = new ProcExit(new Outcome.Forgotten(), List.of());

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Where messages to the ranks of a world go, according to one state of it. */
+/** Finds the node of each rank in one {@link CachedWorld}, to route messages. */
 public record RankLocations(CachedWorld world) {
 
   /** Returns the newest proc of each rank that has had one, in rank order. */
@@ -103,7 +103,7 @@ public record RankLocations(CachedWorld world) {
         .orElseGet(() -> new Route.ToNode(proc.node()));
   }
 
-  /** Returns the proc of a rank if it has a node of its own, and that has not ended. */
+  /** Returns the proc of a rank if it runs outside its host's JVM, and its node is not lost. */
   Optional<ProcInfo> withOwnNode(int rank) {
     return proc(rank).filter(proc -> proc.address().hasOwnNode() && lossOfNode(proc).isEmpty());
   }
@@ -127,7 +127,10 @@ public record RankLocations(CachedWorld world) {
     return lossWithWorld(proc).map(why -> new NodeLost(proc.node(), uid, why, false));
   }
 
-  /** Returns the end of the world as a proc's loss. An unobservable world may still run. */
+  /**
+   * Returns the loss to report for a proc whose world has terminated. Empty if the world is
+   * running, or this client has only lost contact with the control plane.
+   */
   private Optional<ProcLost> lossWithWorld(ProcInfo proc) {
     return world
         .end()

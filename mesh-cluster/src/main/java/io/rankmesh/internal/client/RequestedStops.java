@@ -23,7 +23,10 @@ final class RequestedStops {
     }
   }
 
-  /** A world that is created after a stop of everything belongs to a new run of the mesh. */
+  /**
+   * Forgets an earlier stop of the whole mesh, which does not apply to the world that is now being
+   * created.
+   */
   synchronized void onCreation() {
     includesAll = false;
   }

@@ -26,8 +26,8 @@ import java.util.function.Function;
  */
 final class RetriedRequest<T> {
   /**
-   * A reply can be returned by chance, for example during a failover. One that is returned this
-   * often never arrives, although each transfer restarts the timeout.
+   * The request fails when its reply has been undeliverable this often. Once may be due to a
+   * failover. The timeout can't end the retries, because each transfer restarts it.
    */
   private static final int MAX_RETURNED = 3;
 

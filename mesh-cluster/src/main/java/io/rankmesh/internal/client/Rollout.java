@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The goal that the control plane has completed a change. The result is the ranks that it has
- * restarted.
+ * The {@link Goal} of waiting until the control plane has completed a restart, move or drain. The
+ * result is the ranks that it has restarted.
  *
  * @param subject what the change concerns, such as {@code train[3]}
  * @param noun the kind of the change, such as {@code restart}

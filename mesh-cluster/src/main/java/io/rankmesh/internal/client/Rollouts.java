@@ -82,7 +82,10 @@ public record Rollouts(ControlPlaneClient client) {
         .thenApply(none -> Done.getInstance());
   }
 
-  /** By default, this outlasts the timeout of the control plane, whose error says more. */
+  /**
+   * Returns how long a change of these worlds may make no progress. By default, the control plane
+   * times out first, and gives a more precise error.
+   */
   Duration idleTimeout(List<WorldSnapshot> worlds) {
     return worlds.stream()
         .map(WorldSnapshot::gracePeriod)

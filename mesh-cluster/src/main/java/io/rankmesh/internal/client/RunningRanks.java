@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The goal that ranks run. It has no deadline, and fails as soon as a rank can't return. A world
- * that is stopping is judged by its end, which has the cause.
+ * The {@link Goal} of waiting until some ranks are running. It has no deadline, and fails as soon
+ * as a rank can't return. If the world is stopping, it waits for the termination to learn the
+ * cause.
  */
 public final class RunningRanks implements Goal<CachedWorld, Done> {
   private static final Logger LOG = LoggerFactory.getLogger(RunningRanks.class);
@@ -68,7 +69,7 @@ public final class RunningRanks implements Goal<CachedWorld, Done> {
   /**
    * Returns why a rank can't return, if that is the case.
    *
-   * @param healths those of the ranks that are not running
+   * @param healths the health of each rank that is not running
    */
   public static Optional<String> obstacle(
       WorldSnapshot world, Ranks ranks, Stream<ProcHealth> healths) {

@@ -42,13 +42,13 @@ public final class UnfinishedWork implements Extension {
     return ID.apply(system);
   }
 
-  /** Keeps a warning until the work has completed. */
+  /** Registers a warning to log if the mesh closes before {@code work} completes. */
   public void add(CompletionStage<?> work, String warning) {
     warnings.put(work, warning);
     work.whenComplete((result, failure) -> warnings.remove(work));
   }
 
-  /** Logs each warning once. */
+  /** Logs the warning of each unfinished job or map, once. */
   public void warn() {
     // Work that has just completed may have woken its caller before it was removed.
     warnings.keySet().removeIf(work -> work.toCompletableFuture().isDone());

@@ -24,7 +24,10 @@ record WaitLimits(Optional<Duration> idle, Optional<Duration> total) {
     return new WaitLimits(Optional.empty(), Optional.of(timeout));
   }
 
-  /** A timeout in the specification replaces both deadlines. */
+  /**
+   * Returns the limits for creating a world. A timeout in {@code spec} replaces the default idle
+   * and total limits.
+   */
   static WaitLimits ofCreation(WorldSpec spec, ClientSettings settings) {
     Duration idle = settings.createWorldTimeout();
     Duration total = idle.multipliedBy(ClientSettings.TOTAL_TO_IDLE_TIMEOUT);

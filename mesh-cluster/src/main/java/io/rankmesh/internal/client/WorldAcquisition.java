@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The goal of an application that shares a world with others: all ranks of the existing world run,
- * or its name is free. The result is empty in the second case.
+ * The {@link Goal} of {@code getOrCreateWorld}: all ranks of the existing world run, or its name is
+ * free. The result is empty in the second case.
  */
 final class WorldAcquisition implements Goal<WorldAcquisition.State, Optional<WorldSnapshot>> {
   private final WorldSpec spec;
@@ -25,7 +25,7 @@ final class WorldAcquisition implements Goal<WorldAcquisition.State, Optional<Wo
   private Optional<Instant> logFrom = Optional.empty();
 
   /**
-   * How the world of the name compares with the specification.
+   * How the existing world of the same name compares with the specification.
    *
    * @param world its snapshot, if it exists
    */
@@ -74,7 +74,9 @@ final class WorldAcquisition implements Goal<WorldAcquisition.State, Optional<Wo
         : await(missing, now);
   }
 
-  /** Logs what the wait is for, unless it is short. */
+  /**
+   * Returns a pending verdict. Logs what is missing once the wait has lasted for a retry interval.
+   */
   private Verdict<Optional<WorldSnapshot>> await(List<String> what, Instant now) {
     awaited = what;
     logFrom = logFrom.or(() -> Optional.of(now.plus(settings.retryInterval())));

@@ -63,14 +63,17 @@ final class WorldCreation implements Goal<CachedWorld, Done> {
   }
 
   /**
-   * The exit of such a program does not fail the creation, however early it happens: some may exit
-   * before others start, so that the world is never LIVE.
+   * Returns whether the ranks are programs that count as ready once started. Their exit does not
+   * fail the creation, although the world is never LIVE if some exit before others start.
    */
   private boolean isReadyOnceStarted() {
     return spec.environment() instanceof Exec program && program.ready() instanceof Ready.Started;
   }
 
-  /** Without recovery, a world that has lost a rank can't become LIVE. */
+  /**
+   * Returns whether a rank has failed in a world that does not restart ranks, and so can't become
+   * LIVE.
+   */
   private boolean hasLostRank(CachedWorld world) {
     return !world.summary().restartsLostRanks()
         && world
@@ -96,7 +99,10 @@ final class WorldCreation implements Goal<CachedWorld, Done> {
     return missing;
   }
 
-  /** The ranks may start during an outage of the control plane, so the wait outlasts it. */
+  /**
+   * Keeps waiting until the deadline, because the ranks may start while the control plane is
+   * silent.
+   */
   @Override
   public Optional<String> onReadFailure(String cause, Optional<Timeout> expired) {
     hasTimedOutInSilence = expired.isPresent();

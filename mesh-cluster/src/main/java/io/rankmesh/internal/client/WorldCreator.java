@@ -57,7 +57,8 @@ public record WorldCreator(ControlPlaneClient client) {
   }
 
   /**
-   * A name stays taken if the creator of its world has renewed its lease since the last attempt.
+   * Returns whether to keep waiting for a world name that is taken. The wait ends at the creation's
+   * time limit, or when the other creator proves to be alive by renewing its lease.
    */
   private boolean mayBeFreed(
       WorldSpec spec, long sinceNanos, Optional<NameTaken> before, NameTaken now) {
@@ -73,7 +74,10 @@ public record WorldCreator(ControlPlaneClient client) {
     return !hasRenewed && AwakeClock.since(sinceNanos).compareTo(limit) <= 0;
   }
 
-  /** The error waits until the name is free again, unless the stop may never get a reply. */
+  /**
+   * Waits until a world is LIVE, and otherwise stops it. The result fails only after that stop has
+   * freed the name, unless the control plane is silent.
+   */
   private CompletableFuture<WorldWatch> awaitLive(WorldSpec spec, WorldWatch watch) {
     WorldCreation goal = new WorldCreation(spec, client.settings());
     return WorldWaiter.follow(watch, goal)
@@ -124,7 +128,8 @@ public record WorldCreator(ControlPlaneClient client) {
   }
 
   /**
-   * Stops a world whose creation has failed, or else gives up its watch. The result never fails.
+   * Stops a world whose creation has failed. If the stop fails too, abandons the watch. The result
+   * never fails.
    */
   private CompletableFuture<?> stop(WorldRef world, Optional<WorldWatch> watch) {
     return client
@@ -170,7 +175,7 @@ public record WorldCreator(ControlPlaneClient client) {
                         new WorldAcquisition.State(comparison, Optional.empty())));
   }
 
-  /** A creation also fails if another application was faster. */
+  /** Creates a world. If another application has created it first, returns that world instead. */
   private CompletableFuture<WorldWatch> createShared(WorldSpec spec) {
     return create(spec)
         .exceptionallyCompose(

@@ -19,7 +19,10 @@ import java.util.stream.Collectors;
 
 /** Finds an existing world. */
 public record WorldLookup(ControlPlaneClient client) {
-  /** The goal that all ranks run. It waits only for those that a planned change is restarting. */
+  /**
+   * The {@link Goal} of a lookup: all ranks run. It waits only for ranks that a planned change is
+   * restarting.
+   */
   private record Settled(WaitLimits limits) implements Goal<CachedWorld, Done> {
     @Override
     public Verdict<Done> judge(CachedWorld world, Instant now) {
@@ -76,7 +79,7 @@ public record WorldLookup(ControlPlaneClient client) {
             client.finished(world, Optional.empty()),
             (all, finished) ->
                 finished
-                    .map(known -> new MeshException(known.noLongerExists(client.commands())))
+                    .map(last -> new MeshException(last.noLongerExists(client.commands())))
                     .orElseGet(() -> unknown(world, all)));
   }
 

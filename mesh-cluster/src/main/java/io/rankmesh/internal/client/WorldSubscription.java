@@ -67,7 +67,10 @@ public final class WorldSubscription {
     /** Called when the actor has stopped. */
     default void onClosed() {}
 
-    /** Returns where the further messages for a recorder go; empty for other subscribers. */
+    /**
+     * Returns the actor that gets the control plane's messages for a history recorder; empty for
+     * other subscribers.
+     */
     default Optional<ActorRef<Object>> recorder() {
       return Optional.empty();
     }
@@ -156,8 +159,9 @@ public final class WorldSubscription {
   }
 
   /**
-   * An ignored update is no sign of life, so the renewals go on until one brings the state. If a
-   * bookmark does not match the copy, the next renewal starts a new subscription for that purpose.
+   * Applies an update to the cache, and tells the listener. An update that the cache ignores does
+   * not count as an answer, so the renewals continue. After an ignored bookmark, unsubscribes, so
+   * that the next renewal brings the whole state.
    */
   private Behavior<Object> onUpdate(WorldUpdate update) {
     Optional<WorldCache.Applied> applied = apply(update);
@@ -176,7 +180,10 @@ public final class WorldSubscription {
     return onContact();
   }
 
-  /** An update that fails leaves the copy at its version, so that the next bookmark replaces it. */
+  /**
+   * Applies an update to the cache, and logs any exception. The cache then keeps its old version,
+   * so the next bookmark reveals the gap.
+   */
   private Optional<WorldCache.Applied> apply(WorldUpdate update) {
     try {
       return cache.apply(update);

@@ -31,7 +31,7 @@ import java.util.function.UnaryOperator;
  * @param <T> the result
  */
 final class WorldWaiter<S, T> {
-  /** The delay between two polls is this part of the time so far. */
+  /** The delay between two polls is the time waited so far, divided by this number. */
   private static final int POLLS_PER_ELAPSED_TIME = 10;
 
   private final ActorRef<Command> self;
@@ -93,7 +93,10 @@ final class WorldWaiter<S, T> {
         world.client(), goal, new Source<>(world::sync, Optional.of(world), read -> world.state()));
   }
 
-  /** Waits for a state that is not part of a world's copy, by reading it again and again. */
+  /**
+   * Waits for a goal by calling {@code read} repeatedly. Used for state that no {@link WorldWatch}
+   * has.
+   */
   static <S, T> CompletableFuture<T> poll(
       ControlPlaneClient client, Goal<S, T> goal, Supplier<CompletableFuture<S>> read) {
     return start(client, goal, new Source<>(read, Optional.empty(), UnaryOperator.identity()));
@@ -135,7 +138,10 @@ final class WorldWaiter<S, T> {
         .build();
   }
 
-  /** Judges the latest state, unless that has happened. A burst of changes thus costs little. */
+  /**
+   * Passes the latest state to the goal, unless the goal has seen it already. A burst of changes
+   * thus costs little.
+   */
   private Behavior<Command> onChanged(Changed changed) {
     boolean isJudged = judged.filter(last -> last.equals(source.latest().apply(last))).isPresent();
     return hasRead && !isJudged ? judge(changed.state()) : Behaviors.same();
@@ -163,7 +169,10 @@ final class WorldWaiter<S, T> {
     return goal.onReadFailure(cause, expired).map(this::fail).orElseGet(Behaviors::same);
   }
 
-  /** A goal that follows a watch is judged now and then as well, so that it can log a long wait. */
+  /**
+   * Returns the delay until the next read. Even a watched world is read periodically, so that the
+   * goal can log a long wait.
+   */
   private Duration readDelay() {
     Duration polling = AwakeClock.since(startedAtNanos).dividedBy(POLLS_PER_ELAPSED_TIME);
     return source.watch().isPresent()
@@ -204,7 +213,10 @@ final class WorldWaiter<S, T> {
     timers.startSingleTimer(new Expired(timeout), timeout.after());
   }
 
-  /** Progress revokes only the idle deadline, so that never replaces the total one. */
+  /**
+   * Records an expired deadline, and reads the state once more. An idle timeout never replaces a
+   * total one, because progress would then clear both.
+   */
   private Behavior<Command> onExpired(Expired over) {
     if (expired.isEmpty() || !over.timeout().isIdle()) {
       expired = Optional.of(over.timeout());

@@ -77,7 +77,10 @@ public final class WorldWatch implements WorldSubscription.Listener {
     return ref;
   }
 
-  /** Returns the actor whose subscription can keep a world running. */
+  /**
+   * Returns the {@link WorldSubscription} actor. A world that stops with its creator runs while
+   * this actor stays subscribed.
+   */
   ActorRef<Object> subscriber() {
     return subscription.join();
   }
@@ -142,8 +145,9 @@ public final class WorldWatch implements WorldSubscription.Listener {
   }
 
   /**
-   * The control plane evicts a world when its creator's subscription has expired. A creator
-   * therefore renews it however long an outage lasts.
+   * Marks the world as terminated, because the mesh was shut down or its control plane stays
+   * silent. If the world stops with this client, the subscription continues during the silence,
+   * because its expiry would evict the world.
    */
   @Override
   public void onEnded(Optional<MeshException> outage) {
@@ -161,7 +165,10 @@ public final class WorldWatch implements WorldSubscription.Listener {
     }
   }
 
-  /** Tells the listeners first, so that a request fails with the loss and not as undeliverable. */
+  /**
+   * Changes the state, unless the world has terminated. Tells the listeners before it closes links,
+   * so that an ask fails with the rank's loss and not as undeliverable.
+   */
   private void apply(Function<CachedWorld, WorldDiff> change) {
     WorldDiff diff;
     synchronized (this) {
@@ -237,7 +244,10 @@ public final class WorldWatch implements WorldSubscription.Listener {
         });
   }
 
-  /** Gives up a world whose creation has failed. If it stops with its creator, it then does. */
+  /**
+   * Stops watching a world whose creation has failed. That also ends a world which stops with its
+   * creator.
+   */
   void abandon() {
     terminate(new TerminationCause.Unobservable("its creation has failed"));
     close();

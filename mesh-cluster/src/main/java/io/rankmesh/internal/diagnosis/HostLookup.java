@@ -32,7 +32,7 @@ public record HostLookup(ControlPlaneClient client, ProcId proc) {
   private CompletableFuture<Found> find(SystemSnapshot system) {
     WorldSnapshot world =
         system.worlds().stream()
-            .filter(knownWorld -> knownWorld.world().equals(proc.world()))
+            .filter(candidate -> candidate.world().equals(proc.world()))
             .findFirst()
             .orElseThrow(
                 () -> new MeshException("world " + proc.world() + ": there is no such world"));

@@ -16,12 +16,12 @@ import java.util.stream.Stream;
  * that. A returning node needs a majority, and first waits for its former members. Not thread-safe.
  */
 final class Formation {
-  /** How long a node leaves the creation to each node with a lower address. */
+  /** How long a node waits for each node with a lower address to create the cluster first. */
   private static final Duration TURN = Duration.ofSeconds(5);
 
   /**
-   * Factor for the time that nodes with open ports have to reply, or to admit this node. After
-   * that, they are taken to be frozen, or to be other programs.
+   * How long nodes with open ports may take to reply or to admit this node, as a multiple of {@link
+   * DiscoverySettings#silence}. After that, they are taken to be frozen, or to be other programs.
    */
   private static final int ADMISSION = 5;
 

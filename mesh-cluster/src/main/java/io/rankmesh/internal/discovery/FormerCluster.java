@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  *     The first one has recorded the members.
  */
 public record FormerCluster(List<String> members, List<ClusterNode> predecessors) {
-  /** What a node knows that has never been a member. */
+  /** The value for a node that has never been a member. */
   public static final FormerCluster NONE = new FormerCluster(List.of(), List.of());
 
   /**
@@ -27,7 +27,10 @@ public record FormerCluster(List<String> members, List<ClusterNode> predecessors
     return isAtHome ? members : List.of();
   }
 
-  /** Returns this cluster as the successor of a node must find it. */
+  /**
+   * Returns a copy with {@code node} added to the predecessors, for the next process that uses the
+   * store.
+   */
   public FormerCluster after(ClusterNode node) {
     return new FormerCluster(
         members, Stream.concat(predecessors.stream(), Stream.of(node)).distinct().toList());

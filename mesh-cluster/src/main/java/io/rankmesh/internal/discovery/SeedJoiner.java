@@ -137,7 +137,10 @@ public final class SeedJoiner {
         .build();
   }
 
-  /** The {@link JoinReporter} reports a lookup that fails. */
+  /**
+   * Looks up the control plane nodes. A failed lookup keeps the last list, and is left to the
+   * {@link JoinReporter} to report.
+   */
   private Behavior<Command> onLookUp() {
     List<String> last = listed;
     context.pipeToSelf(
@@ -152,7 +155,10 @@ public final class SeedJoiner {
     return onProbe();
   }
 
-  /** A former member calls only the addresses at which it expects its own control plane. */
+  /**
+   * Contacts a waiting node if it is a former member. That is safe because a member calls only the
+   * addresses of its own control plane.
+   */
   private Behavior<Command> onCalled(Called call) {
     if (former.contains(call.node())) {
       contact(call.node());

@@ -17,7 +17,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Probes a world's creator: first the port of its node, and then its subscriber. */
+/**
+ * Checks whether the client that created a world still runs. Probes the port of its node, and then
+ * its subscriber actor.
+ */
 public final class CreatorProbe implements Membership.Probe {
   /** How long the port, and then the subscriber, may take to respond. */
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -67,7 +70,10 @@ public final class CreatorProbe implements Membership.Probe {
                 timedOut == null ? presence((ActorIdentity) reply) : Presence.SILENT);
   }
 
-  /** An actor of another process at the same path has another uid. */
+  /**
+   * Returns RESPONSIVE only if the reply names the creator's own subscriber. An actor of a later
+   * process has the same path, but another uid.
+   */
   private Presence presence(ActorIdentity found) {
     return found.getActorRef().equals(Optional.of(Adapter.toClassic(creator)))
         ? Presence.RESPONSIVE

@@ -45,7 +45,10 @@ final class DowningActor extends AbstractActorWithTimers {
   private static final Duration IDLE = Duration.ofMillis(500);
   private static final Duration BUSY = Duration.ofMillis(50);
 
-  /** Interval of the calls of a waiting node. A shorter wait is not logged. */
+  /**
+   * The interval at which a node without a control plane sends {@link WaitingNode}. A shorter wait
+   * is not logged.
+   */
   private static final Duration CALLS = Duration.ofSeconds(5);
 
   private final LoggingAdapter log = Logging.getLogger(getContext().getSystem(), this);
@@ -68,7 +71,10 @@ final class DowningActor extends AbstractActorWithTimers {
     CALL
   }
 
-  /** Reply to {@link WaitingNode}: the mesh of this control plane node runs without the caller. */
+  /**
+   * Tells the sender of a {@link WaitingNode} to exit, because the control plane at {@code address}
+   * runs without it.
+   */
   record OtherMesh(String address) implements ProtocolMessage {}
 
   private DowningActor(
@@ -198,9 +204,9 @@ final class DowningActor extends AbstractActorWithTimers {
   }
 
   /**
-   * Akka tells a node only once that it is down, and a paused or cut off node may miss that. A few
-   * seconds after the removal, Akka quarantines the node silently, so that it can't even ask. The
-   * control plane therefore quarantines it first, in the way that notifies it when it returns.
+   * On a control plane node, quarantines a downed member so that it learns of its removal when it
+   * returns. Akka tells a node only once that it is down, and then quarantines it silently, so a
+   * paused or partitioned node would never find out.
    */
   private void onMemberRemoved(ClusterEvent.MemberRemoved removed) {
     if (ClusterView.isVoter(cluster.selfMember())
@@ -210,7 +216,10 @@ final class DowningActor extends AbstractActorWithTimers {
     }
   }
 
-  /** Names no node in the command, because the user must know which ones have stopped. */
+  /**
+   * Returns a hint to run {@code mesh down}. The command has a placeholder for the node, because
+   * only the user knows which nodes have really stopped.
+   */
   private String advice(List<String> unreachable) {
     Config config = getContext().getSystem().settings().config();
     String command = MeshCommands.of(config, cluster.selfAddress().toString()).line("down", "NODE");
@@ -256,7 +265,10 @@ final class DowningActor extends AbstractActorWithTimers {
     }
   }
 
-  /** The control plane may have removed this node, or have been restarted outside this cluster. */
+  /**
+   * Sends {@link WaitingNode} to the missing voters, the seeds and the discovered nodes. They may
+   * have removed this node, or have restarted in another cluster.
+   */
   private void callControlPlane() {
     var system = getContext().getSystem();
     ActorRef caller = getSelf();
@@ -274,7 +286,11 @@ final class DowningActor extends AbstractActorWithTimers {
     var unused = discovery.get().thenAccept(nodes -> nodes.forEach(send)); // the next call retries
   }
 
-  /** Dismisses a caller if the mesh of this node works, and has other hosts or has removed it. */
+  /**
+   * Answers a waiting node that is not a member. A serving control plane node tells it to exit if
+   * this cluster has removed it or has hosts of its own. Without either, the MemberRecorder
+   * decides, through a {@link WaitingNode.Call}.
+   */
   private void onWaitingNode(WaitingNode node) {
     Collection<Member> members = ClusterView.of(cluster.state()).members().values();
     if (members.stream().anyMatch(member -> member.address().toString().equals(node.address()))) {
@@ -301,9 +317,9 @@ final class DowningActor extends AbstractActorWithTimers {
   }
 
   /**
-   * Usually this node was paused or cut off, and the control plane has removed it. Akka also
-   * quarantines a node when its control stream to that node fails. The two can never communicate
-   * again, so this node exits, as it would with Akka's split brain resolver.
+   * Exits if a member has quarantined this node, as Akka's split brain resolver would, because the
+   * two can never communicate again. Usually the control plane has removed this node during a pause
+   * or a partition.
    */
   private void onQuarantined(ThisActorSystemQuarantinedEvent event) {
     UniqueAddress other =

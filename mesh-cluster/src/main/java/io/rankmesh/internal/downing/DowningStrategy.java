@@ -28,7 +28,7 @@ final class DowningStrategy {
    *
    * @param members the nodes of the roster that are not down
    * @param losses the reports of all nodes about the nodes that they can't reach
-   * @param silent the members with which this node exchanges no confirmations of leases
+   * @param silent the members that do not answer this node's {@link LeaseAgent}
    * @param exited the nodes of the roster whose process is known to have exited
    * @param majority how many voters must grant a lease, as far as this node knows
    */
@@ -53,7 +53,8 @@ final class DowningStrategy {
    * The actions to take now.
    *
    * @param down nodes to remove
-   * @param missingVoters the voters that are lost, or have left since there were enough of them
+   * @param missingVoters the voters of the last sufficient control plane that are now unreachable
+   *     or gone
    * @param mustExit whether this node has waited for the whole grace period
    */
   record Verdict(Set<String> down, Wait waitsFor, Set<String> missingVoters, boolean mustExit) {}
@@ -97,7 +98,7 @@ final class DowningStrategy {
             && quorumSince.isEmpty()
             && !olderThan(stableAfterNs, lostSince, nowNs).isEmpty();
     waitingSince = since(waitingSince, lacksControlPlane || !side.contains(self), nowNs);
-    // A control plane that returns late may first have to remove the nodes that have not.
+    // Postpone the exit while a control plane that has just returned removes the lost nodes.
     boolean isRemovalDue = quorumSince.isPresent() && side.contains(self) && !lostSince.isEmpty();
     long limitNs = leases.grace().toNanos() + (isRemovalDue ? stableAfterNs : 0);
     Set<String> missing = new TreeSet<>(lastControlPlane);
@@ -115,7 +116,10 @@ final class DowningStrategy {
     return 2 * voters > all.size() && voters >= seen.majority();
   }
 
-  /** Nodes that have never been up have no ranks, so a veto suffices to remove them. */
+  /**
+   * Returns whether a side may remove all other nodes. It needs a quorum, or only a {@linkplain
+   * Roster#hasVeto veto} if those nodes have never been up and so run no ranks.
+   */
   private static boolean mayRemoveOthers(Observation seen, Set<String> side) {
     Roster roster = seen.roster();
     boolean lostOnlyNewcomers =
@@ -131,7 +135,7 @@ final class DowningStrategy {
       if (quorumSince.filter(since -> nowNs - since >= stableAfterNs).isPresent()) {
         down.addAll(olderThan(stableAfterNs, lostSince, nowNs));
       } else if (seen.roster().hasMostVoters(side) && hasControlPlane(seen, side)) {
-        // Hosts extend a lease only for the grace period after every voter has confirmed it.
+        // Safe without a quorum: hosts can extend their leases for at most the grace period.
         down.addAll(olderThan(leases.grace().plus(leases.expiry()).toNanos(), silentSince, nowNs));
       }
     }

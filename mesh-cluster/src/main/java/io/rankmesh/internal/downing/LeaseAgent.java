@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 final class LeaseAgent {
   static final String NAME = "mesh-leases";
 
-  /** Number of missed replies after which a node is lost, if any failure detector agrees. */
+  /** How many replies a node may miss before it is lost, if Akka also reports it as unreachable. */
   private static final int MISSED = 3;
 
   private final ActorSystem<?> system;
@@ -47,7 +47,10 @@ final class LeaseAgent {
   private final LeaseExpiry lease;
   private final ActorRef subscriber;
 
-  /** Counts rounds instead of time, so that a node that was paused does not blame the others. */
+  /**
+   * The unanswered rounds of each node. Counting rounds instead of time keeps a paused node from
+   * blaming the others.
+   */
   private final Map<String, Integer> missed = new HashMap<>();
 
   private final Map<String, Integer> majorities = new HashMap<>();
@@ -81,8 +84,8 @@ final class LeaseAgent {
       implements Command, ProtocolMessage {}
 
   /**
-   * The ranks of a host have stopped. If this message is lost, the voter waits for the lease to
-   * expire.
+   * Tells a control plane node that all ranks of a host have stopped. If this message is lost, the
+   * voter waits for the lease to expire.
    */
   record Released(String host) implements Command, ProtocolMessage {}
 
@@ -94,7 +97,10 @@ final class LeaseAgent {
 
   private record NextRound() implements Command {}
 
-  /** The cluster is about to terminate, and would log further requests as dead letters. */
+  /**
+   * Tells the agent to stop requesting the cluster state, because this node is exiting. Further
+   * requests would be logged as dead letters.
+   */
   private record Exiting(CompletableFuture<Done> handled) implements Command {}
 
   private record ClusterChanged(Object event) implements Command {}
@@ -179,8 +185,9 @@ final class LeaseAgent {
   }
 
   /**
-   * Requests a snapshot for each event, because {@code cluster.state()} may lag behind it. An
-   * exiting node reads that state instead, now and in each round.
+   * Updates the view of the cluster. Requests a snapshot for each event, because {@code
+   * cluster.state()} may lag behind. An exiting node can no longer request one, and reads that
+   * state anyway.
    */
   private Behavior<Command> onClusterChanged(ClusterChanged changed) {
     Object event = isExiting ? cluster.state() : changed.event;
@@ -196,7 +203,10 @@ final class LeaseAgent {
     return publish();
   }
 
-  /** Sends the requests, and returns their recipients. */
+  /**
+   * Sends {@link Confirm} to the voters and, if needed, to other hosts and unreachable nodes.
+   * Returns the recipients.
+   */
   private Set<String> ask() {
     long nowNs = System.nanoTime();
     boolean isHost = cluster.getSelfRoles().contains(MeshRoles.HOST);
@@ -270,7 +280,10 @@ final class LeaseAgent {
     return view.members().containsKey(self) && !cluster.isTerminated();
   }
 
-  /** If no failure detector reports a silent node, it is lost after the duration of a lease. */
+  /**
+   * Returns whether a node has missed too many replies: more than {@link #MISSED} if Akka reports
+   * it as unreachable, and otherwise those of a whole lease.
+   */
   private boolean isLost(String node) {
     long tolerated =
         view.unreachable().contains(node)

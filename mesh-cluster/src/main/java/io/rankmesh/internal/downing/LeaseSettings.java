@@ -52,7 +52,7 @@ public record LeaseSettings(Duration duration, Duration grace, int majority) {
     return min(duration.dividedBy(RENEWALS), LONGEST_INTERVAL);
   }
 
-  /** Returns the stricter of each term. */
+  /** Returns the shorter duration, the shorter grace period and the larger majority of the two. */
   LeaseSettings atMost(LeaseSettings other) {
     return new LeaseSettings(
         min(duration, other.duration), min(grace, other.grace), Math.max(majority, other.majority));

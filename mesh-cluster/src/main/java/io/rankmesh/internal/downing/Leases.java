@@ -74,9 +74,9 @@ public final class Leases implements Extension, HostLease {
   }
 
   /**
-   * Makes the lease of this host unlimited as long as that of a control plane node in the same JVM
-   * is, and that node has not seen this one downed. A pause of the JVM then kills no ranks. It also
-   * pauses the only node that could replace them, which does not count it toward their lease.
+   * Lets this host share the unlimited lease of a control plane node in the same JVM, until that
+   * node sees the host downed. A pause of the JVM then kills no ranks. That is safe because the
+   * only node that could replace them is paused too.
    */
   public void shareJvmWith(Leases controlPlaneNode) {
     grantor = controlPlaneNode;

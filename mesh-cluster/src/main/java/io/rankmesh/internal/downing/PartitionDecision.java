@@ -111,7 +111,10 @@ record PartitionDecision(Set<String> together, Set<String> lost) {
       return largestSet(sorted, 0, new ArrayList<>(), new ArrayList<>());
     }
 
-    /** Tries each node first with and then without it, so that earlier nodes win a tie. */
+    /**
+     * Searches all conflict-free extensions of {@code chosen} by backtracking. Earlier nodes win a
+     * tie.
+     */
     private Set<String> largestSet(
         List<String> all, int next, List<String> chosen, List<String> best) {
       if (next == all.size()) {

@@ -24,7 +24,7 @@ import scala.jdk.javaapi.DurationConverters;
 public final class ProbingFailureDetector extends PhiAccrualFailureDetector {
   private @Nullable ProcessProbe probe;
 
-  /** Called by Akka. Without the event stream, it logs no warning for each late heartbeat. */
+  /** Called by Akka. Ignores {@code events}, so that Akka does not warn of each late heartbeat. */
   public ProbingFailureDetector(Config config, EventStream events) {
     super(
         config.getDouble("threshold"),
@@ -40,7 +40,10 @@ public final class ProbingFailureDetector extends PhiAccrualFailureDetector {
     return DurationConverters.toScala(config.getDuration(path));
   }
 
-  /** With Akka's own clock, a node that resumes suspects all others. */
+  /**
+   * A clock that skips the pauses of this JVM. With Akka's clock, a node would suspect all others
+   * after its own pause.
+   */
   private static final class AwakeMillis extends FailureDetector.Clock {
     @Override
     public Long apply() {
@@ -59,7 +62,10 @@ public final class ProbingFailureDetector extends PhiAccrualFailureDetector {
     return probe.ask() != ProcessProbe.Result.REFUSED && super.isAvailable();
   }
 
-  /** Reads a private field, because only some versions of Akka have an accessor for it. */
+  /**
+   * Returns the address of the monitored node. Uses reflection, because only some versions of Akka
+   * have an accessor.
+   */
   private Address monitoredNode() {
     try {
       Field address = PhiAccrualFailureDetector.class.getDeclaredField("address");

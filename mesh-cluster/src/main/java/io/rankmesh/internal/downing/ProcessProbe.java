@@ -46,7 +46,10 @@ public final class ProcessProbe {
 
   private record Node(InetSocketAddress address, boolean isOnThisMachine) {}
 
-  /** Closed when the probe is no longer in use, which Akka's failure detectors don't report. */
+  /**
+   * The probe's socket, which {@link #run} closes. A Cleaner closes it in the end, because Akka
+   * discards failure detectors without notice.
+   */
   private static final class Connection implements Runnable {
     private @Nullable SocketChannel channel;
     private long since;
@@ -90,7 +93,7 @@ public final class ProcessProbe {
     return new ProcessProbe(node.getHost().orElseThrow(), node.getPort().orElseThrow(), true);
   }
 
-  /** Blocks while the host name is resolved. */
+  /** Resolves a host name, and checks whether it belongs to this machine. Blocks. */
   private static Node find(String host, int port) {
     try {
       InetAddress ip = InetAddress.getByName(host);
@@ -173,7 +176,10 @@ public final class ProcessProbe {
     return true;
   }
 
-  /** A node sends nothing over a connection on which it has received nothing. */
+  /**
+   * Returns whether the node has closed the connection. The read consumes no data, because a node
+   * never sends first.
+   */
   private static boolean isClosed(SocketChannel channel) {
     try {
       return channel.read(ByteBuffer.allocate(1)) < 0;

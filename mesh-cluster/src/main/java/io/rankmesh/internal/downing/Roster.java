@@ -30,7 +30,7 @@ record Roster(List<Node> nodes) {
     UP,
     /** Leaving or down, but possibly still up for other nodes. */
     LEAVING,
-    /** Does not count for any side in any roster. */
+    /** Exiting, and so no longer counted for or against any side. */
     GONE
   }
 
@@ -43,8 +43,8 @@ record Roster(List<Node> nodes) {
 
   /**
    * Returns whether these nodes are allowed to remove all others. They need most voters and half of
-   * the hosts that may be running. Most of those suffice if too few voters are left outside to
-   * grant a lease.
+   * the hosts that may be running. A majority of those hosts alone suffices if too few voters are
+   * left outside to grant a lease.
    *
    * @param exited nodes whose process is known to have exited
    * @param majority how many voters must grant a lease
@@ -60,7 +60,7 @@ record Roster(List<Node> nodes) {
     return inside(side).outvote(others, running.size(), majority);
   }
 
-  /** Returns whether the other nodes can't have a quorum without one of these. */
+  /** Returns whether the nodes outside {@code side} are too few for a quorum of their own. */
   boolean hasVeto(Set<String> side, int majority) {
     return !outside(side).outvote(inside(side), inside(side).voters, majority);
   }
@@ -81,8 +81,8 @@ record Roster(List<Node> nodes) {
   }
 
   /**
-   * Returns the one node of a side that removes others: a voter if there is one. Two nodes with
-   * different views could each remove a minority of the hosts, and together a majority.
+   * Returns the one node of a side that removes others: a voter if there is one. Otherwise two
+   * nodes with different views could each remove a minority of the hosts, and together a majority.
    */
   Optional<String> decider(Set<String> side) {
     return nodes.stream()

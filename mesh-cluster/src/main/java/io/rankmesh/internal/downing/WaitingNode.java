@@ -17,7 +17,8 @@ import io.rankmesh.protocol.ProtocolMessage;
 public record WaitingNode(String address, boolean hadSoleNode)
     implements ProtocolMessage, PriorityMessage {
   /**
-   * Published on the event stream of a receiver that has no hosts, and has not removed the caller.
+   * Passes a {@link WaitingNode} to the MemberRecorder through the event stream, if the receiving
+   * cluster has no hosts and has not removed the caller.
    *
    * @param dismissal tells the caller to exit
    */

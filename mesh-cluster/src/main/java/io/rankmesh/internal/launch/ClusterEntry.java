@@ -158,7 +158,10 @@ public final class ClusterEntry {
     bootstrapper.ifPresent(bootstrap -> bootstrap.start(system, !usesSeedJoiner()));
   }
 
-  /** Cluster Bootstrap needs no help on a node that has never been a member. */
+  /**
+   * Returns whether the {@link SeedJoiner} joins this node to its cluster. It does so for a
+   * standalone control plane node, except for a new one that uses Cluster Bootstrap.
+   */
   private boolean usesSeedJoiner() {
     boolean isReturning = !isNew || !former.members().isEmpty();
     return isGuarded && (isReturning || !discovers());

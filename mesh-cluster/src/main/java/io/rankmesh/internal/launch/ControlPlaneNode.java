@@ -117,8 +117,8 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
   }
 
   /**
-   * No control plane takes over after the system has stopped, while its nodes leave one after the
-   * other.
+   * Returns the behaviour of the cluster singleton. It ignores all messages if the mesh has
+   * stopped, because the singleton still moves while the nodes leave.
    */
   Behavior<SystemMessage> whenElected() {
     SystemSettings settings = SystemSettings.from(system.settings().config());
@@ -146,8 +146,9 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
   }
 
   /**
-   * Waits for the other nodes to leave. A node that left at the same time would wait for one of
-   * them to take over the control plane, and none does after the system has stopped.
+   * Terminates this node after the other control plane nodes have left, or at {@code latest}. A
+   * node that left at the same time would wait for one of them to take over the control plane, and
+   * none does after the system has stopped.
    */
   private void terminateLast(Instant latest) {
     if (AwakeClock.instant().isAfter(latest) || !members.hasOthers()) {
@@ -182,7 +183,10 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
     leave(new NodeTermination.Refused(reason));
   }
 
-  /** The singleton then moves to the next node, unless this node has already been removed. */
+  /**
+   * Shuts this node down. If it runs the control plane and is still a member, the next node takes
+   * over.
+   */
   private void leave(CoordinatedShutdown.Reason reason) {
     CoordinatedShutdown.get(system).runAll(reason);
   }

@@ -19,6 +19,8 @@ final class ExitWatch {
   private ExitWatch() {}
 
   /**
+   * Installs the shutdown hook of a proc's JVM.
+   *
    * @param stopActors stops the actors of the proc, and blocks until they have stopped. Not called
    *     after a call of System.exit, because the JVM must then exit immediately.
    */
@@ -37,7 +39,10 @@ final class ExitWatch {
     Runtime.getRuntime().addShutdownHook(hook);
   }
 
-  /** Names an actor of a LOCAL proc that exits the JVM of its host. */
+  /**
+   * Installs a shutdown hook that prints which actor of a LOCAL proc has called System.exit in its
+   * host's JVM.
+   */
   static void startForHost(ActorSystem<?> system) {
     LocalProcs procs = LocalProcs.get(system);
     Thread hook =
@@ -56,6 +61,8 @@ final class ExitWatch {
   }
 
   /**
+   * Describes each thread that is inside System.exit.
+   *
    * @param owner the proc that all threads belong to; if empty, only actors are named
    */
   private static List<String> callers(LocalProcs procs, Optional<ProcId> owner) {

@@ -4,7 +4,7 @@ import io.rankmesh.internal.concurrent.Background;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Ends this JVM without its shutdown hooks, but not without a reason. */
+/** Prints a reason, and ends this JVM without running its shutdown hooks. */
 public final class Halt {
   private static final int FAILED = 1;
 

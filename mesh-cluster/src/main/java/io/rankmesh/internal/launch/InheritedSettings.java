@@ -17,18 +17,23 @@ import java.util.stream.Stream;
  * actor uses it. System properties of the proc take precedence.
  */
 final class InheritedSettings {
-  /** {@link NodeConfig} also replaces the address, the roles and, in a member, the seeds. */
+  /**
+   * The settings that a proc does not inherit. {@link NodeConfig} also replaces the address, the
+   * roles and, in a member, the seeds.
+   */
   private static final List<String> OF_NODE =
       List.of("akka.cluster.seed-node-timeout", "akka.coordinated-shutdown");
 
-  /** An actor may add a task to a phase that the application has defined. */
+  /**
+   * The part of {@link #OF_NODE} that a proc does inherit, because an actor may add a task to a
+   * shutdown phase of the application.
+   */
   private static final String PHASES = "akka.coordinated-shutdown.phases";
 
   /**
-   * A proc binds the port that it advertises. System.exit must exit the JVM immediately: with
-   * Akka's shutdown hook, the JVM would wait for the actor that called it, and that actor can't
-   * stop. The control plane removes the node when the host reports the exit. At SIGTERM, Artery's
-   * hook would abort the connections before the actors have sent their last messages.
+   * The settings that no proc can override. A proc binds the port that it advertises. Akka's
+   * shutdown hooks are off: they would wait for an actor that is blocked in System.exit, and at
+   * SIGTERM abort the connections before the actors' last messages.
    */
   private static final Config FIXED =
       ConfigFactory.parseString(

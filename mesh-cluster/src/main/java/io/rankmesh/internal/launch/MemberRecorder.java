@@ -41,7 +41,10 @@ import org.slf4j.LoggerFactory;
  * which would otherwise keep it from being admitted at another address.
  */
 final class MemberRecorder {
-  /** Akka updates its view of the cluster some time after an event, and a disk may recover. */
+  /**
+   * The interval of the periodic check. Events are not enough, because Akka's cluster state lags
+   * behind them and a failed write must be retried.
+   */
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   private static final Set<MemberStatus> PRESENT =
@@ -113,9 +116,10 @@ final class MemberRecorder {
   }
 
   /**
-   * A sole node without hosts joins its waiting hosts, also if it has lost its store and the new
-   * one has no worlds yet. Other meshes that have started empty dismiss nobody, because their nodes
-   * may have been started by mistake.
+   * Handles a node of another cluster that is waiting for its control plane. A sole control plane
+   * node restarts to join the caller if that is a former member, or if its own store is new and has
+   * no worlds. Otherwise the caller is told to exit, except by a node with a new store, which may
+   * have been started by mistake.
    */
   private Behavior<Object> onCall(WaitingNode.Call call) {
     String caller = call.node().address();
@@ -140,7 +144,10 @@ final class MemberRecorder {
     return Behaviors.same();
   }
 
-  /** This node comes first, so that its successor at the same address contacts the members. */
+  /**
+   * Returns the processes that have used this store. This node comes first, because a successor
+   * contacts the members only if it has the first one's address.
+   */
   private List<ClusterNode> predecessors() {
     return Stream.concat(Stream.of(members.self()), formerPredecessors.stream()).toList();
   }

@@ -102,7 +102,8 @@ public final class MeshNode implements Extension {
     system.systemActorOf(linkNotifier(), "mesh-link-notifier", MeshProps.AGENT);
     if (self.hasRole(MeshRoles.HOST)) {
       ExitWatch.startForHost(system);
-      // Programs run in the directory of their host's agent, and must not fill the store's disk.
+      // The host gets a separate CodeAgent, because programs run in its directory and must not fill
+      // the store's disk.
       startHost(stored.isEmpty() ? codeAgent : startCodeAgent(system, cached, "mesh-host-code"));
     }
   }
@@ -117,7 +118,10 @@ public final class MeshNode implements Extension {
     return ID.apply(system);
   }
 
-  /** Akka drops messages that spell the address of their recipient differently. */
+  /**
+   * Throws unless a host name is in the canonical form of {@link Addresses}. Akka drops messages
+   * that spell their recipient's address differently.
+   */
   private static void requireCanonical(String host) {
     if (!host.equals(Addresses.host(host))) {
       throw new IllegalArgumentException(
@@ -245,7 +249,10 @@ public final class MeshNode implements Extension {
         .addTask(CoordinatedShutdown.PhaseServiceStop(), "mesh-host-leave", this::leave);
   }
 
-  /** When the system stops, a control plane node must still store the outcome and report it. */
+  /**
+   * Terminates this node after its host has stopped. If the whole mesh is stopping, a control plane
+   * node stays to store and report the outcome.
+   */
   private void onHostStopped(Extent extent) {
     if (extent == Extent.HOST || controlPlaneNode.isEmpty()) {
       terminated.complete(Done.getInstance());

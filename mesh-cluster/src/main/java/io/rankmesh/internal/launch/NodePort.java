@@ -34,7 +34,7 @@ public final class NodePort {
           return start.apply(
               config.withValue(PORT, ConfigValueFactory.fromAnyRef(reservation.port())));
         } catch (RuntimeException e) {
-          // Programs other than the mesh ignore the reservation.
+          // Retry only if another program has taken the port despite the reservation.
           if (attempt == ATTEMPTS || PortReservation.isFree(reservation.port())) {
             throw e;
           }

@@ -53,7 +53,10 @@ public final class ProcMain {
    */
   private static final long TERMINATION_TIMEOUT_S = 2;
 
-  /** Time for the other procs of a JVM to receive their own request to stop, with its reason. */
+  /**
+   * After one proc of this JVM has ended, how long the others may wait for their own stop request
+   * before they are stopped with the JVM.
+   */
   private static final Duration OWN_STOP_ARRIVES = Duration.ofSeconds(2);
 
   private ProcMain() {}
@@ -160,7 +163,10 @@ public final class ProcMain {
     exit(environment, exitCode, termination);
   }
 
-  /** Runs the shutdown hooks, which may use the rest of the grace period. */
+  /**
+   * Exits the JVM, and prints why if the procs have not stopped. Shutdown hooks run, and may use
+   * the rest of the grace period.
+   */
   private static void exit(
       ProcEnvironment environment,
       CompletableFuture<Integer> exitCode,

@@ -42,7 +42,10 @@ import java.util.function.IntConsumer;
 final class ProcNode {
   private static final String CLUSTER_MEMBER = "mesh.proc.cluster-member";
 
-  /** The host may be silent for a fifth of the start timeout. The rest is left to find out why. */
+  /**
+   * A proc diagnoses its connection if its host has not replied within the start timeout divided by
+   * this number.
+   */
   private static final int SILENCE_DIVISOR = 5;
 
   private ProcNode() {}
@@ -53,7 +56,7 @@ final class ProcNode {
         .withFallback(application)
         .withFallback(ConfigFactory.defaultReference())
         .getBoolean(CLUSTER_MEMBER)) {
-      // Members get ephemeral ports. Akka would consider a proc at that of a removed one dead.
+      // Avoid the members' ephemeral ports: Akka considers a proc at a removed member's port dead.
       return create(host, NodeConfig.detached(), Optional.of(PortRange.DEFAULT), application);
     }
     NodeConfig config = NodeConfig.withRoles(MeshRoles.PROC).withSeeds(List.of(host.address()));
@@ -66,7 +69,7 @@ final class ProcNode {
   }
 
   /**
-   * Uses the hostname of the host, because the proc runs on the same machine.
+   * Creates the ActorSystem of a proc, with the hostname and settings of its host.
    *
    * @param defaultRange the ports to use if no range is configured
    */

@@ -19,7 +19,7 @@ import java.time.Duration;
  * proc.
  */
 final class Receptionist {
-  /** A proc retries its join before this expires. */
+  /** How long a relay waits for the control plane's reply. A proc retries its join sooner. */
   private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
 
   private Receptionist() {}

@@ -6,11 +6,11 @@ import akka.remote.artery.tcp.SSLEngineProvider;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import java.util.Optional;
 
-/** Gives other connections of a node the TLS of its Artery. */
+/** Provides Artery's TLS configuration to the other connections of a node. */
 public final class SslEngines {
   private SslEngines() {}
 
-  /** Creates the provider as Artery does, which has already loaded the same class. */
+  /** Returns the SSLEngineProvider that Artery is configured with, created in the same way. */
   public static SSLEngineProvider of(ActorSystem<?> system) {
     ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
     Optional<SSLEngineProviderSetup> own =

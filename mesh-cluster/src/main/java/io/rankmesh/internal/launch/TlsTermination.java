@@ -50,7 +50,10 @@ public final class TlsTermination extends ExtensionId<Extension> {
     return new Extension() {};
   }
 
-  /** Artery shuts down after the user guardian, and before the system actors. */
+  /**
+   * Returns an actor that closes the TLS connections once the user guardian has been stopped for
+   * {@code delay}. Run it as a system actor, because those outlive Artery.
+   */
   private static Behavior<Step> closer(ExtendedActorSystem system, Duration delay) {
     return Behaviors.setup(
         context -> {

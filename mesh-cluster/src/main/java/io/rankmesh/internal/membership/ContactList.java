@@ -30,7 +30,10 @@ public final class ContactList {
 
   private ContactList() {}
 
-  /** With a {@code uid}, only that incarnation of a node replies. */
+  /**
+   * Asks a node for its {@link Contacts}. With a {@code uid}, only that incarnation of a node
+   * replies.
+   */
   record GetContacts(Optional<Long> uid, ActorRef<Contacts> replyTo) implements ProtocolMessage {}
 
   /**
@@ -80,7 +83,10 @@ public final class ContactList {
     send(system, node, new GetContacts(Optional.empty(), replyTo));
   }
 
-  /** Asks a host, but no later node at its address, which may belong to another mesh. */
+  /**
+   * Asks one incarnation of a host for the contacts. A later node at its address does not reply,
+   * because it may belong to another mesh.
+   */
   public static void ask(ActorSystem<?> system, ClusterNode host, ActorRef<Contacts> replyTo) {
     send(system, host.address(), new GetContacts(Optional.of(host.uid()), replyTo));
   }

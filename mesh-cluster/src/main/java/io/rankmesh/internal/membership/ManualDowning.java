@@ -66,7 +66,10 @@ public final class ManualDowning {
     system.systemActorOf(behavior, NAME, MeshProps.AGENT);
   }
 
-  /** Only the node of the control plane knows the removed hosts whose leases it is waiting for. */
+  /**
+   * Downs the nodes, or forwards the request to the active control plane node if one of them is not
+   * a member. Only that node knows the removed hosts whose leases have not expired.
+   */
   private static void onDown(ActorContext<?> context, Down down) {
     Cluster cluster = Cluster.get(context.getSystem());
     CurrentClusterState state = cluster.state();

@@ -87,7 +87,7 @@ public final class OutputFeed {
         finished -> {
           Optional<WorldSnapshot> known = existing.or(() -> finished.map(FinishedWorld::last));
           Optional<WorldUid> uid =
-              known.map(WorldSnapshot::uid).filter(knownUid -> !knownUid.equals(WorldUid.NONE));
+              known.map(WorldSnapshot::uid).filter(id -> !id.equals(WorldUid.NONE));
           Ranks ranks =
               known.map(world -> Ranks.of(where, world)).orElseGet(() -> Ranks.ofTerminated(where));
           return new OutputScope(

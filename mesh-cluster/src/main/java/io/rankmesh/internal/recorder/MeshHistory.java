@@ -74,7 +74,7 @@ final class MeshHistory {
 
   /** Records the result of a job, unless its world has already finished. */
   void jobEnded(Instant at, WorldId world, WorldProblems failure) {
-    Optional.ofNullable(existing.get(world)).ifPresent(known -> known.jobEnded(at, failure));
+    Optional.ofNullable(existing.get(world)).ifPresent(recorded -> recorded.jobEnded(at, failure));
   }
 
   void markFailed(String id, WorldCause cause) {

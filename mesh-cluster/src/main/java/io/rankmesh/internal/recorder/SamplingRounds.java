@@ -63,8 +63,8 @@ final class SamplingRounds {
    */
   void replied(String host, Optional<HostUsage> usage) {
     asked.remove(host);
-    usage.ifPresent(knownUsage -> replies.put(host, knownUsage));
-    if (usage.filter(knownUsage -> knownUsage.worlds().isEmpty()).isPresent()) {
+    usage.ifPresent(sample -> replies.put(host, sample));
+    if (usage.filter(sample -> sample.worlds().isEmpty()).isPresent()) {
       idle.add(host);
     }
     if (awaited.remove(host) && awaited.isEmpty()) {

@@ -57,7 +57,7 @@ public final class Backups {
   private final ActorSystem<?> system;
   private final MeshVersion version;
 
-  /** Uses the serializers of this ActorSystem. */
+  /** Creates an instance that uses the serializers of an ActorSystem. */
   public Backups(ActorSystem<?> system) {
     this.system = system;
     this.version = MeshVersion.of(system.settings().config());
@@ -218,7 +218,10 @@ public final class Backups {
     }
   }
 
-  /** Adds the files of a world's jars. Returns which one the source lacks, if any. */
+  /**
+   * Finds the jars of a world under {@code root}, and adds them to {@code jars}. Returns an error
+   * text if a jar is missing.
+   */
   private static Optional<String> findCode(
       WorldRecord.Created world, Path root, Map<CodeJar, Path> jars) throws IOException {
     for (CodeJar jar : world.request().environment().code()) {

@@ -41,7 +41,7 @@ public final class DiskStore {
   static final List<String> BUCKETS =
       IntStream.range(0, Replica.BUCKETS).mapToObj(i -> BUCKET + i).toList();
 
-  /** The names of the files with values. */
+  /** The names of all files that hold {@link StoredData}. */
   public static final List<String> FILES =
       Stream.concat(BUCKETS.stream(), Stream.of(ID, TERM)).toList();
 
@@ -58,13 +58,13 @@ public final class DiskStore {
 
   sealed interface Command {}
 
-  /** Replaces a file. */
+  /** Queues a value for the next {@link Flush}, which replaces its file. */
   record Store(StoredData data) implements Command {}
 
   /** Runs a task when all earlier values are on the disk, or never if the disk fails. */
   record WhenWritten(Runnable task) implements Command {}
 
-  /** Writes everything that has changed. Writes that arrive together share one of these. */
+  /** Writes everything that has changed. Writes that arrive together share one flush. */
   private record Flush() implements Command {}
 
   private DiskStore(
@@ -107,9 +107,9 @@ public final class DiskStore {
   }
 
   /**
-   * Returns the values with which the node starts.
+   * Deserializes the files of a store directory.
    *
-   * @throws MeshException if one of them can't be read, or they are of several meshes
+   * @throws MeshException if a file can't be read, or the files belong to different meshes
    */
   static List<StoredData> load(ActorSystem<?> system, Path directory, Map<String, byte[]> values) {
     Serialization serialization = SerializationExtension.get(system);
@@ -165,7 +165,11 @@ public final class DiskStore {
     return Behaviors.same();
   }
 
-  /** Survives any exception, because a node without this actor would never confirm a write. */
+  /**
+   * Writes the changed values, and then runs the waiting tasks. After any exception, it drops the
+   * tasks and retries the write later, because a node without this actor could never confirm a
+   * write.
+   */
   private Behavior<Command> onFlush() {
     try {
       changed.forEach((name, data) -> directory.put(name, serialization.serialize(data).get()));

@@ -27,7 +27,10 @@ import java.util.function.Function;
  * copies, from which a takeover restores what these nodes have lost. Thread-safe.
  */
 public final class DistributedWorldStore implements WorldStore {
-  /** A store that may be empty or outdated depends on the hosts, so it waits longer for them. */
+  /**
+   * How often a takeover asks the hosts for their records if this node has not caught up since its
+   * start. Its own store may then be empty or outdated.
+   */
   private static final int ATTEMPTS_AFTER_START = 10;
 
   private final ActorSystem<?> system;
@@ -120,14 +123,20 @@ public final class DistributedWorldStore implements WorldStore {
     return this.<StoredState>ask(ReplicaActor.StopMesh::new);
   }
 
-  /** Keeps the code that waits for the reply off the replica's thread. */
+  /**
+   * Sends a request to the {@link ReplicaActor}. The reply completes on another dispatcher, so that
+   * callbacks don't run on the replica's thread.
+   */
   private <T> CompletableFuture<T> ask(Function<CompletableFuture<T>, Object> request) {
     CompletableFuture<T> reply = new CompletableFuture<>();
     replica.tell(request.apply(reply));
     return reply.thenApplyAsync(Function.identity(), MeshProps.executor(system));
   }
 
-  /** Completes when the copies have been sent, so that they arrive before later commands. */
+  /**
+   * Sends copies of stored records to the hosts. Completes once they are sent, so that they precede
+   * later commands.
+   */
   private CompletionStage<Done> copy(StoredState state, List<WorldRecord> stored) {
     CompletableFuture<Done> sent = new CompletableFuture<>();
     copier.tell(new RecordCopier.Copy(state.executionId(), stored, sent));

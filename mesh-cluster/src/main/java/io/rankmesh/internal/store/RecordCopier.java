@@ -49,7 +49,10 @@ final class RecordCopier {
 
   sealed interface Command {}
 
-  /** Copies records that are stored. {@code sent} completes when the messages have been sent. */
+  /**
+   * Asks to send copies of newly stored records to their worlds' hosts. {@code sent} completes when
+   * the messages have been sent.
+   */
   record Copy(String mesh, List<WorldRecord> records, CompletableFuture<Done> sent)
       implements Command {}
 

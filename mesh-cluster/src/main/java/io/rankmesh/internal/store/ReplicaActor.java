@@ -55,7 +55,10 @@ final class ReplicaActor implements Replica.Context {
 
   record TakeOver(Leader.Takeover takeover, CompletableFuture<StoredState> reply) {}
 
-  /** The reply is the state with which the epoch began. */
+  /**
+   * Asks to store records on a majority. The reply is the state at the takeover, or fails with
+   * {@link Superseded} if {@code epoch} is outdated.
+   */
   record Save(
       Epoch epoch,
       List<WorldRecord> worlds,
@@ -80,10 +83,9 @@ final class ReplicaActor implements Replica.Context {
     this.listener = listener;
     this.disk =
         directory
-            .map(knownDirectory -> DiskStore.create(knownDirectory, settings.warningInterval()))
+            .map(files -> DiskStore.create(files, settings.warningInterval()))
             .map(behavior -> context.spawn(behavior, "disk", PROPS));
-    this.place =
-        directory.map(knownDirectory -> knownDirectory.path().toString()).orElse("in memory");
+    this.place = directory.map(files -> files.path().toString()).orElse("in memory");
     this.transport = LinkTransport.get(context.getSystem());
     this.replica = new Replica(members.self(), stored, settings.replica(), this);
   }
@@ -104,7 +106,10 @@ final class ReplicaActor implements Replica.Context {
                 }));
   }
 
-  /** A bucket is replaced as a whole, so the state is intact after an exception. */
+  /**
+   * Returns the behaviour, which resumes after an exception. That is safe because a bucket is only
+   * ever replaced as a whole.
+   */
   private Behavior<Object> running() {
     Behavior<Object> running =
         Behaviors.receive(Object.class)
@@ -130,11 +135,11 @@ final class ReplicaActor implements Replica.Context {
   private void onSave(Save save) {
     boolean isCurrent =
         leader
-            .map(knownLeader -> knownLeader.state().exceptionally(superseded -> null).getNow(null))
+            .map(current -> current.state().exceptionally(superseded -> null).getNow(null))
             .filter(state -> state.epoch().equals(save.epoch()))
             .isPresent();
     if (isCurrent) {
-      write(knownLeader -> knownLeader.save(save.worlds(), save.expired()), save.reply());
+      write(current -> current.save(save.worlds(), save.expired()), save.reply());
     } else {
       save.reply().completeExceptionally(new Superseded(save.epoch()));
     }
@@ -170,7 +175,10 @@ final class ReplicaActor implements Replica.Context {
     return members.admitted();
   }
 
-  /** Drops a probe while a large message is in transit, so that probes do not pile up. */
+  /**
+   * Sends a request to the replica on a node. Probes are dropped while a large message to that node
+   * is in transit, so that they don't pile up.
+   */
   @Override
   public void send(ClusterNode to, ReplicaMessage request) {
     ActorRef<ReplicaMessage> other = replicaOn(to);
@@ -201,7 +209,10 @@ final class ReplicaActor implements Replica.Context {
             .resolveActorRef(node.address() + "/system/" + NAME);
   }
 
-  /** A store in memory is usually part of a test or an application, whose log stays quiet. */
+  /**
+   * Logs a decision, and shows it as progress if the store is on disk. A store in memory usually
+   * belongs to a test or an application, whose log should stay quiet.
+   */
   @Override
   public void log(String text) {
     (disk.isPresent() ? PROGRESS : LOG).info("store: {}", text);

@@ -39,16 +39,22 @@ import org.jspecify.annotations.Nullable;
 public final class StoreDirectory implements AutoCloseable {
   private static final long MAGIC = 0x72616e6b6d657368L; // "rankmesh"
 
-  /** Magic number, protocol, length of the content, checksum of the content. */
+  /**
+   * The size of a file's header: magic number, protocol, and the length and checksum of the
+   * content.
+   */
   private static final int HEADER = Long.BYTES + 3 * Integer.BYTES;
 
   private static final String TEMPORARY = ".tmp";
   private static final String LOCK = "lock";
 
-  /** An empty file that exists as soon as every name has a file. */
+  /**
+   * An empty marker file, created once every value has been written. From then on, a missing file
+   * is an error.
+   */
   private static final String COMPLETE = "complete";
 
-  /** A file with the release that wrote the values, for errors. */
+  /** The file that names the release which wrote the store, for error messages. */
   private static final String RELEASE = "release";
 
   private static final String START_EMPTY =
@@ -176,8 +182,8 @@ public final class StoreDirectory implements AutoCloseable {
   }
 
   /**
-   * Returns the content of each file of a directory with these values. If they are written in this
-   * order, an interrupted write leaves a directory that is refused.
+   * Returns the files of a store with these values, by name. Write them in this order, so that
+   * {@link #open} refuses a half-written directory.
    */
   static Map<String, byte[]> files(Map<String, byte[]> values, MeshVersion version) {
     Map<String, byte[]> files = new LinkedHashMap<>();

@@ -17,8 +17,8 @@ import java.util.Optional;
  * @param endedKept how long the record of a stopped world is kept
  * @param hostCopies how many hosts of a world keep a copy of its record
  * @param nodes the number of control plane nodes
- * @param admitsStandbys whether the cluster may have more of them, as that of an application has
- *     during a rolling update
+ * @param admitsStandbys whether the cluster may have more than {@code nodes} control plane nodes,
+ *     as an application's cluster has during a rolling update
  */
 public record StoreSettings(
     Optional<Path> directory,
@@ -31,7 +31,7 @@ public record StoreSettings(
 
   private static final String OFF = "off";
 
-  /** Returns the parent of the store of jars in the directory of a control plane node. */
+  /** Returns the subdirectory of a store in which the worlds' jars are kept. */
   public static Path code(Path directory) {
     return directory.resolve("code");
   }

@@ -26,7 +26,10 @@ public final class WorldCode {
     this.agent = agent;
   }
 
-  /** Follows the records on this node. Not thread-safe. */
+  /**
+   * Tells the {@link CodeAgent} to load the jars of a bucket's worlds, and to release those of
+   * worlds that have ended. Not thread-safe.
+   */
   public void onBucket(Bucket bucket) {
     Map<WorldId, List<CodeJar>> jars = jars(bucket);
     update(byBucket.getOrDefault(bucket.index(), Map.of()), jars);

@@ -55,7 +55,7 @@ public final class MeshSupervisor {
   private final MemberRestarts restarts;
   private final Optional<Consumer<MemberFailure>> failureListener;
 
-  /** Calls the listeners, and completes the futures that promise to follow them. */
+  /** Calls the listeners in order, and completes the futures that must wait for those calls. */
   private final Callbacks callbacks;
 
   private final List<CompletableFuture<List<MemberFailure>>> queries = new ArrayList<>();

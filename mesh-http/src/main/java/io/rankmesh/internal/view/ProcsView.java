@@ -147,7 +147,7 @@ public record ProcsView(
     Optional<HostProc> reported = child.map(Child::proc);
     List<ActorInfo> actors = agent.map(ProcSnapshot::actors).orElse(List.of());
     Optional<HostInfo> host =
-        world.hosts().stream().filter(knownHost -> knownHost.node().equals(hostNode)).findFirst();
+        world.hosts().stream().filter(candidate -> candidate.node().equals(hostNode)).findFirst();
     return new Proc(
         info.proc(),
         world.world(),

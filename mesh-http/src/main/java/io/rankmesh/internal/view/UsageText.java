@@ -39,7 +39,7 @@ final class UsageText {
     return new Table.Quantity(
         usage
             .value(measure)
-            .map(known -> value(measure, known, usage.shared().contains(measure)))
+            .map(amount -> value(measure, amount, usage.shared().contains(measure)))
             .orElse("-"));
   }
 

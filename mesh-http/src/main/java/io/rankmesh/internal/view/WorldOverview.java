@@ -47,7 +47,7 @@ public record WorldOverview(
     WorldUsage usage = UsageView.running(samples, world);
     List<Outlier> outliers =
         Outlier.merge(
-                usage.outliers(), stacks.map(known -> outliers(known, world)).orElse(List.of()))
+                usage.outliers(), stacks.map(sample -> outliers(sample, world)).orElse(List.of()))
             .stream()
             .limit(MAX_OUTLIERS)
             .toList();

@@ -13,8 +13,8 @@ import java.util.Optional;
 /**
  * What a subscriber knows of one rank. Immutable.
  *
- * <p>A proc that a stop has ended counts as running until its world has terminated, because only
- * whole states report such ends.
+ * <p>A proc that has stopped with its world counts as running until the world has terminated,
+ * because deltas don't report such stops.
  *
  * @param proc the newest incarnation that has joined. It stays while the rank is pending, because a
  *     control plane that has just taken over does not know it.
@@ -29,7 +29,10 @@ public record CachedRank(
     Optional<End> lastEnd,
     List<FailedActor> failures) {
 
-  /** Limits the memory for a long-lived proc whose actors keep failing. */
+  /**
+   * The most actor failures kept per rank, which limits the memory for a proc whose actors keep
+   * failing.
+   */
   public static final int MAX_FAILURES = 1_000;
 
   /** How an incarnation has ended. */
@@ -49,7 +52,10 @@ public record CachedRank(
     return lastEnd.filter(end -> live().isEmpty()).map(End::health);
   }
 
-  /** Returns whether a process of the rank has run. One may exit unseen during a failover. */
+  /**
+   * Returns whether a process of the rank has run. An exit is enough, because the subscriber may
+   * miss the join during a failover.
+   */
   public boolean hasStarted() {
     return proc.isPresent()
         || loss().filter(end -> end.hasExited() || end instanceof ProcHealth.Completed).isPresent();
@@ -109,7 +115,10 @@ public record CachedRank(
     return new CachedRank(id, Optional.of(now), Optional.empty(), end, List.copyOf(latest));
   }
 
-  /** Compares only actors and times, because a snapshot truncates the causes. */
+  /**
+   * Returns whether an actor's failure is already known. Compares only actors and times, because a
+   * snapshot truncates the causes.
+   */
   boolean has(FailedActor failure) {
     return failures.stream()
         .anyMatch(
@@ -136,7 +145,10 @@ public record CachedRank(
     return new CachedRank(id, proc, Optional.of(now.at(id.rank().value(), 1)), end, failures);
   }
 
-  /** If the rank has failed in several ways, the problems don't say which was the latest. */
+  /**
+   * Returns how this rank was lost, according to its world's problems. Returns {@code Superseded}
+   * if they list no loss or several, because they don't say which was the latest.
+   */
   private ProcHealth lossIn(WorldProblems problems) {
     List<ProcHealth> ends =
         problems.groups().stream()

@@ -82,7 +82,10 @@ public final class CachedWorld {
     return !(summary.status() instanceof WorldStatus.AwaitingCreation);
   }
 
-  /** Returns why the world has terminated, if it has. The rest is then its last known state. */
+  /**
+   * Returns why the world has terminated, if it has. The other methods then return its last known
+   * state.
+   */
   public Optional<TerminationCause> end() {
     return end;
   }

@@ -32,7 +32,10 @@ import java.util.stream.Stream;
 public final class WorldCache {
   private final Map<WorldId, CachedWorld> worlds = new TreeMap<>();
 
-  /** The latest world of each name whose end this subscriber knows, oldest first. */
+  /**
+   * The uids of the worlds that have recently ended, oldest first, so that no end is reported
+   * twice.
+   */
   private final Map<WorldId, WorldUid> ended = new LinkedHashMap<>();
 
   private Optional<String> mesh = Optional.empty();
@@ -143,7 +146,10 @@ public final class WorldCache {
     return List.copyOf(worlds.values());
   }
 
-  /** Returns the copy of a world. A world of the same name with another uid has terminated. */
+  /**
+   * Returns the cached world, and adds it if necessary. An earlier world of the same name is
+   * dropped, and its end is added to {@code diffs}.
+   */
   private CachedWorld known(WorldRef world, List<WorldDiff> diffs) {
     CachedWorld known = worlds.get(world.name());
     if (known != null && known.isCreated() && !known.summary().uid().equals(world.uid())) {

@@ -90,7 +90,10 @@ public record WorldDiff(CachedWorld before, CachedWorld after, RankSet ranks) {
     }
   }
 
-  /** Reachability is not reported during a stop, because a stopped proc counts as running. */
+  /**
+   * Returns whether the world is stopping in either state. Reachability events are then left out,
+   * because a stopped proc is cached as alive.
+   */
   private boolean isStopping() {
     return before.summary().isStopping() || after.summary().isStopping();
   }
@@ -105,7 +108,10 @@ public record WorldDiff(CachedWorld before, CachedWorld after, RankSet ranks) {
         : new WorldEvent.ProcLost(proc, end);
   }
 
-  /** A new world is UNHEALTHY until its ranks have joined, which is not worth an event. */
+  /**
+   * Returns the event for a change of a world's status or causes, if any. There is none for a new
+   * world that is UNHEALTHY only because its ranks have not joined yet.
+   */
   private static Optional<Change> statusEvent(WorldSnapshot before, WorldSnapshot now) {
     WorldId id = now.world();
     WorldStatus status = now.status();

@@ -8,7 +8,10 @@ import java.util.regex.Pattern;
 
 /** Reads exceptions, whose cause and message may be null. */
 public final class Throwables {
-  /** The JVM reveals the class and its version only in the message. */
+  /**
+   * Parses the message of an UnsupportedClassVersionError, which has no accessors for the class and
+   * its version.
+   */
   private static final Pattern NEWER_CLASS =
       Pattern.compile("(\\S+) has been compiled .*?\\(class file version (\\d+)\\.");
 

@@ -46,7 +46,7 @@ public final class Addresses {
     return nodes.stream().map(Addresses::node).toList();
   }
 
-  /** Returns a host as other programs expect it when it has no port. */
+  /** Removes the brackets of an IPv6 address, as other programs expect when there is no port. */
   public static String withoutBrackets(String host) {
     return host.replaceAll("[\\[\\]]", "");
   }

@@ -78,8 +78,8 @@ public final class UnsupportedSettings {
   }
 
   /**
-   * Akka applies deployments to system actors too, and they override props. A path that ends in a
-   * name can match a member, for which only another mailbox does harm.
+   * Returns whether an entry of {@code akka.actor.deployment} would override the props of the
+   * mesh's actors. A path that does not end in a wildcard counts only if it sets a mailbox.
    */
   private static boolean affectsMesh(String actors, ConfigObject deployment) {
     String top = actors.replaceFirst("^/([^/]*).*", "$1");
@@ -145,7 +145,10 @@ public final class UnsupportedSettings {
         .anyMatch(role -> role.startsWith("mesh-"));
   }
 
-  /** Skips a path that this edition or version of Akka does not have. */
+  /**
+   * Records a problem if a setting has an unsupported value. Skips a setting that this version of
+   * Akka does not have.
+   */
   private void refuse(String path, Predicate<String> isUnsupported, String causeAndRemedy) {
     if (config.hasPath(path) && isUnsupported.test(path)) {
       problems.add(

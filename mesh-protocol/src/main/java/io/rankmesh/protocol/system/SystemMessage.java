@@ -430,7 +430,8 @@ public sealed interface SystemMessage extends ProtocolMessage
     /**
      * The whole state of the matching worlds.
      *
-     * @param isConfirmed whether it replaces even a copy of a later epoch: see {@link Subscribe}
+     * @param isConfirmed whether it replaces the subscriber's state even if that has a later epoch;
+     *     see {@link Subscribe}
      */
     record State(Version version, SystemSnapshot snapshot, boolean isConfirmed)
         implements WorldUpdate {}

@@ -33,11 +33,11 @@ public interface Membership {
 
   /** What a {@link Probe} has found. */
   enum Presence {
-    /** Its process has exited, or the cluster has removed it. */
+    /** The creator's process has exited, or the cluster has removed its node. */
     GONE,
-    /** Its node responds, but the subscriber is not there. */
+    /** The creator's node responds, but its subscriber is not there. */
     UNSUBSCRIBED,
-    /** Its port refuses connections. It has exited, unless a firewall rejects them. */
+    /** The creator's port refuses connections. It has exited, unless a firewall rejects them. */
     REFUSING,
     /** It is paused, its machine sleeps, or the network has failed. */
     SILENT,

@@ -218,7 +218,10 @@ public final class Requests {
     return () -> subscriptions.add(request, current);
   }
 
-  /** Returns whether a subscriber's copy is from a later epoch than that of this control plane. */
+  /**
+   * Returns whether a subscriber's cached state is from a later epoch than that of this control
+   * plane.
+   */
   private boolean isAhead(SystemMessage.Subscribe request) {
     return request.known().filter(copy -> copy.epoch() > term.epoch().value()).isPresent();
   }

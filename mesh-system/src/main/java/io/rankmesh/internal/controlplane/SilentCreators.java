@@ -66,8 +66,8 @@ final class SilentCreators {
   }
 
   /**
-   * Returns how the creator was lost, or nothing if it may return. Its silence begins anew one
-   * lease after the control plane was last cut off.
+   * Returns how the creator was lost, or nothing if it may return. If the control plane is itself
+   * cut off, the creator's timeout restarts, with one extra lease.
    */
   Optional<String> onProbed(ActorRef<WorldUpdate> subscriber, Presence presence, boolean isCutOff) {
     Creator creator = creators.get(subscriber);

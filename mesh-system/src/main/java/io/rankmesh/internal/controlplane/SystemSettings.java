@@ -72,8 +72,8 @@ public record SystemSettings(
   }
 
   /**
-   * Returns how long after its last renewal a creator keeps its worlds in any case. The renewal may
-   * have preceded the silence by a quarter of the lease.
+   * Returns the shortest time for which a silent creator keeps its worlds after its last renewal.
+   * That is the tolerated silence plus one renewal interval.
    */
   Duration leastCreatorSilence() {
     return limits.toleratedSilence().plus(subscriptionLease.dividedBy(4));

@@ -53,8 +53,8 @@ public final class ActorLeases {
     running.forEach(
         (actor, lease) ->
             lease
-                .filter(knownLease -> knownLease.hasExpired(awakeTime))
-                .ifPresent(knownLease -> due.add(new LeaseExpired(actor, knownLease.length()))));
+                .filter(held -> held.hasExpired(awakeTime))
+                .ifPresent(held -> due.add(new LeaseExpired(actor, held.length()))));
     due.forEach(this::onExpired);
     return due;
   }

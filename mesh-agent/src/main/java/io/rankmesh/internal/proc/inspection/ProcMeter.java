@@ -43,7 +43,7 @@ public final class ProcMeter implements Extension {
   public static CompletableFuture<ProcUsage> sample(
       ActorSystem<?> system, LocalProc proc, Executor executor) {
     return CompletableFuture.completedFuture(system)
-        .thenComposeAsync(knownSystem -> ID.apply(knownSystem).sample(proc), executor);
+        .thenComposeAsync(node -> ID.apply(node).sample(proc), executor);
   }
 
   private synchronized CompletableFuture<ProcUsage> sample(LocalProc proc) {

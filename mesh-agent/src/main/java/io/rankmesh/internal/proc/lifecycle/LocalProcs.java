@@ -39,7 +39,7 @@ public final class LocalProcs implements Extension {
                 .flatMap(proc -> proc.actors().stream())
                 .map(actor -> actor.guard().thread()),
             blockingTasks.running().stream().map(BlockingTasks.Task::thread))
-        .filter(knownThread -> knownThread.isInside(thread))
+        .filter(candidate -> candidate.isInside(thread))
         .map(ActorThread::actor)
         .findFirst();
   }

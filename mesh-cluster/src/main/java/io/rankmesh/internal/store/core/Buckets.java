@@ -17,7 +17,7 @@ final class Buckets {
     return Math.floorMod(world.name().hashCode(), Replica.BUCKETS);
   }
 
-  /** Returns whether the bucket was added. */
+  /** Stores a bucket if it is newer than the known version, and returns whether it was. */
   boolean putIfNewer(Bucket bucket) {
     Bucket known = byIndex.get(bucket.index());
     boolean isNewer = known == null || bucket.version().compareTo(known.version()) > 0;
@@ -45,14 +45,18 @@ final class Buckets {
     return versions;
   }
 
-  /** Returns the buckets that a node with these versions lacks. */
+  /**
+   * Returns the buckets that are newer than another node's {@code versions}, or missing from them.
+   */
   List<Bucket> newerThan(Map<Integer, RecordVersion> versions) {
     return byIndex.values().stream()
         .filter(bucket -> isNewer(bucket.index(), bucket.version(), versions))
         .toList();
   }
 
-  /** Returns whether a node with these versions has a bucket that is lacking here. */
+  /**
+   * Returns whether another node's {@code versions} include a bucket that is missing or older here.
+   */
   boolean lacksAnyOf(Map<Integer, RecordVersion> versions) {
     Map<Integer, RecordVersion> own = versions();
     return versions.entrySet().stream()

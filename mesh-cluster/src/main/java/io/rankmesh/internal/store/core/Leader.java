@@ -44,7 +44,7 @@ import java.util.stream.Stream;
  * the recovery of Viewstamped Replication (Liskov and Cowling, 2012, section 4.3).
  */
 public final class Leader {
-  /** Ticks for which another node may try to win a higher term, before this one outbids it. */
+  /** Ticks for which another node may try to win a higher term, before this leader outbids it. */
   private static final int PATIENCE = 4;
 
   private final Replica replica;
@@ -65,7 +65,7 @@ public final class Leader {
    * What a takeover knows besides the stores.
    *
    * @param newMesh the id of the mesh, if neither a store nor a host has one
-   * @param now the least epoch if the stores may lack the latest one, as in a new mesh
+   * @param now a lower bound for the new epoch, used if the stores may not know the latest epoch
    * @param hostMeshes the ids of the meshes that have used the hosts
    * @param hostEpoch the newest epoch that a host has seen
    * @param hostCopies the records that the hosts keep, by the id of their mesh
@@ -172,7 +172,10 @@ public final class Leader {
     }
   }
 
-  /** Returns the id of this node's mesh. A node without one needs all others to agree. */
+  /**
+   * Returns the candidate ids for the mesh to lead: the id in this node's store, else those of the
+   * other nodes and the hosts, else a new id. A term begins only if there is exactly one.
+   */
   private List<String> meshes() {
     Stream<String> others =
         Stream.concat(
@@ -183,7 +186,10 @@ public final class Leader {
     return known.isEmpty() ? List.of(term.map(Term::mesh).orElse(takeover.newMesh())) : known;
   }
 
-  /** Returns the latest status of each store, except those of other meshes or sizes. */
+  /**
+   * Returns the latest status of each node, except nodes with another mesh, another number of nodes
+   * or a copied store.
+   */
   private List<Status> replies() {
     List<String> meshes = meshes();
     List<Status> all = replica.replies();
@@ -205,14 +211,19 @@ public final class Leader {
         replica.settings().size(), Stream.concat(won.stream(), terms.stream()).toList());
   }
 
-  /** Returns the voters for a new term. A member that has not replied may still be one of them. */
+  /**
+   * Returns the voters for a new term. Missing voters are replaced only after all members have
+   * replied, because a silent member may have a voter's store.
+   */
   private Quorum wanted(Epoch epoch) {
     return replica.replies().size() == replica.members().size()
         ? known().filledWith(replies(), epoch)
         : known();
   }
 
-  /** Returns the nodes that have promised the term, and whose buckets are known. */
+  /**
+   * Returns the nodes that have promised the term, and that have no newer buckets than this leader.
+   */
   private List<Status> promises() {
     return replies().stream()
         .filter(reply -> reply.promised().equals(term) && !buckets.lacksAnyOf(reply.versions()))
@@ -220,14 +231,14 @@ public final class Leader {
   }
 
   /**
-   * A write needs most voters. With standbys it also needs most nodes, which may replace those
-   * voters.
+   * Returns whether a majority of the voters has stored a write in the current term. If standbys
+   * are admitted, a majority of all nodes must have it too, because they may replace those voters.
    */
   private boolean isAcknowledged(Write write) {
     if (!won.equals(term)) {
       return false;
     }
-    // A node gets all buckets that it lacks at once, so its newest one stands for all.
+    // A node gets all its missing buckets in one message, so checking its newest bucket is enough.
     RecordVersion needed = new RecordVersion(term.orElseThrow().epoch(), write.revision());
     List<Status> stored =
         promises().stream()
@@ -240,8 +251,9 @@ public final class Leader {
   }
 
   /**
-   * Returns whether these nodes have every acknowledged change that any store still has. Without a
-   * majority of the voters, all members must be among them.
+   * Returns whether these nodes have every acknowledged change that any store still has. They must
+   * include a majority of the voters, or else be all members and pass {@link
+   * Quorum#mayContinueWith}.
    */
   private boolean isSafe(Quorum quorum, List<Status> nodes) {
     return quorum.isMajority(nodes)
@@ -261,7 +273,10 @@ public final class Leader {
         .anyMatch(reply -> own.nodes().contains(reply.from()) && !acceptsEpoch(reply, own));
   }
 
-  /** Once a term is won, it also replaces the promise of another term with the same epoch. */
+  /**
+   * Returns whether a node's epoch lets it accept this leader's term. With equal epochs, the node
+   * must have promised this term, or the term must be won already.
+   */
   private boolean acceptsEpoch(Status node, Term own) {
     int order = own.epoch().compareTo(Replica.epoch(node.promised(), node.versions()));
     return order > 0 || (order == 0 && (won.equals(term) || node.promised().equals(term)));
@@ -350,7 +365,10 @@ public final class Leader {
     }
   }
 
-  /** Sends a node what it lacks, unless it has not replied to the last request. */
+  /**
+   * Sends a node the Prepare or Accept that it still needs, unless an earlier request is
+   * unanswered.
+   */
   private void request(Term own, Status node) {
     boolean takesPart =
         own.nodes().contains(node.from())
@@ -379,7 +397,10 @@ public final class Leader {
             || replies().stream().filter(this::isUpToDate).count() < replica.members().size());
   }
 
-  /** Returns why the replies are not safe although they are a majority, with the remedy. */
+  /**
+   * Returns why the leader can't proceed, with the remedy: the nodes disagree about their mesh, or
+   * needed stores are missing. Empty if it can proceed, or merely lacks a majority.
+   */
   public Optional<String> obstacle() {
     List<Status> all = replica.replies();
     if (all.size() > replies().size()) {
@@ -404,7 +425,7 @@ public final class Leader {
                 .formatted(String.join(" and ", lost)));
   }
 
-  /** Fails everything that waits, now and later. */
+  /** Stops leading. The takeover and all pending and later writes fail with {@link Superseded}. */
   void resign() {
     if (!hasResigned && term.isPresent()) {
       context.log(

@@ -114,7 +114,10 @@ record Quorum(int size, List<Voter> voters) {
     return new Quorum(size, next);
   }
 
-  /** A node at the address of a missing voter replaces that one, because the others may return. */
+  /**
+   * Returns whether a node may take a voter's place. A node at the address of a missing voter may
+   * replace only that voter, because the other missing voters may return.
+   */
   private boolean mayReplace(Status node, Optional<Voter> place, List<Status> nodes) {
     Predicate<Voter> hadItsAddress = voter -> voter.address().equals(node.from().address());
     return place.filter(hadItsAddress).isPresent()

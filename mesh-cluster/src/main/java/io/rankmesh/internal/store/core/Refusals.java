@@ -42,7 +42,11 @@ final class Refusals {
                     own.size(), serving.stream().map(Status::from).toList(), Replica.RESIZE));
   }
 
-  /** Of two nodes with one store id, the copy is the one that has not caught up, or else either. */
+  /**
+   * Returns whether {@code node} runs on a copy of the store of {@code other}. Of two nodes with
+   * the same store id, the copy is the one that has not caught up; in a tie, the one with the
+   * higher address.
+   */
   static boolean isCopy(Status node, Status other) {
     return node.store().equals(other.store())
         && (node.isCaughtUp() == other.isCaughtUp()
@@ -62,7 +66,7 @@ final class Refusals {
         .formatted(own, other);
   }
 
-  /** Describes nodes that disagree about their mesh, while none of them prevails. */
+  /** Returns the error text for nodes that disagree about their mesh or its number of nodes. */
   static String mismatch(List<Status> nodes, List<String> hostMeshes) {
     List<String> stores =
         nodes.stream()

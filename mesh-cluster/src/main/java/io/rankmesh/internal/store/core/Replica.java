@@ -62,7 +62,10 @@ public final class Replica {
    */
   public record Settings(int size, boolean isDurable, boolean admitsStandbys) {}
 
-  /** The node of a replica. No method may block, or call the replica. */
+  /**
+   * What a replica needs from its node: membership, network, disk and log. No method may block, or
+   * call the replica.
+   */
   public interface Context {
     /**
      * Returns the control plane nodes that the cluster has admitted. It admits a new incarnation
@@ -70,7 +73,7 @@ public final class Replica {
      */
     List<ClusterNode> members();
 
-    /** Sends a request, also to this node. */
+    /** Sends a request to the replica on a node, which may be this node. */
     void send(ClusterNode to, ReplicaMessage request);
 
     /** Starts to write a file. */
@@ -90,9 +93,9 @@ public final class Replica {
     void onMeshStopped();
 
     /**
-     * The node must exit.
+     * Called when this node does not belong to its cluster's mesh, and must exit.
      *
-     * @param reason continues a sentence about the store, and names the remedy
+     * @param reason completes the sentence "Its store ...", and names the remedy
      */
     void onRefused(String reason);
   }
@@ -124,7 +127,7 @@ public final class Replica {
   /**
    * Returns why a node that is configured for this number of nodes can't use a store.
    *
-   * @return continues a sentence about the store, and names the remedy
+   * @return the rest of the sentence "The store ...", with the remedy; empty if the store is usable
    */
   public static Optional<String> refusal(Collection<StoredData> stored, int size) {
     return stored.stream()
@@ -178,7 +181,10 @@ public final class Replica {
     return next;
   }
 
-  /** Must be called periodically. The replies to the probes make the leader repeat its requests. */
+  /**
+   * Probes all members while this node has not caught up, or its {@link Leader} is waiting. Call it
+   * periodically, because the replies make the leader repeat lost requests.
+   */
   public void onTick() {
     updateMembers();
     if (!isRefused) {
@@ -220,7 +226,12 @@ public final class Replica {
     return objection.isEmpty();
   }
 
-  /** A term that a majority has promised overrides this node's promise to a rival of its epoch. */
+  /**
+   * Returns why this node rejects a term, for the log; empty if it accepts the term.
+   *
+   * @param isWon whether a majority has promised the term. That overrides this node's promise to
+   *     another leader with the same epoch.
+   */
   private Optional<String> objection(Term term, boolean isWon) {
     if (!term.nodes().contains(self)) {
       return Optional.of("it began before this node joined");
@@ -289,7 +300,10 @@ public final class Replica {
     }
   }
 
-  /** Records of stopped worlds expire, and that of the system is deleted when the mesh stops. */
+  /**
+   * Warns of each record that is lost when the leader's bucket replaces this node's. A missing
+   * record counts only if its world was running, because the others are deleted on purpose.
+   */
   private void warnOfNewerRecords(List<WorldRecord> before, Bucket next) {
     List<WorldId> kept = next.worlds().stream().map(WorldRecord::world).toList();
     for (WorldRecord record : NewerRecords.of(before, next.worlds())) {

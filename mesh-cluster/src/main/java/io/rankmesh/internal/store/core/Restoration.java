@@ -40,7 +40,10 @@ public final class Restoration {
         world.ending());
   }
 
-  /** Returns the record that keeps the name of a world taken while its ranks may be running. */
+  /**
+   * Returns the record of a world that is not restored. It keeps the world's name taken while the
+   * old ranks may be running.
+   */
   public static WorldRecord.Ended leftOut(WorldRecord.Created world, Instant now) {
     List<ClusterNode> hosts = hosts(world);
     return new WorldRecord.Ended(

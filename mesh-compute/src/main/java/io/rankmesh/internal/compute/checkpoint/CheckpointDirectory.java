@@ -50,15 +50,15 @@ final class CheckpointDirectory {
   private static final String MANIFEST = "manifest";
   private static final String FORMAT = "rankmesh checkpoint 1";
 
-  /** The one before the last is kept in case the last is damaged. */
+  /** The number of checkpoints to keep. The older one is a fallback if the newest is damaged. */
   private static final int KEPT = 2;
 
-  /** The JDK copies each read and write through a direct buffer of its size, and keeps that. */
+  /** The largest single read or write. The JDK caches a direct buffer as large as each transfer. */
   private static final int CHUNK_BYTES = 256 << 10;
 
   private final Path root;
 
-  /** The file of one rank. */
+  /** The size and checksum of one rank's checkpoint file. */
   record Part(long size, long checksum) {
     static Part of(byte[] bytes) {
       CRC32C checksum = new CRC32C();
@@ -68,10 +68,11 @@ final class CheckpointDirectory {
   }
 
   /**
-   * The right to commit.
+   * An attempt's exclusive right to commit checkpoints to the directory.
    *
-   * @param number of the last committed checkpoint, or 0
-   * @param parts those of that checkpoint, by rank
+   * @param staging the name of the attempt's staging directory
+   * @param number the number of the last committed checkpoint, or 0
+   * @param parts the files of that checkpoint, by rank
    */
   record Claim(String staging, long number, Optional<List<Part>> parts) {}
 
@@ -79,7 +80,10 @@ final class CheckpointDirectory {
     this.root = root;
   }
 
-  /** Fences earlier writers, and then finds the last checkpoint. */
+  /**
+   * Takes over the directory for a job of this size. Fences earlier attempts, and then finds the
+   * last checkpoint.
+   */
   Claim claim(int ranks) {
     String staging = STAGING_PREFIX + UUID.randomUUID();
     try {
@@ -101,9 +105,9 @@ final class CheckpointDirectory {
   }
 
   /**
-   * Takes a staging directory away from its writers. A commit that has already resolved its path
-   * survives that, as does one on a host that caches paths. So each entry is renamed too: either
-   * that or the commit fails, and no file is deleted from a checkpoint that is then committed.
+   * Removes the staging directory of an earlier attempt, so that the attempt can't commit. Each
+   * entry is renamed before it is deleted, because a commit may have resolved its path already.
+   * Either that rename or the commit then fails, so no half-deleted checkpoint is committed.
    */
   private static void fence(Path earlier, Path staging) throws IOException {
     Path trash = staging.resolve(earlier.getFileName());
@@ -139,8 +143,8 @@ final class CheckpointDirectory {
   }
 
   /**
-   * Checks that a job finds the checkpoint that it has last reported, or the next one, which it may
-   * have committed just before it was lost.
+   * Checks that the directory's newest checkpoint is the one last reported to the driver, or the
+   * next. An attempt may have been lost between a commit and its report.
    */
   void requireLast(long reported, Claim claim) {
     if (claim.number() < reported || claim.number() > reported + 1) {
@@ -154,7 +158,10 @@ final class CheckpointDirectory {
     return number == 0 ? "no checkpoint" : "checkpoint " + number;
   }
 
-  /** Prepares a checkpoint. Only one rank does so, and so a fenced checkpoint never reappears. */
+  /**
+   * Creates the directory into which the ranks write a checkpoint. Only the first rank calls this,
+   * so that a late writer can't recreate a fenced checkpoint.
+   */
   void begin(String staging, long number) {
     try {
       Files.createDirectory(pending(staging, number));
@@ -187,7 +194,10 @@ final class CheckpointDirectory {
     removeUpTo(number - KEPT, root.resolve(staging));
   }
 
-  /** Renames a checkpoint before it deletes it, so that no half of it is left under its name. */
+  /**
+   * Deletes the checkpoints up to {@code number}. Each is moved into {@code staging} first, so that
+   * a crash leaves no partial checkpoint under a valid name.
+   */
   private void removeUpTo(long number, Path staging) {
     try {
       for (long old : committed()) {
@@ -201,7 +211,7 @@ final class CheckpointDirectory {
     }
   }
 
-  /** Returns false if the user has added files to a checkpoint, or has made it. */
+  /** Returns whether a checkpoint has a manifest and only files that a job writes. */
   private boolean hasOnlyOwnFiles(long number) throws IOException {
     Path directory = directory(number);
     return Files.isDirectory(directory, NOFOLLOW_LINKS)
@@ -242,7 +252,7 @@ final class CheckpointDirectory {
     return text + Long.toString(Part.of(text.toString().getBytes(ISO_8859_1)).checksum()) + "\n";
   }
 
-  /** Verifies a manifest by regenerating it from the parsed entries. */
+  /** Reads and verifies the manifest of a checkpoint, and returns its entries by rank. */
   private List<Part> manifest(long number, int ranks) {
     Path file = directory(number).resolve(MANIFEST);
     List<Part> parts = new ArrayList<>();
@@ -318,7 +328,7 @@ final class CheckpointDirectory {
     }
   }
 
-  /** A later claim removes leftovers, such as a file that a fenced rank has just created. */
+  /** Deletes as much of a directory tree as possible. A later {@link #claim} removes the rest. */
   private static void delete(Path tree) {
     try (Stream<Path> files = Files.walk(tree)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -349,7 +359,7 @@ final class CheckpointDirectory {
     }
   }
 
-  /** Windows can't open a directory. */
+  /** Forces the entries of a directory to disk, except on Windows, which can't open a directory. */
   private static void sync(Path directory) throws IOException {
     if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
       try (FileChannel channel = FileChannel.open(directory, READ)) {

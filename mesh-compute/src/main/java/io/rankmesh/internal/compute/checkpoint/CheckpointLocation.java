@@ -13,9 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory of a job or a map.
+ * The checkpoint directory of a job or a map.
  *
- * @param provenance the digests of what produces its content, by a description for the user
+ * @param provenance the digests of the program's code and inputs, keyed by a description for the
+ *     user
  * @param acceptedChanges the codes with which the user accepts a change; see {@link ProvenanceFile}
  */
 public record CheckpointLocation(
@@ -24,7 +25,7 @@ public record CheckpointLocation(
     Map<String, String> provenance,
     List<String> acceptedChanges)
     implements MeshSerializable {
-  /** {@code mesh run} shows this logger's messages. */
+  /** The logger of the progress messages that {@code mesh run} shows. */
   private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
 
   /** Returns a copy with the provenance of the function that will use the directory. */
@@ -56,7 +57,7 @@ public record CheckpointLocation(
         e);
   }
 
-  /** Tells the user that work does not start afresh. */
+  /** Logs that a job or map resumes from stored work, such as {@code "checkpoint 7"}. */
   public void logResumption(String what) {
     PROGRESS.info("resuming from {} in {}; delete the directory to start afresh", what, path);
   }

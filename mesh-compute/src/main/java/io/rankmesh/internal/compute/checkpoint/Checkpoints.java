@@ -40,7 +40,10 @@ public final class Checkpoints {
   public record Driver(
       Optional<Long> known, LongFunction<CountDownLatch> report, Consumer<Path> onCommitted) {}
 
-  /** What the first rank has found in the directory, for one rank. */
+  /**
+   * What the first rank sends to each rank after claiming the directory: the staging directory, the
+   * last checkpoint and that rank's file in it.
+   */
   private record Start(String staging, long number, Optional<Part> part) {}
 
   private Checkpoints(
@@ -60,7 +63,7 @@ public final class Checkpoints {
     this.own = start.part();
   }
 
-  /** Takes over a directory. A collective. */
+  /** Claims the checkpoint directory for this attempt. All ranks must call this together. */
   public static Checkpoints open(
       GroupCommunicator ranks, Endpoint endpoint, CheckpointLocation location, Driver driver) {
     CheckpointDirectory directory = new CheckpointDirectory(Path.of(location.path()));
@@ -119,7 +122,10 @@ public final class Checkpoints {
     }
   }
 
-  /** A collective. The others can't complete it if this rank fails, even if that is caught. */
+  /**
+   * Writes and commits a checkpoint together with the other ranks. A failed write also fails the
+   * {@link Endpoint}, so that the other ranks stop waiting even if the user catches the exception.
+   */
   public void write(Object state) {
     byte[] bytes = endpoint.codec().serialize(state);
     try {
@@ -150,7 +156,10 @@ public final class Checkpoints {
     return part;
   }
 
-  /** Gives up the claim after the function has returned, unless other ranks may still write. */
+  /**
+   * Removes the staging directory after the job's function has returned. Keeps it after a fault,
+   * because other ranks may still be writing.
+   */
   public void close() {
     if (ranks.index() == ROOT && endpoint.fault().isEmpty()) {
       directory.release(staging);

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file that says what has produced a checkpoint directory. It is written before the first
- * checkpoint or result. All methods may block, and throw {@link CheckpointException}.
+ * The file that records which program has written a checkpoint directory. It is written before the
+ * first checkpoint or result. All methods may block, and throw {@link CheckpointException}.
  *
  * <p>It has a random id, and a digest for each input, which is salted with that id. The code that
  * accepts a change is derived from the id too. So it works once, and is harmless if it stays set.
@@ -56,7 +56,7 @@ final class ProvenanceFile {
     }
   }
 
-  /** Writes the file, or checks the one that is there. */
+  /** Writes the provenance file if it is missing, and checks that it matches this program. */
   void create() {
     try {
       if (Files.notExists(file)) {
@@ -120,7 +120,10 @@ final class ProvenanceFile {
         && to.containsValue(from.get(input));
   }
 
-  /** Leaves out the digest of all captured values if that of one says more. */
+  /**
+   * Lists changed inputs for an error message. Omits "the captured values" if it can name a
+   * specific value.
+   */
   private static String describe(List<String> all) {
     boolean namesAValue = all.stream().anyMatch(input -> input.startsWith("a captured "));
     List<String> changes =

@@ -127,7 +127,9 @@ public final class StoredResults {
     }
   }
 
-  /** Does not touch the directory yet. */
+  /**
+   * Creates the store. The directory is not accessed until the first {@link #find} or {@link #add}.
+   */
   public StoredResults(CheckpointLocation location) {
     this.location = location;
     this.provenance = new ProvenanceFile(location);
@@ -173,7 +175,7 @@ public final class StoredResults {
    * Adds a result.
    *
    * @param watermark no later call has a lower index
-   * @return reads the result again, after {@link #flush}
+   * @return a supplier that reads the result back, valid after {@link #flush}
    */
   public synchronized Supplier<byte[]> add(long index, long digest, long watermark, byte[] result) {
     try {

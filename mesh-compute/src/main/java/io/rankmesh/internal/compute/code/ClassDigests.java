@@ -48,7 +48,11 @@ final class ClassDigests {
   private final ClassLoader loader;
   private final Map<String, Optional<Entry>> entries;
 
-  /** {@code source} is the class file if JShell may redefine it. */
+  /**
+   * The digest of a class, and the classes that it refers to.
+   *
+   * @param source the bytes of the class file if JShell may redefine the class, and otherwise empty
+   */
   private record Entry(
       URL file, long digest, Set<String> uses, byte[] source, boolean isReplaced) {}
 
@@ -62,8 +66,8 @@ final class ClassDigests {
   }
 
   /**
-   * Returns whether a class belongs to the same application as {@code main}: whether its package is
-   * within the first two levels of that one's, such as {@code com.acme}.
+   * Returns whether a class belongs to the same application as {@code main}: whether their packages
+   * share the first two levels, such as {@code com.acme}.
    */
   static boolean isRelated(String name, String main) {
     List<String> parts = List.of(main.split("[.]", -1));
@@ -72,7 +76,10 @@ final class ClassDigests {
         : name.startsWith(String.join(".", parts.subList(0, Math.min(2, parts.size() - 1))) + ".");
   }
 
-  /** Returns the jar of a class; empty unless that is a plain file. */
+  /**
+   * Returns the jar that contains a class; empty if the class is not in a jar, or the jar is
+   * nested.
+   */
   Optional<Path> jarOf(String name) {
     return entry(name)
         .map(entry -> IN_JAR.matcher(entry.file().toString()))
@@ -88,7 +95,7 @@ final class ClassDigests {
   /**
    * Returns the digests of some classes, and of all that they use directly or indirectly.
    *
-   * @param isFollowed the classes in jars whose own uses count
+   * @param isFollowed whether to follow the references of a class that is in a jar
    */
   Map<String, Long> reachableFrom(Collection<String> roots, Predicate<String> isFollowed) {
     Map<String, Long> digests = new HashMap<>();
@@ -129,7 +136,10 @@ final class ClassDigests {
     return entries.computeIfAbsent(name, this::read);
   }
 
-  /** The classes that depend on the version of Java are left out. */
+  /**
+   * Reads and digests a class. Returns empty if it is missing, part of the JDK, or specific to a
+   * Java version in a multi-release jar.
+   */
   private Optional<Entry> read(String name) {
     URL file = loader.getResource(name.replace('.', '/') + ".class");
     if (file == null
@@ -147,7 +157,10 @@ final class ClassDigests {
         new Entry(file, digest, Set.copyOf(uses), isOfShell ? bytes : new byte[0], isReplaced));
   }
 
-  /** Rewrites a class without what an edit of other code would change, and adds its references. */
+  /**
+   * Returns a class file without debug information and JShell's snippet numbers, which unrelated
+   * edits change. Collects the referenced classes in {@code uses}.
+   */
   private static byte[] strip(byte[] classFile, boolean isOfShell, Set<String> uses) {
     ClassWriter writer = new ClassWriter(0);
     try {

@@ -20,7 +20,10 @@ final class ClassFiles {
     }
   }
 
-  /** ASM refuses versions that are newer than itself. */
+  /**
+   * Returns a copy of a class file that is marked as Java 17, because ASM refuses versions that it
+   * does not know.
+   */
   static byte[] forAsm(byte[] classFile) {
     byte[] bytes = classFile.clone();
     bytes[VERSION_OFFSET] = (byte) Opcodes.V17;

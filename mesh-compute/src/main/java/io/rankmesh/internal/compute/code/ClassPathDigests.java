@@ -33,13 +33,16 @@ import java.util.zip.ZipFile;
 final class ClassPathDigests {
   private static final String CLASS = ".class";
 
-  /** Build tools write times and revisions into these files. */
+  /** The files that digests ignore, because build tools write times and revisions into them. */
   private static final Pattern OF_THE_BUILD =
       Pattern.compile(
           "META-INF/(MANIFEST[.]MF|maven/.*|sbom/.*|build-info[.]properties|[^/]*[.](SF|RSA|DSA|EC))"
               + "|(.*/)?git[.]properties");
 
-  /** A JVM keeps the jars that it has opened, even if their files are replaced. */
+  /**
+   * The checksum of each jar, computed once. A JVM keeps using an open jar even if its file is
+   * replaced.
+   */
   private static final Map<Path, Long> CHECKSUMS = new ConcurrentHashMap<>();
 
   private final ClassDigests classes;
@@ -73,10 +76,10 @@ final class ClassPathDigests {
     return all.digests;
   }
 
-  /** Adds a file of the application if it is a class. Returns whether it is. */
+  /** Adds the digest of a file if it is a class, and returns whether it is. */
   private boolean add(String file) {
     Optional<Long> digest = file.endsWith(CLASS) ? classes.of(className(file)) : Optional.empty();
-    digest.ifPresent(known -> digests.put("class " + className(file), known));
+    digest.ifPresent(value -> digests.put("class " + className(file), value));
     return digest.isPresent();
   }
 
@@ -88,7 +91,10 @@ final class ClassPathDigests {
     return file.substring(0, file.length() - CLASS.length()).replace('/', '.');
   }
 
-  /** Adds only the classes of the working directory, whose other files may be logs and results. */
+  /**
+   * Adds the classes and resources under {@code root}. Skips the resources if {@code root} contains
+   * the working directory, where they may be logs and results.
+   */
   private void addDirectory(Path root) throws IOException {
     boolean hasResources = !Path.of("").toRealPath().startsWith(root.toRealPath());
     Files.walkFileTree(
@@ -118,7 +124,10 @@ final class ClassPathDigests {
     return CHECKSUMS.computeIfAbsent(jar, first -> checksum(jar, name -> true));
   }
 
-  /** Covers the names and CRCs of some files, but neither their times nor their order. */
+  /**
+   * Returns a checksum of the names and CRCs of the jar entries that {@code covers} accepts. Their
+   * times and order have no effect.
+   */
   private static long checksum(Path jar, Predicate<String> covers) {
     try (ZipFile zip = new ZipFile(jar.toFile())) {
       StringBuilder files = new StringBuilder();

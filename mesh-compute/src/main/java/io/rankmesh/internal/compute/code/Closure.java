@@ -24,7 +24,10 @@ public record Closure(
     boolean isOfShell,
     Duration lease)
     implements MeshSerializable {
-  /** Returns the form for the ranks, which is valid for as long as this one is reachable. */
+  /**
+   * Returns a copy to send to the ranks, in which a large function is replaced by a reference. The
+   * ranks can fetch the function until this closure is garbage collected.
+   */
   public Closure offer(ActorSystem<?> system) {
     return new Closure(LargeValues.offer(system, bytes), driver, source, version, isOfShell, lease);
   }

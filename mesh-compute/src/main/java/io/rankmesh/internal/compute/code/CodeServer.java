@@ -64,10 +64,11 @@ public final class CodeServer implements Extension {
   public sealed interface Command extends MeshSerializable, DeadLetterSuppression {}
 
   /**
-   * A rank's request, which it repeats until it has the reply.
+   * A rank's request for a class, its digests or an initializer. The rank repeats it until {@link
+   * Fetched} arrives.
    *
-   * @param source that of a {@link Closure}
-   * @param name of a class, or the id of a {@link StateKey}
+   * @param source the {@link Closure#source} of the function
+   * @param name the name of a class, or the id of a {@link StateKey}
    */
   record Fetch(Kind kind, String source, String name, ActorRef<Fetched> replyTo)
       implements Command {
@@ -75,7 +76,7 @@ public final class CodeServer implements Extension {
       CLASS,
       /** The {@link Fingerprint} of a class, with a checksum for each library that it uses. */
       DIGESTS,
-      /** The same, but with all classes of the libraries that it uses. */
+      /** The {@link Fingerprint} of a class, with a digest for each library class that it uses. */
       ALL_DIGESTS,
       INITIALIZER
     }
@@ -88,11 +89,14 @@ public final class CodeServer implements Extension {
    * Identifies the code of a class.
    *
    * @param classes the digests of the class and of those that it uses, by name
-   * @param jars for each of these whose uses were not followed, the checksum of its jar
+   * @param jars the checksum of the jar of each library class whose references were not followed
    */
   record Fingerprint(Map<String, Long> classes, Map<String, Long> jars) {}
 
-  /** A rank has discarded the value of a key. The driver logs that once for all ranks. */
+  /**
+   * A rank has discarded a RankLocal's value after an edit in JShell. The driver logs that once for
+   * all ranks.
+   */
   record Discarded(String key, String why) implements Command {}
 
   /**
@@ -100,7 +104,7 @@ public final class CodeServer implements Extension {
    *
    * @param owner the top-level class that defines it
    * @param codec reads its results
-   * @param states must stay reachable for as long as the function runs
+   * @param states the keys of its RankLocals, which must not be garbage collected while it runs
    * @param variables the JShell variables that it and its initializers use
    */
   public record Prepared(
@@ -110,7 +114,13 @@ public final class CodeServer implements Extension {
       List<StateKey> states,
       Set<ShellVariables.Value> variables) {}
 
-  /** {@code shellCode} is a digest of its code at first, because a value outlasts edits of that. */
+  /**
+   * The serialized initializer of a RankLocal.
+   *
+   * @param shellCode the digest of its JShell code when it was first sent, or 0. Later edits don't
+   *     count, because the ranks may keep the value.
+   * @param nested the keys of the RankLocals that it captures
+   */
   record Initializer(
       WeakReference<StateKey> key,
       byte[] bytes,
@@ -206,7 +216,7 @@ public final class CodeServer implements Extension {
   private List<String> takeUnreachableKeys() {
     List<String> ids =
         initializers.entrySet().stream()
-            .filter(known -> known.getValue().key().refersTo(null))
+            .filter(entry -> entry.getValue().key().refersTo(null))
             .map(Map.Entry::getKey)
             .toList();
     ids.forEach(initializers::remove);
@@ -226,8 +236,8 @@ public final class CodeServer implements Extension {
   /**
    * Records that a function runs until a future completes.
    *
-   * @throws IllegalStateException if another one runs with another value of a JShell variable. On a
-   *     rank, both would see the same static field.
+   * @throws IllegalStateException if a running function has a different value of a JShell variable.
+   *     On a rank, both would see the same static field.
    */
   @SuppressWarnings("UndefinedEquals") // futures are compared by identity
   public synchronized void begin(Prepared function, CompletableFuture<?> ended) {
@@ -284,7 +294,10 @@ public final class CodeServer implements Extension {
     }
   }
 
-  /** A loader that compiles in memory has no files, but {@link Provenance} finds its classes. */
+  /**
+   * Returns the class path of a loader, or of its parent if the loader compiles in memory. {@link
+   * Provenance} covers the classes that have no files.
+   */
   private List<Path> files(ClassLoader loader) {
     NestedJars nested = new NestedJars(CodeSettings.from(system.settings().config()).cache());
     try {
@@ -295,7 +308,7 @@ public final class CodeServer implements Extension {
     }
   }
 
-  /** Throws IllegalStateException if the ranks would get newer code than a function had. */
+  /** Throws IllegalStateException if code was edited in JShell since the function was prepared. */
   public void requireUnedited(Prepared function) {
     if (function.closure().isOfShell() && function.closure().version() != version()) {
       throw new IllegalStateException("code was edited since map() was called; call it again");
@@ -346,7 +359,10 @@ public final class CodeServer implements Extension {
     }
   }
 
-  /** A class of a shell is identified by those that can change. */
+  /**
+   * Returns the digests of a class and of the classes that it uses. For a JShell class, only other
+   * JShell classes count, because only they can be edited.
+   */
   private Fingerprint fingerprint(ClassLoader loader, String name, boolean followsLibraries) {
     ClassDigests classes = new ClassDigests(loader);
     Predicate<String> isFollowed =

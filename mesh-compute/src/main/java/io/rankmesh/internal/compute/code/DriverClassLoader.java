@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 
 /**
  * Fetches the classes that a rank lacks from the {@link CodeServer} of a driver, and checks that
- * those that it has are the driver's.
+ * the rank's own classes match the driver's.
  */
 final class DriverClassLoader extends ClassLoader {
   private static final Duration RETRY = Duration.ofSeconds(2);
@@ -46,7 +46,10 @@ final class DriverClassLoader extends ClassLoader {
     this.source = function.source();
   }
 
-  /** The JVM never tries again to link a class that was missing. */
+  /**
+   * Returns false once a fetch has timed out. The loader must then be replaced, because the JVM
+   * never retries a class that failed to link.
+   */
   boolean isUsable() {
     return !hasTimedOut;
   }
@@ -61,9 +64,11 @@ final class DriverClassLoader extends ClassLoader {
   }
 
   /**
-   * The rank's own classes link to each other without this loader, so all that a class uses are
-   * checked with it. A library is compared class by class only if its jar is not the driver's.
-   * Throws an Error, because callers look for a missing class elsewhere.
+   * Throws LinkageError if the rank's version of a class, or of any class that it uses, differs
+   * from the driver's. All are checked at once, because the rank's own classes link to each other
+   * without this loader. A library is compared class by class only if its jar differs.
+   *
+   * <p>A ClassNotFoundException would only make the caller try another loader.
    */
   private void requireSame(String name) {
     ClassDigests own = new ClassDigests(getParent());
@@ -140,7 +145,10 @@ final class DriverClassLoader extends ClassLoader {
     }
   }
 
-  /** Waits until the driver replies, or the thread is interrupted because the driver is lost. */
+  /**
+   * Fetches the initializer of a RankLocal from the driver. There is no timeout, because the loss
+   * of the driver interrupts the thread.
+   */
   byte[] initializer(String id) throws InterruptedException, ExecutionException {
     CompletableFuture<byte[]> reply = fetch(Fetch.Kind.INITIALIZER, id);
     try {

@@ -82,7 +82,10 @@ final class Provenance {
     return ShellClasses.withoutNumbers(type.getName());
   }
 
-  /** The id of a key is random, so its initializer stands for it. */
+  /**
+   * Returns what to digest in place of an object: the initializer for a {@link StateKey}, whose id
+   * is random, and the captured values for a lambda. Also records the lambda's name and class.
+   */
   private Object substitute(Object value) {
     if (value instanceof StateKey key) {
       return states.computeIfAbsent(

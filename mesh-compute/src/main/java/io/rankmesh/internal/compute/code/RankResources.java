@@ -17,17 +17,26 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What the ranks of a node keep between calls. Thread-safe. */
+/**
+ * The sessions, class loaders and fetched functions that the ranks of a node keep between calls.
+ * Thread-safe.
+ */
 final class RankResources implements Extension {
   private static final Id ID = new Id();
 
   private final ActorSystem<?> system;
   private final Map<LocalProc, Sessions> procs = new ConcurrentHashMap<>();
 
-  /** The ranks share the classes of a driver, which stay for as long as a session has them. */
+  /**
+   * The class loaders that this node's ranks share, by {@link Closure#source}. Each lives while a
+   * {@link Session} uses it.
+   */
   private final Map<String, WeakReference<DriverClassLoader>> loaders = new HashMap<>();
 
-  /** They also share its large functions, by reference, for as long as a site has them. */
+  /**
+   * The large functions that this node's ranks share, by their {@link LargeValues} reference. Each
+   * lives while a {@link RankScope.Site} uses it.
+   */
   private final Map<ByteBuffer, WeakReference<CompletableFuture<byte[]>>> functions =
       new HashMap<>();
 
@@ -66,7 +75,10 @@ final class RankResources implements Extension {
     return bytes;
   }
 
-  /** A proc that has just terminated gets a session that keeps nothing. */
+  /**
+   * Returns a proc's session for the driver of a function. If the proc has just terminated, the
+   * session keeps nothing beyond the call.
+   */
   synchronized Session session(ProcId id, Closure function) {
     Optional<LocalProc> proc = LocalProcs.get(system).find(id);
     if (proc.isEmpty()) {

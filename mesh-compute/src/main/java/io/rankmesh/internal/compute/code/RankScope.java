@@ -15,19 +15,22 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A call of a function on a rank, or a batch of tasks. Thread-safe. */
+/**
+ * The context of one function call or one batch of tasks on a rank. Gives access to the rank's
+ * RankLocal values until it is closed. Thread-safe.
+ */
 public final class RankScope implements TaskContext, AutoCloseable {
   private final Site site;
   private final ReceivedVariables variables;
   private volatile @Nullable RankStore store; // from the first use of a RankLocal
   private boolean isClosed;
 
-  /** A context that has a scope. */
+  /** A {@link TaskContext} that wraps a RankScope. */
   public interface Owner {
     RankScope scope();
   }
 
-  /** The initializer of a {@link RankLocal} has thrown the cause. */
+  /** Wraps an exception that the initializer of a {@link RankLocal} has thrown. */
   public static final class InitializerException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -36,7 +39,10 @@ public final class RankScope implements TaskContext, AutoCloseable {
     }
   }
 
-  /** A function on the actor that calls it. */
+  /**
+   * What a JobMember or TaskWorker needs to call a driver's function: its session, class loader and
+   * codec.
+   */
   public static final class Site {
     private final ActorSystem<?> system;
     private final SpawnContext spawn;
@@ -80,7 +86,10 @@ public final class RankScope implements TaskContext, AutoCloseable {
       return Received.of(LargeValues.await(bytes), codec);
     }
 
-    /** Returns a value that the driver has offered. May block. */
+    /**
+     * Returns the bytes of a value, fetched from the driver if {@code offered} is a {@link
+     * LargeValues} reference. May block.
+     */
     public byte[] fetch(byte[] offered) throws InterruptedException {
       return LargeValues.isReference(offered)
           ? LargeValues.await(LargeValues.fetch(system, offered))
@@ -102,7 +111,7 @@ public final class RankScope implements TaskContext, AutoCloseable {
     variables.assign();
   }
 
-  /** Returns the scope of the context that a function has received. */
+  /** Returns the scope behind the {@link TaskContext} of a function, task or initializer. */
   public static RankScope of(TaskContext rank) {
     return rank instanceof Owner owner ? owner.scope() : (RankScope) rank;
   }

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The values of one driver's {@link RankLocal}s on one proc, by the id of their key. Thread-safe.
+ * The values of one driver's {@code RankLocal}s on one proc, by the id of their key. Thread-safe.
  *
  * <p>A discarded value is closed when no call uses the store, because closing a native library
  * under a running call may crash the JVM.
@@ -45,7 +45,10 @@ final class RankStore {
     this.proc = proc;
   }
 
-  /** Returns a value. Of concurrent calls, one creates it; if that fails, the next one tries. */
+  /**
+   * Returns a value, and creates it if necessary. Concurrent callers run their initializers one at
+   * a time, until one succeeds.
+   */
   RankValue get(String id, Callable<RankValue> initializer) throws Exception {
     Slot slot = slots.computeIfAbsent(id, absent -> new Slot());
     if (slot.value == null) {
@@ -68,7 +71,7 @@ final class RankStore {
     return values;
   }
 
-  /** Closes a value now. */
+  /** Removes and closes a value without waiting for the running calls. */
   void remove(String id) {
     Optional.ofNullable(slots.remove(id)).filter(newestFirst::remove).ifPresent(this::close);
   }
@@ -108,7 +111,10 @@ final class RankStore {
     unused.forEach(this::close);
   }
 
-  /** The call that has just ended was probably interrupted, which must not disturb the closing. */
+  /**
+   * Closes a value with the thread's interrupt flag cleared. A cancelled call leaves the flag set,
+   * which could abort the close.
+   */
   private void close(Slot slot) {
     RankValue value = requireNonNull(slot.value);
     boolean wasInterrupted = Thread.interrupted();

@@ -49,7 +49,11 @@ final class RankValue {
       this.original = original;
     }
 
-    /** A value may keep the context of its initializer, and ask it later. */
+    /**
+     * Returns the index or size that the value was created with, and records the dependency. Throws
+     * if the value was already used where that number differs, which happens if it keeps its
+     * initializer's context and reads it later.
+     */
     int read() {
       if (hasDiffered) {
         throw refusal("another");
@@ -58,7 +62,10 @@ final class RankValue {
       return original;
     }
 
-    /** Asks the caller, so that an initializer which uses this value depends on the same. */
+    /**
+     * Throws if the value depends on an index or size that differs for the caller. Reads the number
+     * through {@code caller}, so that an initializer which uses this value inherits the dependency.
+     */
     void check(int current, IntSupplier caller) {
       if (isRead && caller.getAsInt() != original) {
         throw refusal(current);
@@ -124,8 +131,8 @@ final class RankValue {
 
   /**
    * Returns the classes of the value and of the objects in it. Looks into arrays, the JDK's
-   * containers, and the fields of the application's classes. The class of the initializer stands
-   * for what a library's lambda or generic holder hides.
+   * containers, and the fields of the application's classes. Adds the initializer's class if a
+   * library's lambda or generic holder may hide further objects.
    */
   Set<Class<?>> classes() {
     Map<Class<?>, List<Field>> fields = new HashMap<>();

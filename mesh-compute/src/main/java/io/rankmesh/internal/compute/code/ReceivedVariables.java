@@ -59,7 +59,7 @@ public final class ReceivedVariables {
     return replaced;
   }
 
-  /** Ends an assignment, and gives some of the variables their earlier values. */
+  /** Undoes {@link #assign}, and restores the variables in {@code earlier} to those values. */
   void release(Map<Field, Object> earlier) {
     forEach(
         (variable, calls) -> {
@@ -87,7 +87,10 @@ public final class ReceivedVariables {
     }
   }
 
-  /** Called by the classes of a shell before they access a variable. */
+  /**
+   * Throws if no running call has brought a value for a JShell variable. {@code guard} inserts this
+   * check before each access.
+   */
   public static void require(int calls, String name) {
     if (calls == 0) {
       throw new IllegalStateException(
@@ -96,7 +99,10 @@ public final class ReceivedVariables {
     }
   }
 
-  /** Returns a visitor that adds the counter and the checks to a class of a shell. */
+  /**
+   * Returns a visitor that adds the counter of running calls to a JShell class, and a call of
+   * {@link #require} before each access to a variable.
+   */
   static ClassVisitor guard(String name, ClassVisitor next) {
     if (ShellClasses.isSnippet(name)) {
       next.visitField(Opcodes.ACC_PUBLIC | Opcodes.ACC_STATIC, CALLS, "I", null, null).visitEnd();

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What one proc keeps for one driver between its calls: its classes and the values of its {@link
+ * What one proc keeps for one driver between its calls: its classes and the values of its {@code
  * RankLocal}s. No other driver sees them. Thread-safe.
  */
 final class Session {
@@ -25,7 +25,7 @@ final class Session {
   /**
    * Creates an empty session.
    *
-   * @param lost the keys whose values the driver has lost with its earlier sessions
+   * @param lost the keys whose values were dropped when an earlier session of this driver expired
    */
   Session(ProcId proc, Set<String> lost) {
     this.store = new RankStore(proc);

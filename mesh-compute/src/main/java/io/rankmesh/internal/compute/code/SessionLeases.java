@@ -25,7 +25,10 @@ import java.util.function.Supplier;
  * its ActorSystem shuts down. Thread-safe.
  */
 public final class SessionLeases {
-  /** The exit of a driver does not wait longer for a rank, which then waits for the lease. */
+  /**
+   * How long an exiting driver waits for its ranks. A rank that misses the exit cleans up when the
+   * lease expires.
+   */
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
 
   private final ActorRef<CodeServer.Command> driver;
@@ -33,7 +36,12 @@ public final class SessionLeases {
   private final Supplier<List<String>> unreachable;
   private final Map<List<?>, WorldSlice> used = new ConcurrentHashMap<>();
 
-  /** {@code unreachable} returns the keys that the driver has lost since its last call. */
+  /**
+   * Starts renewing the leases periodically.
+   *
+   * @param unreachable returns the ids of the RankLocals that were garbage collected since its last
+   *     call
+   */
   SessionLeases(
       ActorSystem<?> system,
       ActorRef<CodeServer.Command> driver,
@@ -51,7 +59,10 @@ public final class SessionLeases {
                 used.values().stream().map(this::release).toArray(CompletableFuture[]::new)));
   }
 
-  /** Returns the lease. It is twice that of actors, because state is worth more than a call. */
+  /**
+   * Starts renewing the sessions on these ranks, and returns the length of their lease. That is
+   * twice the lease of actors, because lost state costs more than a lost call.
+   */
   Duration add(WorldSlice ranks) {
     List<?> key = List.of(ranks.ref(), ranks.slice());
     used.putIfAbsent(key, ranks);
@@ -65,7 +76,10 @@ public final class SessionLeases {
     used.values().forEach(ranks -> send(ranks, keys, false));
   }
 
-  /** Asks the control plane first, because the world may have been stopped a moment ago. */
+  /**
+   * Ends the driver's sessions on these ranks. First checks that they are running, because the
+   * world may just have been stopped.
+   */
   private CompletableFuture<?> release(WorldSlice ranks) {
     return Background.completeOnTimeout(
             ranks.whenRunning(), Done.getInstance(), EXIT_TIMEOUT.dividedBy(2))

@@ -31,8 +31,8 @@ final class Sessions {
   /**
    * Renews the lease of a driver, if it has a session. Sent by {@link SessionLeases}.
    *
-   * @param unreachable the keys that the driver no longer has. If this is lost, their values stay
-   *     until the session ends.
+   * @param unreachable the RankLocals that the driver has garbage collected. If this message is
+   *     lost, their values stay until the session ends.
    * @param isLast whether the driver is exiting, which ends the session
    */
   record Renew(
@@ -121,7 +121,10 @@ final class Sessions {
     return Behaviors.same();
   }
 
-  /** The driver may only be suspended, and must not take new values for its old ones. */
+  /**
+   * Ends the session of a silent driver, and remembers which values were dropped. A driver that was
+   * only suspended then gets an error instead of silently recreated values.
+   */
   private Behavior<Command> onExpired(ActorRef<?> driver) {
     Optional.ofNullable(sessions.get(driver))
         .map(Leased::session)

@@ -43,14 +43,20 @@ final class ShellClassLoader extends ClassLoader {
     return new ShellClassLoader(driver, allVersions);
   }
 
-  /** Returns whether a class is an earlier version of one of this shell. May block. */
+  /**
+   * Returns whether a class comes from a snippet of this JShell that an edit has since affected.
+   * May block.
+   */
   boolean isOutdated(Class<?> type) throws ClassNotFoundException {
     return type.getClassLoader() instanceof Snippet snippet
         && snippet.isOfSameShell(this)
         && !snippet.equals(snippet(snippet.name));
   }
 
-  /** A rank in the shell's own JVM must not use its classes, because they hold its variables. */
+  /**
+   * Loads a private copy of each JShell class, even in JShell's own JVM. The original classes hold
+   * the user's variables, which a rank must not overwrite.
+   */
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
     return ShellClasses.isOfShell(name)
@@ -114,7 +120,10 @@ final class ShellClassLoader extends ClassLoader {
     }
   }
 
-  /** Classes of different loaders can neither use package access nor be sealed together. */
+  /**
+   * Unseals a class, and makes all that is not private public. Each snippet has its own loader, and
+   * neither package access nor sealing works across loaders.
+   */
   private static final class Opener extends ClassVisitor {
     Opener(ClassVisitor next) {
       super(Opcodes.ASM9, next);

@@ -35,13 +35,16 @@ final class ShellClasses {
     return isSnippet(owner) && !field.equals("$assertionsDisabled");
   }
 
-  /** Returns the class of the snippet that has declared a class, or else that class. */
+  /**
+   * Returns the name of the snippet class that encloses a class, or {@code name} if it is not from
+   * JShell.
+   */
   static String snippetOf(String name) {
     Matcher snippet = SNIPPET.matcher(name);
     return snippet.lookingAt() ? snippet.group() : name;
   }
 
-  /** Returns the name of a class as its user knows it. */
+  /** Removes the snippet prefix from a class name, leaving the name that the user typed. */
   static String withoutSnippet(String name) {
     return name.replaceFirst(SNIPPET.pattern() + "\\$+", "");
   }
@@ -54,12 +57,15 @@ final class ShellClasses {
     return value.getClass().isHidden() ? "lambda" : withoutSnippet(value.getClass().getTypeName());
   }
 
-  /** Removes what differs if the same snippet is entered again. */
+  /** Removes JShell's snippet numbers, which differ each time the same code is entered. */
   static String withoutNumbers(String text) {
     return NUMBERS.matcher(text).replaceAll("");
   }
 
-  /** Does the same for a name, which may be that of a scratch variable such as {@code $5}. */
+  /**
+   * Like {@link #withoutNumbers}, but also removes the number of a scratch variable such as {@code
+   * $5}.
+   */
   static String nameWithoutNumbers(String name) {
     return name.matches("\\$\\d+") ? "$" : withoutNumbers(name);
   }
@@ -70,7 +76,7 @@ final class ShellClasses {
         && ClassFiles.read(shell, snippet.group(1) + next(snippet.group(2))).length > 0;
   }
 
-  /** Counts in base 26, with A for 0. */
+  /** Returns the suffix of a snippet's next version: B after none, C after B, and BA after Z. */
   private static String next(String letters) {
     int last = letters.length() - 1;
     if (last < 0) {

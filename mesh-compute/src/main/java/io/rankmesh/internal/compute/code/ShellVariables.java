@@ -46,7 +46,10 @@ final class ShellVariables {
     this.loader = loader;
   }
 
-  /** Looks at the code of an object that is being serialized. */
+  /**
+   * Finds the JShell variables that the code of an object may read. Called for each serialized
+   * object.
+   */
   void observe(Object object) {
     if (object instanceof StateKey key) {
       holderOfKey.ifPresent(key::nameAfter);
@@ -57,7 +60,10 @@ final class ShellVariables {
     }
   }
 
-  /** Visits the methods of this name of a snippet, or all methods of any other class. */
+  /**
+   * Scans a JShell class for the variables that it reads. In a snippet class, only the methods
+   * named {@code method} are scanned.
+   */
   private void visit(String owner, String method) {
     boolean isSnippet = ShellClasses.isSnippet(owner);
     if (!ShellClasses.isOfShell(owner) || !visited.add(isSnippet ? owner + "." + method : owner)) {
@@ -142,7 +148,7 @@ final class ShellVariables {
     out.writeObject(null);
   }
 
-  /** Returns the values that were written. */
+  /** Returns the name and digest of each variable that {@link #write} has serialized. */
   Set<Value> values(GraphCodec codec) {
     Set<Value> values = new HashSet<>();
     written.forEach(

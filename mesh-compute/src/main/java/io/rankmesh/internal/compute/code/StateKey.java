@@ -22,7 +22,10 @@ public final class StateKey implements Serializable {
     this.initializer = initializer;
   }
 
-  /** JShell has no lines, but the first variable that holds a key can name it. */
+  /**
+   * Names this key after a JShell variable in error messages, unless it has a name or source line
+   * already.
+   */
   void nameAfter(String variable) {
     if (origin.isEmpty()) {
       origin = " " + variable;

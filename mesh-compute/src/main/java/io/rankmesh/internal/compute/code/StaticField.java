@@ -7,7 +7,10 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Optional;
 
-/** Stands for the value of a static final field. The reader gets the value that it has itself. */
+/**
+ * The serialized form of a value in a static final field. It deserializes to the value of that
+ * field in the reading JVM.
+ */
 public record StaticField(Class<?> owner, String name) implements Serializable {
   /** Returns the class whose static initializer this thread is running, if any. */
   public static Optional<Class<?>> classBeingInitialized() {

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * The content of a packet before it is written, so that an array is copied only once.
  *
  * @param size number of bytes that {@code writer} puts into a buffer
- * @param shared the array that it writes, if a rank in the same JVM may receive that itself
+ * @param shared the source array, if a rank in the same JVM may receive it without a copy
  */
 record Body(long size, Consumer<ByteBuffer> writer, Optional<Object> shared) {
   /** The longest array that all JVMs can allocate is a little below 2 GiB. */
@@ -31,14 +31,18 @@ record Body(long size, Consumer<ByteBuffer> writer, Optional<Object> shared) {
     return new Body((long) count * type.bytes(), out -> type.pack(array, from, count, out));
   }
 
-  /** Returns all elements of an array that the user has never seen, and the sender won't change. */
+  /**
+   * Returns a body that passes its array to a rank in the same JVM without a copy. The array must
+   * not be the user's, and the sender must not change it afterwards.
+   */
   static Body shared(Primitive type, Object array) {
     Body elements = of(type, array, 0, Array.getLength(array));
     return new Body(elements.size, elements.writer, Optional.of(array));
   }
 
   /**
-   * Returns a shared body that owns its array. It can be written once, which releases the array.
+   * Like {@link #shared(Primitive, Object)}, but writing the body returns the array to the {@link
+   * ArrayPool}. Write it at most once.
    */
   static Body owning(Primitive type, Object array) {
     Body elements = shared(type, array);

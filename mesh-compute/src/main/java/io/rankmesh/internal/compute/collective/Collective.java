@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * different calls still talk to each other, and none of them completes its call.
  */
 public final class Collective {
-  /** Data up to this size is sent in the exchange. */
+  /** Data up to this size travels in the exchange that starts each collective. */
   public static final int SMALL_BYTES = 112 << 10;
 
   /** The largest number of ranks that take part in the recursive doubling; a power of two. */
@@ -38,7 +38,10 @@ public final class Collective {
   private final Group group;
   private final long number;
 
-  /** How the exchange sends and combines a partial result; it passes lower ranks first. */
+  /**
+   * How {@link #exchange} writes, reads and combines partial results. The left operand of {@code
+   * combine} comes from the lower ranks.
+   */
   private record Fold<S>(
       Function<S, Body> write, Function<Content, S> read, BinaryOperator<S> combine) {}
 
@@ -107,7 +110,10 @@ public final class Collective {
     return content;
   }
 
-  /** Blames the first of two members. */
+  /**
+   * Fails the endpoint because two members have called different collectives. The returned
+   * exception blames {@code first}.
+   */
   private RankException mismatch(int first, String firstCall, int second, String secondCall) {
     WorldId world = endpoint.proc().world();
     ProcId other = world.proc(group.rank(second));
@@ -123,14 +129,20 @@ public final class Collective {
     firstOf(NOTHING);
   }
 
-  /** Returns the bytes of the first rank that has any. */
+  /**
+   * Exchanges buffers with all ranks, and returns that of the lowest rank whose buffer is not
+   * empty.
+   */
   private ByteBuffer firstOf(ByteBuffer own) {
     return exchange(
         own,
         new Fold<>(Body::of, Content::body, (left, right) -> left.hasRemaining() ? left : right));
   }
 
-  /** Large data is scattered and then gathered in a ring, after van de Geijn. */
+  /**
+   * Broadcasts a value from this rank. Large data is scattered and then gathered in a ring (van de
+   * Geijn's algorithm).
+   */
   void broadcastFromHere(Encoded value) {
     boolean isSmall = value.elements().size() <= SMALL_BYTES;
     firstOf((isSmall ? value.body() : value.header()).toBuffer());
@@ -182,7 +194,9 @@ public final class Collective {
     }
   }
 
-  /** Reduces at least the own block in place. Returns true if it has reduced the whole array. */
+  /**
+   * Reduces at least this rank's block in place. Returns true if it has reduced the whole array.
+   */
   boolean reduceScatter(Primitive type, Object array, int[] bounds, Op op) {
     int length = Array.getLength(array);
     if ((long) length * type.bytes() > SMALL_BYTES) {
@@ -227,7 +241,10 @@ public final class Collective {
     return read(exchange(own.toBuffer(), new Fold<>(Body::of, Content::body, combine)));
   }
 
-  /** Values that are too large for the exchange travel around a ring. */
+  /**
+   * Collects the value of each rank on all ranks. Values that are too large for the exchange travel
+   * around a ring.
+   */
   List<Object> allGather(Body own) {
     List<ByteBuffer> values = gatherSmall(own);
     boolean[] isLarge = new boolean[group.size()];
@@ -250,7 +267,10 @@ public final class Collective {
     return readAll(values);
   }
 
-  /** Values that are too large for the exchange go directly to the root. */
+  /**
+   * Collects the value of each rank on the root. Values that are too large for the exchange go
+   * directly to the root.
+   */
   List<Object> gather(Body own, int root) {
     List<ByteBuffer> values = gatherSmall(own);
     if (group.index() != root) {
@@ -267,7 +287,10 @@ public final class Collective {
     return readAll(values);
   }
 
-  /** Returns the bytes of each rank, which are empty if they exceed its share of the exchange. */
+  /**
+   * Collects the small values of all ranks, by index. A value above its rank's share of {@link
+   * #SMALL_BYTES} is left out, and has an empty buffer.
+   */
   private List<ByteBuffer> gatherSmall(Body own) {
     ByteBuffer small = own.size() <= SMALL_BYTES / group.size() ? own.toBuffer() : NOTHING;
     Fold<List<ByteBuffer>> fold =
@@ -295,7 +318,9 @@ public final class Collective {
     return parts;
   }
 
-  /** The root sends each value directly; {@code values} is empty on the other ranks. */
+  /**
+   * Returns this rank's element of the root's {@code values}. The other ranks pass an empty list.
+   */
   Object scatter(List<Body> values, int root) {
     barrier();
     if (group.index() != root) {
@@ -307,7 +332,10 @@ public final class Collective {
     return read(values.get(root).toBuffer());
   }
 
-  /** Sends all values at once if they are small, and otherwise in a pairwise exchange. */
+  /**
+   * Sends the i-th value to member i, and returns the values received. Small values are sent all at
+   * once, and large ones in a pairwise exchange.
+   */
   List<Object> allToAll(List<Body> values) {
     barrier();
     int size = group.size();
@@ -338,7 +366,7 @@ public final class Collective {
     return Encoded.read(body, endpoint.codec());
   }
 
-  /** Releases each buffer once it is read. */
+  /** Decodes the buffers, and drops each from {@code bodies} once it is read to save memory. */
   private List<Object> readAll(List<ByteBuffer> bodies) {
     Object[] values = new Object[bodies.size()];
     for (int index = 0; index < values.length; index++) {

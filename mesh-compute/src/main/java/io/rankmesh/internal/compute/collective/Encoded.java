@@ -14,7 +14,10 @@ import java.nio.ByteBuffer;
 record Encoded(Primitive type, Object array, boolean isSerialized) {
   private static final int HEADER_BYTES = 2 + Integer.BYTES;
 
-  /** Throws IllegalArgumentException if the value can't be serialized. */
+  /**
+   * Wraps a primitive array, or serializes any other value. Throws IllegalArgumentException if the
+   * value can't be serialized.
+   */
   static Encoded of(Object value, GraphCodec codec) {
     return Primitive.ofArray(requireNonNull(value, "null can't be sent; use Optional.empty()"))
         .map(type -> new Encoded(type, value, false))

@@ -44,7 +44,10 @@ import org.slf4j.LoggerFactory;
 public final class Endpoint {
   private static final Logger LOG = LoggerFactory.getLogger(Endpoint.class);
 
-  /** The interval between probes doubles from the first to the longest. No wait times out. */
+  /**
+   * The time after which a blocked call probes its peer. The interval then doubles up to {@link
+   * #LONGEST_PROBE_NANOS}; the call never times out.
+   */
   private static final long FIRST_PROBE_NANOS = Duration.ofMillis(100).toNanos();
 
   private static final long LONGEST_PROBE_NANOS = Duration.ofSeconds(1).toNanos();
@@ -55,10 +58,16 @@ public final class Endpoint {
    */
   private static final int RANKS_PER_INTERVAL = 8;
 
-  /** The first probe that looks for a deadlock; after that, those whose number is a power of 2. */
+  /**
+   * The number of the first probe that also looks for a deadlock. Later probes do so if their
+   * number is a power of two.
+   */
   private static final int FIRST_CHASE = 4;
 
-  /** These limit the size and the number of the packets that have not arrived. */
+  /**
+   * A send blocks while more than this is in flight. Each packet counts an extra {@link
+   * #PACKET_BYTES}, which also limits their number.
+   */
   private static final long BACKLOG_BYTES = 8 << 20;
 
   private static final int PACKET_BYTES = 4 << 10;
@@ -155,7 +164,7 @@ public final class Endpoint {
     return peers.location(needsPort);
   }
 
-  /** Tells it where all its peers receive, so that it need not look them up. */
+  /** Sets the locations of all peers, so that this endpoint need not look them up. */
   public void use(LocationTable table) {
     peers.use(table);
   }
@@ -270,7 +279,10 @@ public final class Endpoint {
     update(() -> awaitBacklog(call, 0));
   }
 
-  /** Needs no probes, because each packet has an outcome. */
+  /**
+   * Blocks until at most {@code bytes} are in flight. Needs no probes, because {@link Peers}
+   * reports the arrival or loss of every packet.
+   */
   private void awaitBacklog(Call call, long bytes) {
     if (backlogBytes > bytes) {
       peers.flush();
@@ -327,7 +339,7 @@ public final class Endpoint {
     peers.close();
   }
 
-  /** Completes when the endpoint is closed, and so has failed. */
+  /** Completes when the endpoint is closed. From then on, it has a {@link #fault}. */
   CompletableFuture<Done> whenClosed() {
     return closed;
   }
@@ -358,7 +370,7 @@ public final class Endpoint {
                 RankSet.of(sources)));
   }
 
-  /** Runs on the thread of a connection or of a sender. */
+  /** Handles an incoming packet, on the thread of a connection or of a sender on this node. */
   private void onPacket(Packet packet) {
     Content content = packet.read();
     if (content.stream().tag() == Packet.SIGNAL) {
@@ -408,8 +420,9 @@ public final class Endpoint {
   }
 
   /**
-   * Empty for a rank that has ended, so that it does not look like a straggler. The final report
-   * has the total again; otherwise the waits of a job that ran between two samples would be lost.
+   * Returns this rank's total waiting time. Empty once the rank has ended, so that it does not look
+   * like a straggler. The final report at closing has the total again, because a short job may run
+   * between two samples.
    */
   private Optional<Duration> waited() {
     return matching.hasEnded() && !isClosing
@@ -436,7 +449,7 @@ public final class Endpoint {
     drained.signalAll();
   }
 
-  /** Changes the state in a way that may end any wait. */
+  /** Changes the state under the lock, and wakes all blocked calls. */
   private void change(Runnable change) {
     update(
         () -> {

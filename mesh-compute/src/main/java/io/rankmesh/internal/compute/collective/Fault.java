@@ -43,7 +43,7 @@ public record Fault(int rank, boolean isLoss, String text, Optional<Thrown> thro
     return new Fault(proc.rank().value(), true, proc + " was stopped on request", Optional.empty());
   }
 
-  /** Returns the fault for a rank that has returned after a silence. */
+  /** Returns the fault for a rank that was temporarily unreachable. */
   public static Fault silent(ProcId proc) {
     return new Fault(proc.rank().value(), true, proc + " was unreachable", Optional.empty());
   }
@@ -54,7 +54,10 @@ public record Fault(int rank, boolean isLoss, String text, Optional<Thrown> thro
     return new Fault(proc.rank().value(), true, text, Optional.empty());
   }
 
-  /** Returns the fault for a large value that has not arrived; {@code what} follows the rank. */
+  /**
+   * Returns the fault for a large value that has not arrived; {@code what} follows the rank's name
+   * in the text.
+   */
   public static Fault untransferred(ProcId proc, String what, TransferException why) {
     return new Fault(
         proc.rank().value(),
@@ -73,7 +76,7 @@ public record Fault(int rank, boolean isLoss, String text, Optional<Thrown> thro
     return thrown.map(exception -> exception.chain().get(0).className());
   }
 
-  /** Returns whether the rank has only passed on the fault that its communicator had thrown. */
+  /** Returns whether the rank has only rethrown the RankException of its communicator. */
   public boolean isEcho() {
     return thrown.filter(exception -> exception.has(RankException.class)).isPresent();
   }
@@ -86,7 +89,10 @@ public record Fault(int rank, boolean isLoss, String text, Optional<Thrown> thro
     return toDriverException(text);
   }
 
-  /** Returns the exception for the driver, whose own stack would only hide the remote one. */
+  /**
+   * Returns the exception for the driver. It has no stack trace of its own, which would only
+   * distract from the rank's.
+   */
   public RankException toDriverException(String message) {
     RankException exception = toException(message);
     exception.setStackTrace(new StackTraceElement[0]);

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
  * group, and a <em>rank</em> one in the world.
  *
  * @param id equal on all members; the messages of different groups never match
- * @param index the own index
+ * @param index the index of this member
  * @param qualifier distinguishes a subgroup in texts, such as {@code " along row"}; else empty
  */
 public record Group(Slice members, String id, int index, String qualifier) {
@@ -18,7 +18,7 @@ public record Group(Slice members, String id, int index, String qualifier) {
     return new Group(members, "", members.rankOf(rank), "");
   }
 
-  /** Returns the members whose other coordinates equal the own ones. */
+  /** Returns the subgroup of the members that differ from this member only in {@code dimension}. */
   public Group along(String dimension) {
     Point own = point();
     own.coordinate(dimension); // refuses an unknown name
@@ -44,7 +44,7 @@ public record Group(Slice members, String id, int index, String qualifier) {
     return members.baseRank(index);
   }
 
-  /** Returns the index that is {@code distance} after the own one, in a ring. */
+  /** Returns the index that is {@code distance} after this member's, wrapping around. */
   int shifted(int distance) {
     return Math.floorMod(index + distance, size());
   }

@@ -244,7 +244,10 @@ public class GroupCommunicator implements Communicator {
     return new Call(group, text, tag);
   }
 
-  /** A collective that ends halfway, for whatever reason, would leave the others waiting. */
+  /**
+   * Runs a collective. Any exception also fails the {@link Endpoint}, because the other ranks would
+   * otherwise keep waiting.
+   */
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // all members pass a T
   private <T> T collective(String text, Function<Collective, Object> algorithm) {
     requireOwner();
@@ -266,7 +269,9 @@ public class GroupCommunicator implements Communicator {
   }
 
   /**
-   * Other values may have different classes on different members, such as the variants of a type.
+   * Returns the type name on which all members of a collective must agree. That is just "value"
+   * except for strings, primitives and primitive arrays, because members may pass different
+   * subclasses.
    */
   private static String typeOf(Object value) {
     requireNonNull(value, "null can't be sent; use Optional.empty()");

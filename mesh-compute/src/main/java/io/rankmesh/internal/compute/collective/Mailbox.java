@@ -14,7 +14,7 @@ import java.util.Queue;
 
 /** The packets that have arrived at a rank and were not received yet. Not thread-safe. */
 final class Mailbox {
-  /** Has no empty queues. */
+  /** The waiting packets of each stream. A stream is removed when its queue becomes empty. */
   private final Map<Stream, Queue<Arrival>> streams = new HashMap<>();
 
   private long arrivals;

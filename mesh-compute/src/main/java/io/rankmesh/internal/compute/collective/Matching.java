@@ -20,8 +20,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
- * The decisions of an {@link Endpoint}: whether a wait is over, and whether it can never be. Ranks
- * are those of the world. Not thread-safe.
+ * Decides for an {@link Endpoint} whether a blocked send or receive can continue, or never will.
+ * Ranks are those of the world. Not thread-safe.
  *
  * <p>A rank that waits probes the peer that it waits for, and so learns that the peer has left,
  * failed or is gone. A failure also spreads to the first peers that a rank has talked to. Deadlocks
@@ -29,7 +29,10 @@ import java.util.stream.IntStream;
  * waiting rank forwards a probe if no packet is in flight between it and the rank that sent it.
  */
 final class Matching {
-  /** What a sender may send beyond its limit to a rank that has left, which discards it. */
+  /**
+   * How many bytes a sender may send beyond its credit to a rank whose function has returned. That
+   * rank discards them.
+   */
   private static final long DISCARDED_BYTES = 64 << 20;
 
   /** Number of peers that are notified of a return or a failure without probing. */
@@ -109,7 +112,7 @@ final class Matching {
     return peers.computeIfAbsent(rank, first -> new Peer());
   }
 
-  /** Tells a peer if it would wait for this rank in vain. */
+  /** Tells a peer if this rank has failed or returned, so that the peer does not wait in vain. */
   private void notifyIfEnded(int rank) {
     if (fault.isPresent()) {
       signals.accept(rank, new PeerMessage.Failed(fault.get()));
@@ -143,7 +146,10 @@ final class Matching {
     signals.accept(rank, signal);
   }
 
-  /** Asks for room for a message if necessary. Returns the condition for sending it. */
+  /**
+   * Reserves room for a message at its destination, and asks for credit if necessary. The result
+   * tells when the message may be sent.
+   */
   BooleanSupplier reserve(int destination, Stream stream, long bytes) {
     Peer peer = peer(destination);
     peer.reservedBytes += bytes + OVERHEAD_BYTES;
@@ -165,20 +171,26 @@ final class Matching {
     }
   }
 
-  /** Returns whether a receive needs a stream, and no message beyond the budget is on its way. */
+  /**
+   * Returns whether a blocked receive needs a stream, and no sender was yet allowed to exceed the
+   * budget for that receive.
+   */
   private boolean isStarvedOf(Stream stream) {
     return waits.stream()
         .anyMatch(wait -> wait.needs(stream) && overdrawn.stream().noneMatch(wait::needs));
   }
 
-  /** Counts a packet, and returns its number. */
+  /** Counts an outgoing packet, and returns its sequence number. */
   int onSent(int destination, Stream stream) {
     Peer peer = peer(destination);
     peer.sent++;
     return peer.numbered.merge(Sequence.of(stream), 1, Integer::sum) - 1;
   }
 
-  /** Drops the packets that follow a returned one. Their sender reports the fault. */
+  /**
+   * Puts an incoming packet into the mailbox. Packets after a gap in the sequence are dropped;
+   * their sender reports the loss.
+   */
   void onArrived(Content content) {
     Peer peer = peer(content.stream().source());
     Sequence sequence = Sequence.of(content.stream());
@@ -245,7 +257,10 @@ final class Matching {
     }
   }
 
-  /** Returns empty for a chain that has run into a cycle which its first rank is not part of. */
+  /**
+   * Adds this rank's wait to the chain of a deadlock probe. Returns empty if the chain would exceed
+   * the number of ranks, because it is then circling without its first rank.
+   */
   private Optional<Chain> extend(Chain chain, Wait wait) {
     if (chain.length() >= wait.call().group().members().base().size()) {
       return Optional.empty();
@@ -278,8 +293,8 @@ final class Matching {
   }
 
   /**
-   * Records the outcome of a signal. A peer that is gone is a fault only if it is awaited. One that
-   * has missed a {@code Left} or {@code Failed} gets it again when it probes.
+   * Records whether a signal has reached a peer. A lost probe fails this rank only if it waits for
+   * that peer. A lost {@code Left} or {@code Failed} is sent again when the peer probes.
    */
   void onOutcome(int rank, PeerMessage signal, Optional<Loss> returned) {
     Peer peer = peer(rank);
@@ -341,7 +356,7 @@ final class Matching {
     notifyNeighbours();
   }
 
-  /** Records the first fault, and spreads it. */
+  /** Fails this rank and notifies its neighbours, unless it has failed already. */
   void fail(Fault first) {
     if (fault.isEmpty()) {
       failAlone(first);
@@ -349,7 +364,10 @@ final class Matching {
     }
   }
 
-  /** Records a fault that does not concern the peers, unless they wait for this rank. */
+  /**
+   * Fails this rank without notifying its peers. The peers learn of the fault only if they wait for
+   * this rank.
+   */
   void failAlone(Fault first) {
     fault = fault.or(() -> Optional.of(first));
     mailbox.clear();

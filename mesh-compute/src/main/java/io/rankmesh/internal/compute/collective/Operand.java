@@ -15,7 +15,10 @@ import java.util.stream.Stream;
  * @param data a primitive array, a matrix of any dimension, or a scalar
  */
 record Operand(Primitive type, Object array, Object data) {
-  /** Throws IllegalArgumentException if the operation does not apply to the data. */
+  /**
+   * Wraps the data of a reduction. Throws IllegalArgumentException if the operation does not apply
+   * to the data.
+   */
   static Operand of(Object data, Op op) {
     Operand operand =
         Primitive.ofArray(data)
@@ -96,7 +99,10 @@ record Operand(Primitive type, Object array, Object data) {
     return data.getClass().isArray() ? type + dimensions(data) : type.toString();
   }
 
-  /** Rows of different lengths are told apart by a hash. */
+  /**
+   * Returns the dimensions of an array, such as {@code [3][4]}. Rows of different lengths appear as
+   * a hash of those lengths.
+   */
   private static String dimensions(Object data) {
     String outer = "[" + Array.getLength(data) + "]";
     if (!(data instanceof Object[] parts)) {

@@ -12,14 +12,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Runs the blocking operations of an {@link AsyncCommunicator} on threads of its actor. Those with
+ * Runs the blocking operations of an {@code AsyncCommunicator} on threads of its actor. Those with
  * the same group and text form a sequence, and run one after the other. Thread-safe.
  */
 public final class Operations {
   private final Endpoint endpoint;
   private final ActorRuntime runtime;
 
-  /** The first operation of each queue is running. */
+  /** The unfinished operations of each sequence. The head of each queue is running. */
   private final Map<String, Queue<Operation<?>>> sequences = new HashMap<>();
 
   private record Operation<T>(Call call, Supplier<T> code, CompletableFuture<T> result) {
@@ -56,7 +56,10 @@ public final class Operations {
     runtime.runBlocking(operation.call().toString(), () -> run(operation));
   }
 
-  /** Starts the next operation first, so that a continuation of this one can't hold it up. */
+  /**
+   * Runs an operation, and starts the next of its sequence before completing the future. A blocking
+   * callback therefore can't delay the sequence.
+   */
   private <T> void run(Operation<T> operation) {
     T value;
     try {
@@ -81,7 +84,10 @@ public final class Operations {
     return Optional.ofNullable(queue.peek());
   }
 
-  /** The threads of an actor that has terminated never start. */
+  /**
+   * Fails all unfinished operations. Once the actor has terminated, no thread would start to run
+   * them.
+   */
   private void failAll() {
     takeAll().forEach(open -> open.result().completeExceptionally(endpoint.failure(open.call())));
   }

@@ -70,7 +70,10 @@ public record Packet(byte[] bytes, Optional<Body> shared) {
     }
   }
 
-  /** The packets to one rank that are sent one after the other, and are therefore numbered. */
+  /**
+   * The scope within which the packets to one rank are numbered: a group's collectives, or its
+   * other messages.
+   */
   record Sequence(String group, boolean isCollective) {
     static Sequence of(Stream stream) {
       return new Sequence(stream.group(), stream.tag() == COLLECTIVE);

@@ -25,15 +25,21 @@ sealed interface PeerMessage extends MeshSerializable {
    */
   record Chain(int first, long waitId, int length, List<String> calls) {}
 
-  /** The sender's function has returned. Follows all its messages. */
+  /** The sender's function has returned. Sent after all its other messages. */
   record Left() implements PeerMessage {}
 
   /** The sender's endpoint has failed, and so must the receiver's. */
   record Failed(Fault fault) implements PeerMessage {}
 
-  /** The next message of a stream needs a {@link Credit} with at least this limit. */
+  /**
+   * Asks for a {@link Credit} of at least {@code limit}, without which the next message of the
+   * stream can't be sent.
+   */
   record Blocked(Packet.Stream stream, long limit) implements PeerMessage {}
 
-  /** The receiver may send messages of this total size; see {@link ReceiveBudget}. */
+  /**
+   * Allows the recipient to send messages up to a total of {@code limit} bytes; see {@link
+   * ReceiveBudget}.
+   */
   record Credit(long limit) implements PeerMessage {}
 }

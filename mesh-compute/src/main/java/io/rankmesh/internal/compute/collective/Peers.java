@@ -46,7 +46,10 @@ import org.jspecify.annotations.Nullable;
  * not arrive, the rendezvous tells why.
  */
 final class Peers implements Connections.Receiver {
-  /** The interval between the lookups of a member that is late doubles up to the longest. */
+  /**
+   * The delay before a member that is not ready is looked up again. It doubles up to {@link
+   * #LONGEST_RETRY}.
+   */
   private static final Duration FIRST_RETRY = Duration.ofMillis(1);
 
   private static final Duration LONGEST_RETRY = Duration.ofSeconds(1);
@@ -72,7 +75,12 @@ final class Peers implements Connections.Receiver {
 
   private record Waiting(Packet packet, Consumer<Optional<Loss>> outcome) {}
 
-  /** The receiver is called in order for each sender, on the thread of that or of a connection. */
+  /**
+   * Creates the transport of one endpoint.
+   *
+   * @param receiver gets each sender's packets in order, on the thread of that sender or of a
+   *     connection
+   */
   Peers(ActorSystem<?> system, SpawnContext spawn, String name, Consumer<Packet> receiver) {
     this.system = system;
     this.connections = Connections.get(system);
@@ -111,12 +119,17 @@ final class Peers implements Connections.Receiver {
     table = addresses;
   }
 
-  /** Sends a packet. Its outcome is empty if it has arrived, and must not send in turn. */
+  /**
+   * Sends a packet.
+   *
+   * @param outcome called with empty if the packet has arrived, or else with the loss; must not
+   *     send packets
+   */
   void send(int rank, Packet packet, Consumer<Optional<Loss>> outcome) {
     route(rank).send(new Waiting(packet, outcome));
   }
 
-  /** Asks for the outcomes so far, which are otherwise delayed. */
+  /** Asks the receiving nodes to acknowledge all sent packets without the usual delay. */
   void flush() {
     connections.flush();
   }
@@ -126,7 +139,7 @@ final class Peers implements Connections.Receiver {
     closed.complete(Done.getInstance());
   }
 
-  /** Completes on a dispatcher of the mesh, also when the actor terminates. */
+  /** Completes on a mesh dispatcher after {@link #close}, or when the actor terminates. */
   CompletableFuture<Done> whenClosed() {
     return closed.thenApplyAsync(Function.identity(), MeshProps.executor(system));
   }
@@ -141,7 +154,11 @@ final class Peers implements Connections.Receiver {
     return accept(sender, new Packet(bytes, Optional.empty())) ? Connections.NO_BYTES : null;
   }
 
-  /** Refuses the packets of a peer that it can't reply to, which would otherwise wait for ever. */
+  /**
+   * Passes a packet to the {@link Endpoint}, or returns false if that is closed or the sender was
+   * restarted or is considered lost. Such a sender could get no reply, and the refusal makes it
+   * fail instead of waiting for ever.
+   */
   private boolean accept(long sender, Packet packet) {
     Route route = route(packet.source());
     boolean accepts = !closed.isDone() && route.pin(sender) && route.loss.isEmpty();
@@ -164,7 +181,10 @@ final class Peers implements Connections.Receiver {
     }
   }
 
-  /** The way to one rank. A peer on this node reads its unguarded fields while it sends. */
+  /**
+   * The location of one peer, and the packets that wait until it is known. Senders on this node
+   * read the atomic and volatile fields without the lock.
+   */
   private final class Route {
     private final int rank;
     private final ProcId proc;
@@ -182,7 +202,10 @@ final class Peers implements Connections.Receiver {
       this.proc = self.world().proc(rank);
     }
 
-    /** Returns whether an endpoint is the first one of this rank. */
+    /**
+     * Binds this route to the first endpoint id that it sees. Returns false for any other id, which
+     * means that the peer was restarted.
+     */
     boolean pin(long endpoint) {
       return peerId.get() == endpoint
           || peerId.compareAndSet(0, endpoint)
@@ -248,10 +271,10 @@ final class Peers implements Connections.Receiver {
     }
 
     /**
-     * Asks for the peer until it has opened its endpoint, or is gone.
+     * Polls the {@link Rendezvous} until the peer has opened its endpoint, or is gone.
      *
-     * @param wasReturned whether an earlier request was returned, which does not count, because it
-     *     may have gone to the address of a predecessor
+     * @param wasReturned whether an earlier lookup was undeliverable. The first such lookup is
+     *     always retried, because it may have gone to the rank's previous address.
      */
     private void lookUp(Duration retry, long sinceNanos, boolean wasReturned) {
       boolean hasSent = peerId.get() != 0; // so an endpoint that is not open is its successor's
@@ -280,7 +303,10 @@ final class Peers implements Connections.Receiver {
               });
     }
 
-    /** A link that is still down after an outage gets as much time as one that is silent. */
+    /**
+     * Returns whether a lookup has failed because the peer's node is unreachable, which may be
+     * temporary.
+     */
     private static boolean isOutage(Throwable failure) {
       return failure instanceof UndeliverableException undeliverable
           && undeliverable.returned().get(0).cause() instanceof FailureCause.NodeUnreachable;
@@ -293,7 +319,10 @@ final class Peers implements Connections.Receiver {
               () -> completedFuture(new MemberState.Gone(self + " is not part of a mesh", true)));
     }
 
-    /** Asks once whether the peer is gone, which would be the real cause. */
+    /**
+     * Finds the cause of a failed transfer. Asks the {@link Rendezvous} once, because a broken
+     * connection often means that the peer has exited.
+     */
     private synchronized CompletableFuture<Loss> explain(TransferException failure) {
       if (failure.kind() == TransferException.Kind.TOO_LARGE) {
         Fault fault = Fault.of(self, "could not send to " + proc + ": " + failure.getMessage());

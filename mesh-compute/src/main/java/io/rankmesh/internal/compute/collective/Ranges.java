@@ -8,7 +8,10 @@ import java.util.stream.IntStream;
 public final class Ranges {
   private Ranges() {}
 
-  /** Returns the start of each block, and then the end of the last. */
+  /**
+   * Returns the start offsets of consecutive blocks with these element counts, followed by {@code
+   * length}.
+   */
   public static int[] bounds(int length, int[] counts) {
     if (IntStream.of(counts).anyMatch(count -> count < 0)
         || IntStream.of(counts).asLongStream().sum() != length) {

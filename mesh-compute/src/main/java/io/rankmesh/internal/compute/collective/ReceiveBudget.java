@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  * and one that the rank is waiting for.
  */
 final class ReceiveBudget {
-  /** What all senders together may send before they have heard from the receiver. */
+  /** How many bytes all senders together may send before they need credit from the receiver. */
   private static final long INITIAL_BYTES = 1 << 20;
 
   private final int senders;
@@ -52,7 +52,7 @@ final class ReceiveBudget {
     return INITIAL_BYTES / senders;
   }
 
-  /** Returns what one sender can buffer if the pool is free. */
+  /** Returns the size of the shared pool, which one sender may fill if no other needs it. */
   long poolBytes() {
     return budgetBytes.getAsLong() / 2;
   }
@@ -65,7 +65,7 @@ final class ReceiveBudget {
     return accounts.computeIfAbsent(rank, first -> new Account());
   }
 
-  /** Records that the next message of a stream needs this limit. */
+  /** Records that a sender is blocked until its limit is raised to {@code limit}. */
   void onBlocked(Stream stream, long limit) {
     account(stream.source()).wasBlocked = true;
     requests.add(new Request(stream, limit));
@@ -88,7 +88,7 @@ final class ReceiveBudget {
   /**
    * Unblocks the senders whose messages fit.
    *
-   * @param mayExceed asked about each message that does not fit
+   * @param mayExceed whether a stream's next message may be sent although it does not fit
    */
   void grant(Predicate<Stream> mayExceed) {
     if (requests.isEmpty()) {

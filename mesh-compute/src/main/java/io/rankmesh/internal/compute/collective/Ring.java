@@ -22,7 +22,10 @@ final class Ring {
   /** Number of segments that a rank sends before it receives the first. */
   private static final int WINDOW = 4;
 
-  /** Leaves room for the header of a packet, so that the packet fits into the pool too. */
+  /**
+   * The size of the largest segment. It leaves room for a header, so that the whole packet fits
+   * into a pooled array.
+   */
   private static final int SEGMENT_BYTES = ArrayPool.MAX_BYTES - (4 << 10);
 
   private static final int NOBODY = -1;
@@ -35,7 +38,10 @@ final class Ring {
   private final int[] bounds;
   private final int segment; // elements
 
-  /** Block i covers {@code bounds[i]} up to {@code bounds[i + 1]}. */
+  /**
+   * Creates a ring in which block i covers the elements from {@code bounds[i]} to {@code bounds[i +
+   * 1]}, exclusive.
+   */
   Ring(Endpoint endpoint, Call call, Primitive type, Object array, int[] bounds) {
     this.endpoint = endpoint;
     this.call = call;
@@ -51,9 +57,7 @@ final class Ring {
   /** A part of a block, which is sent as one packet. */
   private record Segment(int from, int count) {}
 
-  /**
-   * Leaves the reduced block i on rank i. A partial result belongs to the rank that receives it.
-   */
+  /** Reduces the arrays of all ranks, and leaves block i of the result on rank i. */
   void reduceScatter(Op op) {
     Object own = ArrayPool.acquire(type, segment);
     circulate(
@@ -79,7 +83,7 @@ final class Ring {
     allGatherExcept(NOBODY);
   }
 
-  /** Copies block i from rank i to all ranks but one, which has the whole array. */
+  /** Copies block i from rank i to all ranks except {@code root}, which has the whole array. */
   private void allGatherExcept(int root) {
     circulate(
         0,
@@ -125,7 +129,8 @@ final class Ring {
    * Visits the segments as they pass this rank. A window of each block travels around the whole
    * ring before the next, while it is in the processor's cache.
    *
-   * @param distance from the own block to that of step 0; each step has the block before the last
+   * @param distance the offset from this rank's block to the block of step 0; each further step
+   *     goes back one block
    */
   private void circulate(int distance, BiConsumer<Integer, Segment> visit) {
     int longest = IntStream.range(0, group.size()).map(this::segments).max().orElseThrow();

@@ -23,7 +23,10 @@ record Thrown(List<Link> chain) implements MeshSerializable {
 
   /** One exception of the chain; {@code text} is its {@code toString}. */
   record Link(String className, String text, List<Frame> frames) {
-    /** A class whose initializer has failed is missing for all later callers. */
+    /**
+     * Returns whether this exception adds nothing to its cause. That includes the
+     * NoClassDefFoundError that follows a failed static initializer.
+     */
     boolean onlyWraps(Link cause) {
       return text.equals(className)
           || text.endsWith(cause.text())

@@ -13,8 +13,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses a record or an {@link Optional} that is reached again while its content is written. A
- * reader creates such an object after its content, which would silently get null or a stand-in.
+ * Refuses a record or an {@link Optional} that is reached again while its content is written.
+ * Deserialization creates such an object after its content, so the back reference would silently
+ * become null or a proxy.
  *
  * <p>The JDK does not show a stream the references to objects that it has begun to write. So this
  * stream walks the graph a second time, and visits the content of a record before it begins.
@@ -27,7 +28,11 @@ final class CycleCheck extends ObjectOutputStream {
     enableReplaceObject(true);
   }
 
-  /** Takes the objects of a graph in the order in which they were written. */
+  /**
+   * Throws NotSerializableException if a record or Optional is reachable from its own content.
+   *
+   * @param objects the objects of a graph, in the order in which they were serialized
+   */
   static void run(List<Object> objects) throws IOException {
     if (objects.stream().anyMatch(CycleCheck::isCreatedLast)) {
       try (CycleCheck check = new CycleCheck()) {

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /** Identifies content by the first 64 bits of its SHA-256 digest. */
 public final class Digests {
-  /** The order of their elements may differ between two runs of a program. */
+  /** The collections whose iteration order may differ between two runs of a program. */
   private static final Set<Class<?>> HASHED =
       Set.of(HashMap.class, HashSet.class, ConcurrentHashMap.class);
 
@@ -63,8 +63,8 @@ public final class Digests {
    * Returns a digest of an object graph that does not depend on the order of hashed collections.
    * Throws like {@link GraphCodec#serialize}.
    *
-   * @param names gives what stands for a class
-   * @param substitutes gives what stands for an object
+   * @param names returns the name to digest for a class
+   * @param substitutes returns what to digest in place of an object
    */
   public static long ofGraph(
       Object root,
@@ -91,7 +91,7 @@ public final class Digests {
         });
   }
 
-  /** Writes bytes that can only be compared, not read. */
+  /** Serializes a graph to a canonical form for digests, which can't be deserialized. */
   static final class Canonical extends GraphOutput {
     private final GraphCodec codec;
     private final Function<Class<?>, String> names;
@@ -122,7 +122,8 @@ public final class Digests {
 
     @Override
     protected Object replaceObject(Object value) throws IOException {
-      // Map.of and its kin arrive as their serial proxy, which only a reader can open.
+      // Map.of and Set.of arrive as their serialization proxy; only deserializing it reveals the
+      // elements.
       boolean isProxy = value.getClass().getName().equals("java.util.CollSer");
       if (sorts && (isProxy || HASHED.contains(value.getClass()))) {
         Object collection =

@@ -41,7 +41,7 @@ public final class GraphCodec {
   private final ExtendedActorSystem system;
   private final ClassLoader loader;
 
-  /** Writes or reads objects. */
+  /** Code that writes objects to a stream, or reads them from it. */
   public interface Use<S, T> {
     T apply(S stream) throws IOException, ReflectiveOperationException;
   }

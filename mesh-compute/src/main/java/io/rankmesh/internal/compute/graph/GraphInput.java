@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Refuses a class whose fields differ from those of the writer. The JDK would drop the old fields,
- * and leave the new ones zero. Accepts a class whose methods differ, which the JDK would refuse.
+ * An ObjectInputStream that refuses a class whose fields have changed since it was written, and
+ * accepts one whose methods have. The JDK's rules would silently zero new fields, or refuse new
+ * methods.
  */
 final class GraphInput extends ObjectInputStream {
   private final List<ClassLoader> loaders;
@@ -72,7 +73,10 @@ final class GraphInput extends ObjectInputStream {
     }
   }
 
-  /** Compares fields, each of which is a type and a name. */
+  /**
+   * Throws if a class has lost or gained fields since it was written. Each field is given as its
+   * type and name.
+   */
   static void requireSameFields(Class<?> type, List<String> written, List<String> present)
       throws InvalidClassException {
     List<String> removed = written.stream().filter(field -> !present.contains(field)).toList();

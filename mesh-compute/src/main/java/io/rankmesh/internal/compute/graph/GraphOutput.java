@@ -23,7 +23,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Also writes some classes that are not {@link Serializable}, but are plain values. */
+/**
+ * An ObjectOutputStream that also writes records, optionals and paths, although they are not {@link
+ * Serializable}.
+ */
 sealed class GraphOutput extends ObjectOutputStream permits Digests.Canonical {
   /**
    * The fields of a class and its superclasses, except those of the JDK, which may evolve. A method
@@ -95,7 +98,10 @@ sealed class GraphOutput extends ObjectOutputStream permits Digests.Canonical {
     enableReplaceObject(true);
   }
 
-  /** The JDK's own descriptor does not show a reader the fields that a class has inherited. */
+  /**
+   * Writes the fields and declared version of a class, for {@link GraphInput} to compare. The JDK's
+   * descriptor does not expose inherited fields.
+   */
   @Override
   protected void annotateClass(Class<?> type) throws IOException {
     List<String> fields = FIELDS.get(type);

@@ -20,7 +20,10 @@ public enum Primitive {
 
   private static final Primitive[] ALL = values();
 
-  /** Longer sums have their own loop, because one that has run on scalars is never vectorized. */
+  /**
+   * Floating-point sums of at least this length use a separate loop. The JIT compiler does not
+   * vectorize a loop that it has profiled on single elements.
+   */
   private static final int LONG_LOOP = 256;
 
   private final Class<?> type;
@@ -111,7 +114,10 @@ public enum Primitive {
     }
   }
 
-  /** Little-endian, as in the memory of common processors, so that packing is a plain copy. */
+  /**
+   * Returns a view of the next {@code count} elements, and advances the buffer. The view is
+   * little-endian like common processors, so packing is a plain copy.
+   */
   private ByteBuffer view(ByteBuffer buffer, int count) {
     ByteBuffer view = buffer.slice(buffer.position(), count * bytes);
     buffer.position(buffer.position() + count * bytes);
@@ -171,7 +177,10 @@ public enum Primitive {
     }
   }
 
-  /** A double holds the sum or product of two floats closely enough to round to the same float. */
+  /**
+   * Combines floats element by element. Computing in double and rounding gives the same result as
+   * float arithmetic.
+   */
   private static void combine(Op op, float[] left, float[] right, int count) {
     if (op == Op.SUM && count >= LONG_LOOP) {
       for (int i = 0; i < count; i++) {

@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Stands for a record, which then need not be {@link Serializable}. */
+/** The serialization proxy of a record, so that the record need not be {@link Serializable}. */
 final class SerializedRecord implements Serializable {
   private static final long serialVersionUID = 1L;
 
@@ -59,7 +59,10 @@ final class SerializedRecord implements Serializable {
     this.values = values;
   }
 
-  /** Leaves a record to the JDK if it has its own way to be read, or its fields are hidden. */
+  /**
+   * Returns whether a value is written through this proxy. That holds for all records, except
+   * serializable ones with {@code readResolve} or inaccessible fields.
+   */
   static boolean standsFor(Object value) {
     return value instanceof Record
         && (!(value instanceof Serializable) || IS_PLAIN.get(value.getClass()));
@@ -76,7 +79,10 @@ final class SerializedRecord implements Serializable {
     return new SerializedRecord(type, COMPONENTS.get(type), valuesOf(record));
   }
 
-  /** Reads the fields in the order in which they are written. An accessor may return a copy. */
+  /**
+   * Returns the components of a record in serialization order. Reads the fields directly, because
+   * an accessor may return a copy.
+   */
   static Object[] valuesOf(Object record) throws IOException {
     Class<?> type = record.getClass();
     List<Field> fields = FIELDS.get(type);

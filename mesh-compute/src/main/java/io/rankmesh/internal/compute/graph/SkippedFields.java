@@ -34,7 +34,7 @@ final class SkippedFields {
 
   private SkippedFields() {}
 
-  /** Refuses an object that has a value other than null or zero in such a field. */
+  /** Throws if serialization would skip a field of this object that is neither null nor zero. */
   static void requireEmpty(Object value) throws NotSerializableException {
     for (Field field : OF_CLASS.get(value.getClass())) {
       if (!isEmpty(field, value)) {

@@ -1,4 +1,7 @@
-/** The serialization of functions, values and checkpoints. Nothing here is bound in Akka. */
+/**
+ * The serialization of functions, values and checkpoints. None of it is registered as an Akka
+ * serializer.
+ */
 @InternalApi
 package io.rankmesh.internal.compute.graph;
 

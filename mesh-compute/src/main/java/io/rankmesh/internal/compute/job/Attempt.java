@@ -46,7 +46,10 @@ final class Attempt {
 
   private record Key(String job, int rank) {}
 
-  /** Opens the endpoint, so that faster peers can send before the function has started here. */
+  /**
+   * Prepares the attempt and opens its {@link Endpoint}, so that faster peers can send before the
+   * function starts here.
+   */
   Attempt(ActorSystem<?> system, SpawnContext spawn, Params params) {
     this.spawn = spawn;
     this.params = params;
@@ -72,7 +75,10 @@ final class Attempt {
     return earlier.ended.copy();
   }
 
-  /** Calls the function on a thread of its own, which then passes on the outcome. */
+  /**
+   * Calls the job's function on a new thread, and passes its outcome to {@code onEnd} on that
+   * thread.
+   */
   void start(Checkpoints.Driver driver, Consumer<Outcome> onEnd) {
     RUNNING.put(key, this);
     ended.thenRun(() -> RUNNING.remove(key, this));
@@ -103,7 +109,10 @@ final class Attempt {
     return Stream.concat(endpoint.fault().stream(), ownException.stream()).toList();
   }
 
-  /** Calls the function. A fault is the outcome even if the function has caught its exception. */
+  /**
+   * Calls the job's function. If the endpoint has failed, so does the attempt, even if the function
+   * has caught the exception.
+   */
   private Outcome run(Checkpoints.Driver driver) {
     try {
       byte[] result = call(driver);

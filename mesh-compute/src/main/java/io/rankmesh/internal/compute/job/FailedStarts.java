@@ -8,8 +8,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The failures in a row to start actors on ranks that the world's copy shows as alive. Decides when
- * to try again, and when to give up. Not thread-safe.
+ * Counts consecutive failures to spawn actors on ranks that the client's copy of the world shows as
+ * alive. Decides when to try again, and when to give up. Not thread-safe.
  *
  * <p>The copy lags behind a crash, and shows a stopping proc as alive. So a proc that is
  * unavailable gets much more time than one that answers with an error.
@@ -27,7 +27,7 @@ public final class FailedStarts {
   private String cause = "";
 
   /**
-   * Creates an empty series.
+   * Starts with no failures.
    *
    * @param patience how long a proc may be unavailable
    */
@@ -36,8 +36,8 @@ public final class FailedStarts {
   }
 
   /**
-   * Returns how long the copy may take to show the end of a proc: the control plane may be down,
-   * the proc may use its grace period, and its host may be silent.
+   * Returns how long the client's copy of the world may take to show the end of a proc: the control
+   * plane may be down, the proc may use its grace period, and its host may be silent.
    */
   public static Duration patience(WorldSlice ranks) {
     WorldClient world = ranks.unwrap(WorldClient.class);
@@ -62,7 +62,7 @@ public final class FailedStarts {
     refusals += isUnavailable ? 0 : 1;
   }
 
-  /** Begins a new series, after a success or with a new proc. */
+  /** Forgets the failures, after a successful start or when a proc has been replaced. */
   public void reset() {
     backoff = Duration.ZERO;
     duration = Duration.ZERO;
@@ -83,7 +83,9 @@ public final class FailedStarts {
     return refusals >= MAX_REFUSALS || duration.compareTo(patience) >= 0;
   }
 
-  /** Returns the first refusal, or else the last failure. */
+  /**
+   * Returns the first error that a proc has replied with, or else the cause of the latest failure.
+   */
   public String cause() {
     return cause;
   }

@@ -50,7 +50,10 @@ import java.util.concurrent.CompletableFuture;
  * from the client's copy of the world.
  */
 public final class Job {
-  /** A request is repeated after this time, so a job can take any time. */
+  /**
+   * The timeout of a request to a {@link JobMember}. Requests for outcomes and checkpoints are then
+   * repeated, so a job has no time limit.
+   */
   private static final Duration POLL = Duration.ofMinutes(10);
 
   /** How long an abort waits for the exceptions of the survivors, and for the cause of a loss. */
@@ -119,7 +122,10 @@ public final class Job {
     this.result = result;
   }
 
-  /** Returns the serialized result of each rank. Cancelling the future stops the job. */
+  /**
+   * Starts a job, and returns the serialized result of each rank. Cancelling the future stops the
+   * job.
+   */
   public static CompletableFuture<List<byte[]>> start(WorldSlice ranks, JobMember.Spec spec) {
     CompletableFuture<List<byte[]>> result = new CompletableFuture<>();
     Behavior<Command> job =
@@ -161,7 +167,10 @@ public final class Job {
         .build();
   }
 
-  /** Runs on any thread. */
+  /**
+   * Stops the members and fails the job, because the driver is shutting down. May run outside the
+   * actor.
+   */
   private CompletableFuture<?> stopAtExit() {
     CompletableFuture<?> stopped = stopMembers();
     onPostStop();
@@ -174,7 +183,7 @@ public final class Job {
     return last.isPresent() ? last.get().stop() : CompletableFuture.completedFuture(null);
   }
 
-  /** Ends the job if a step fails as a whole, as when the ActorSystem terminates. */
+  /** Fails the job if {@code step} fails, as it does when the ActorSystem terminates. */
   private void require(CompletableFuture<?> step) {
     step.whenComplete(
         (value, failure) -> {
@@ -382,14 +391,18 @@ public final class Job {
             .orElse("");
   }
 
-  /** Waits for the members, so that the caller may stop the world without a race. */
+  /**
+   * Stops the members, and only then completes the result, so that the caller can stop the world
+   * without a race.
+   */
   private Behavior<Command> succeed() {
     world.reportResult(WorldProblems.none());
     return stop(() -> result.complete(state.results()));
   }
 
   /**
-   * Does not wait for the members, because one may be unreachable.
+   * Fails the result and stops the members. Does not wait for them, because a member may be
+   * unreachable.
    *
    * @param obstacle why the job can't start or resume
    */
@@ -419,8 +432,8 @@ public final class Job {
   }
 
   /**
-   * Returns the exception for the caller. If the world is ending, it blames that instead of a rank
-   * that is missing, unless the copy shows that the rank was lost.
+   * Returns the exception for the caller. If the world is stopping, a missing rank is blamed only
+   * if the control plane has reported it as lost.
    */
   private RuntimeException failure(Optional<String> obstacle) {
     Optional<String> end = endOfWorld();

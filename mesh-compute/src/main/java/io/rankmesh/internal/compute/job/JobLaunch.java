@@ -31,14 +31,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One try to get the members of an attempt ready. Waits until the world's copy shows all ranks,
- * spawns a {@link JobMember} on each, and collects their addresses. A member answers only when the
- * function of the previous attempt has ended on its rank.
+ * One try to get the members of an attempt ready. Waits until all ranks are running, spawns a
+ * {@link JobMember} on each, and collects their addresses. A member answers only when the function
+ * of the previous attempt has ended on its rank.
  */
 final class JobLaunch {
   private static final Logger LOG = LoggerFactory.getLogger(Job.class);
 
-  /** The supervisor leaves failures to the job, which finds them in the world's copy. */
+  /**
+   * Makes the members' supervisor only log failures. {@link Job} finds them in the client's copy of
+   * the world.
+   */
   private static final Ownership OWNERSHIP =
       Ownership.continueOnFailure().withFailureListener(failure -> LOG.debug("{}", failure));
 
@@ -48,7 +51,10 @@ final class JobLaunch {
   record Ready(OwnedActorMesh<JobMember.Command> members, CachedWorld world, LocationTable table)
       implements Result {}
 
-  /** No member is left, and another try may succeed; see {@link FailedStarts#add}. */
+  /**
+   * The launch has failed and its members are being stopped. {@link FailedStarts} decides whether
+   * to try again.
+   */
   record Failed(String cause, boolean isUnavailable) implements Result {}
 
   private final WorldSlice ranks;
@@ -106,7 +112,10 @@ final class JobLaunch {
         Throwables.message(error), error.getCause() instanceof ProcUnavailableException);
   }
 
-  /** A job within one JVM opens no port. */
+  /**
+   * Asks the spawned members for their locations, and stops them unless all are ready. They open a
+   * data port only if the job spans several nodes.
+   */
   private CompletableFuture<Result> prepare(OwnedActorMesh<JobMember.Command> members) {
     CachedWorld copy = world.watch().state();
     boolean needsPort =
@@ -149,7 +158,10 @@ final class JobLaunch {
         : restart(busy, copy);
   }
 
-  /** Only the exit of its JVM ends a function that ignores interrupts, as native code does. */
+  /**
+   * Restarts the ranks that still run the previous attempt's function, or throws if they run in a
+   * host's JVM. Only the exit of its JVM ends a function that ignores interrupts.
+   */
   private CompletableFuture<Result> restart(List<Integer> busy, CachedWorld copy) {
     String problem =
         "%s[%s] is still running the function of the previous attempt, %d s after its interrupt"

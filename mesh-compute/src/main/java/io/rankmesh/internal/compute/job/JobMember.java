@@ -35,22 +35,28 @@ public final class JobMember {
   static final ActorType<Command, Params> TYPE =
       ActorType.of("compute-job", Command.class, Params.class, JobMember::create);
 
-  /** Time in which the function of an aborted attempt may notice that before it is interrupted. */
+  /**
+   * How long the function of an aborted attempt may take to end by itself before it is interrupted.
+   */
   static final Duration INTERRUPT_AFTER = Duration.ofSeconds(1);
 
-  /** An abort is answered after this time, even if the function is still running. */
+  /** How long a member waits for its function to end before it replies to {@link Abort} anyway. */
   private static final Duration ANSWER_AFTER = INTERRUPT_AFTER.multipliedBy(3).dividedBy(2);
 
   /**
    * What all attempts of a job have in common.
    *
    * @param id unique in the mesh
-   * @param function a {@link RankFunction} if it has a result, else a {@link RankProcedure}
+   * @param function a {@code RankFunction} if it has a result, else a {@link RankProcedure}
    */
   public record Spec(
       String id, Closure function, boolean hasResult, Optional<CheckpointLocation> checkpoints) {}
 
-  /** {@code checkpoint} is the last one that an earlier attempt has reported. */
+  /**
+   * The spawn parameters of a member.
+   *
+   * @param checkpoint the number of the last checkpoint that an earlier attempt has reported
+   */
   record Params(Spec job, int attempt, Optional<Long> checkpoint) implements MeshSerializable {}
 
   sealed interface Command extends MeshSerializable, DeadLetterSuppression {}
@@ -75,11 +81,14 @@ public final class JobMember {
     record NoPort(String why) implements Readiness {}
   }
 
-  /** Starts the function, and replies when it has ended. Only the last repetition gets a reply. */
+  /**
+   * Starts the function, and replies when it has ended. A repeated Run only replaces {@code
+   * replyTo}.
+   */
   record Run(LocationTable table, ActorRef<Outcome> replyTo) implements Command {}
 
   /**
-   * Confirms a checkpoint to the first member, which replies when it has reached another one.
+   * Sent by the {@link Job} to the first member, to confirm one checkpoint and wait for the next.
    *
    * @param known the last {@link AtCheckpoint} that the job has received
    */
@@ -102,7 +111,10 @@ public final class JobMember {
 
   private record Prepared(Prepare request, boolean isBusy) implements Command {}
 
-  /** The function waits for {@code confirmed} until the job knows of its checkpoint. */
+  /**
+   * Sent by the function's thread to report a checkpoint. The member opens {@code confirmed} once
+   * the {@link Job} knows the number.
+   */
   private record Confirm(long checkpoint, CountDownLatch confirmed) implements Command {}
 
   private record Ended(Outcome outcome) implements Command {}
@@ -113,7 +125,10 @@ public final class JobMember {
 
   /** How an attempt has ended on one rank. */
   public sealed interface Outcome extends MeshSerializable {
-    /** Returns the form for a message, which is valid for as long as this one is reachable. */
+    /**
+     * Returns the outcome to send to the driver, with a large result replaced by a reference. The
+     * driver can fetch the result until this outcome is garbage collected.
+     */
     default Outcome offer(ActorSystem<?> system, ProcId rank) {
       try {
         return this instanceof Returned own
@@ -129,7 +144,10 @@ public final class JobMember {
       return this instanceof Returned own && LargeValues.isReference(own.result());
     }
 
-    /** Undoes {@link #offer}. A failed transfer becomes a fault of the rank. */
+    /**
+     * Fetches the result that {@link #offer} has replaced by a reference. A failed transfer becomes
+     * a fault of the rank.
+     */
     default CompletableFuture<Outcome> fetch(ActorSystem<?> system, ProcId rank) {
       if (!(this instanceof Returned offered)) {
         return CompletableFuture.completedFuture(this);
@@ -145,10 +163,13 @@ public final class JobMember {
     }
   }
 
-  /** {@code result} is serialized, and empty for a procedure. */
+  /** The function has returned. {@code result} is serialized, and empty for a procedure. */
   public record Returned(byte[] result) implements Outcome {}
 
-  /** {@code fault} is the first one that the rank has learned of, which may be another rank's. */
+  /**
+   * The function has failed. {@code fault} is the first fault that this rank has seen, and may
+   * blame another rank.
+   */
   public record Failed(Fault fault) implements Outcome {}
 
   private final ActorContext<Command> context;
@@ -247,7 +268,10 @@ public final class JobMember {
     run.orElseThrow().replyTo().tell(ended.offer(context.getSystem(), spawn.proc()));
   }
 
-  /** Runs on the thread of the function. */
+  /**
+   * Reports a checkpoint from the function's thread. The latch opens when the {@link Job} has
+   * confirmed it, or aborts the attempt.
+   */
   private static CountDownLatch confirm(ActorRef<Command> member, long checkpoint) {
     CountDownLatch confirmed = new CountDownLatch(1);
     member.tell(new Confirm(checkpoint, confirmed));
@@ -264,7 +288,10 @@ public final class JobMember {
     return reportCheckpoint();
   }
 
-  /** Lets the function continue if the job knows its checkpoint, and otherwise reports that. */
+  /**
+   * Sends the pending checkpoint number to the {@link Job}, or unblocks the function if the Job has
+   * confirmed it.
+   */
   private Behavior<Command> reportCheckpoint() {
     if (unconfirmed.isEmpty() || checkpointRequest.isEmpty()) {
       return Behaviors.same();
@@ -280,7 +307,10 @@ public final class JobMember {
     return Behaviors.same();
   }
 
-  /** The endpoint stays open, to tell peers that wait for this rank why it will not come. */
+  /**
+   * Sends the function's outcome to the {@link Job}. The endpoint stays open, to tell waiting peers
+   * that this rank has ended.
+   */
   private Behavior<Command> onEnded(Outcome ended) {
     outcome = Optional.of(ended);
     reply(ended);
@@ -311,7 +341,10 @@ public final class JobMember {
     return Behaviors.same();
   }
 
-  /** Records a loss first, so that the peers do not blame the InterruptedException. */
+  /**
+   * Interrupts the function if it is still running. Fails the endpoint first, so that the peers
+   * report a lost rank instead of an InterruptedException.
+   */
   private Behavior<Command> onPostStop() {
     if (outcome.isEmpty()) {
       attempt.endpoint().fail(Fault.lost(spawn.proc(), "it was stopped"));

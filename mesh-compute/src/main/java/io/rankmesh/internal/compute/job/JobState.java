@@ -35,7 +35,10 @@ import java.util.Optional;
  * that it has outlived the exception.
  */
 public final class JobState {
-  /** A world's restart limit misses failed connections, and crashes that are far apart. */
+  /**
+   * A job gives up after this many consecutive attempts without a new checkpoint. The world's
+   * restart limit is not enough, because it misses failed connections and infrequent crashes.
+   */
   public static final int MAX_ATTEMPTS_WITHOUT_CHECKPOINT = 10;
 
   private static final int MAX_ATTACHED = 8;
@@ -48,15 +51,20 @@ public final class JobState {
     FAILED
   }
 
-  /** The kinds of causes. Each explains those that follow it. */
+  /**
+   * Why an attempt has failed, in order of precedence. An earlier kind can cause the later ones.
+   */
   private enum Kind {
-    /** The world's copy shows that a rank has crashed, or was given up. */
+    /** The control plane reports that a rank has crashed, or has been declared lost. */
     LOST,
     /** A rank was restarted, moved or drained. */
     PLANNED,
     /** A connection or a request has failed, or a rank was replaced for an unknown reason. */
     SUSPECTED,
-    /** A rank has been unreachable since the last checkpoint, so a library may have timed out. */
+    /**
+     * A rank has been unreachable since the last checkpoint, so an exception may be the timeout of
+     * a library's own sockets.
+     */
     SILENT,
     /** The program has thrown an exception, or its calls don't match. */
     PROGRAM
@@ -127,7 +135,7 @@ public final class JobState {
         .toList();
   }
 
-  /** Returns whether the world's copy shows a lost rank. */
+  /** Returns whether the control plane has reported a rank of this attempt as lost. */
   boolean hasLostRank() {
     return causes.containsKey(Kind.LOST);
   }
@@ -142,7 +150,10 @@ public final class JobState {
     return isRecoverable() && countWithThisAttempt() >= MAX_ATTEMPTS_WITHOUT_CHECKPOINT;
   }
 
-  /** An attempt does not count after a planned change, or if a silent rank was given up. */
+  /**
+   * Returns the number of consecutive attempts without a new checkpoint, including the latest. An
+   * attempt does not count if a planned change or the removal of a silent rank has ended it.
+   */
   private int countWithThisAttempt() {
 
     boolean isCounted = attempt > 0 && !isPlanned() && !isLostToSilence;
@@ -153,12 +164,14 @@ public final class JobState {
     return recovers && cause().filter(Fault::isLoss).isPresent();
   }
 
-  /** Returns whether the result of a member in the given attempt is still of interest. */
+  /**
+   * Returns whether the given attempt is still running, and the member has not returned its result.
+   */
   boolean awaits(int ofAttempt, int index) {
     return ofAttempt == attempt && phase == Phase.RUNNING && !returned.get(index);
   }
 
-  /** Begins the next attempt, on the procs that this copy shows. */
+  /** Begins the next attempt, and remembers the incarnation that each rank has in {@code world}. */
   void begin(CachedWorld world) {
     attemptsWithoutCheckpoint = countWithThisAttempt();
     attempt++;
@@ -184,7 +197,9 @@ public final class JobState {
   }
 
   /**
-   * Compares the latest attempt with a copy of the world, in which these ranks may have changed.
+   * Checks whether a change of the world has ended the latest attempt.
+   *
+   * @param ranks the ranks that may have changed
    */
   void observe(CachedWorld world, RankSet ranks) {
     isWorldEnding |= world.end().isPresent() || world.summary().isStopping();
@@ -193,7 +208,10 @@ public final class JobState {
         .forEach(rank -> observe(indices.getOrDefault(rank, 0), world.rank(rank)));
   }
 
-  /** The attempt goes on if it loses a member that has returned its result. */
+  /**
+   * Records whether a member's proc has ended or is unreachable. Its end fails the attempt only if
+   * the member has not returned its result.
+   */
   private void observe(int index, CachedRank rank) {
     ProcId proc = rank.id();
     Optional<ProcHealth> end = rank.endOf(incarnations[index]);
@@ -276,7 +294,7 @@ public final class JobState {
     isGraceOver |= ofAttempt == attempt;
   }
 
-  /** Enters the next phase, if it is due. Returns whether it was. */
+  /** Enters the next phase if its condition holds. Returns whether the phase has changed. */
   boolean advance() {
     Phase before = phase;
     if (phase == Phase.RUNNING && hasFault) {

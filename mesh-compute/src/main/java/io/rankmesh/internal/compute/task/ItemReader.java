@@ -9,8 +9,8 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /**
- * Reads the items of a Java stream on a thread of its own, a little ahead of their consumer. The
- * stream must push them, because one that is pulled buffers all that a {@code flatMap} yields.
+ * Reads the items of a Java stream on a thread of its own, a little ahead of their consumer.
+ * Pulling them through an iterator would buffer the whole output of a {@code flatMap}.
  */
 final class ItemReader {
   private static final int AHEAD_BYTES = 256 << 10;
@@ -50,7 +50,10 @@ final class ItemReader {
     return next;
   }
 
-  /** Does not interrupt the thread, because that would close a file of the caller. */
+  /**
+   * Stops reading at the next item. The thread is not interrupted, because that would close a file
+   * channel of the caller.
+   */
   void close() {
     isClosed = true;
     room.release(AHEAD_BYTES);

@@ -28,7 +28,7 @@ final class Outages {
   /**
    * Creates the state of workers that have not failed.
    *
-   * @param patience how long a proc may be unavailable while the copy shows it as alive
+   * @param patience how long a proc may be unavailable while the control plane reports it as alive
    */
   Outages(List<ProcId> procs, Duration patience) {
     this.procs = procs;
@@ -43,7 +43,9 @@ final class Outages {
     down.remove(procs.get(worker));
   }
 
-  /** Records that a worker was lost or has not started. Returns the time until it is due. */
+  /**
+   * Records that a worker was lost or has not started. Returns the backoff before its next spawn.
+   */
   Duration onFailure(int worker, String cause, boolean isUnavailable, long nowNanos) {
     FailedStarts starts = down.computeIfAbsent(procs.get(worker), up -> new FailedStarts(patience));
     starts.add(cause, isUnavailable, nowNanos);
@@ -60,7 +62,7 @@ final class Outages {
         .forEach(end -> Optional.ofNullable(down.get(end.proc())).ifPresent(FailedStarts::reset));
   }
 
-  /** Returns the workers to spawn now, each once. */
+  /** Removes and returns the workers whose backoff has elapsed and whose rank can run them. */
   List<Integer> takeDue(CachedWorld world) {
     List<Integer> ready =
         due.stream()

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 public record ProgressBar(PrintStream terminal) implements Consumer<TaskProgress> {
   private static final int WIDTH = 30;
 
-  /** From Java 22 to 24, there is a console even without a terminal. */
+  /** Returns whether this JVM runs in a terminal. Java 22 to 24 have a Console even without one. */
   @SuppressWarnings("SystemConsoleNull") // it is null up to Java 21, and from Java 25
   public static boolean isOnTerminal() {
     Console console = System.console();

@@ -27,7 +27,10 @@ final class SpillFile {
   private long end;
   private int unread;
 
-  /** Returns what reads a result back, once; empty if the file has no room for it. */
+  /**
+   * Writes a result, and returns a supplier that reads it back once. Returns empty if the file is
+   * full or can't be written.
+   */
   synchronized Optional<Supplier<byte[]>> add(byte[] result) {
     long start = unread == 0 ? 0 : end;
     int length = result.length;

@@ -15,7 +15,7 @@ final class Task {
   boolean isStored; // by an earlier run
   private @Nullable Supplier<byte[]> onDisk;
 
-  /** Whether the result is the failure of the whole map, and so the last one. */
+  /** Whether this task carries the failure of the whole map. No task follows it. */
   boolean isFatal;
 
   int losses;
@@ -34,7 +34,10 @@ final class Task {
     return task;
   }
 
-  /** A failure travels as an element, because Akka Streams would let it overtake the results. */
+  /**
+   * Returns a task that fails the whole map. The error travels as a stream element, because a
+   * stream failure would overtake the earlier results.
+   */
   static Task fatal(RuntimeException error) {
     Task task = failed(Long.MAX_VALUE, error);
     task.isFatal = true;
@@ -46,7 +49,7 @@ final class Task {
     item = NONE;
   }
 
-  /** Gives it a result that stays on disk until {@link #load}. */
+  /** Finishes this task with a result that stays on disk until {@link #load}. */
   void finishOnDisk(Supplier<byte[]> bytes) {
     finish(new TaskResult.Value<>(NONE));
     onDisk = bytes;
@@ -59,7 +62,7 @@ final class Task {
     return this;
   }
 
-  /** Returns the approximate memory that it holds. */
+  /** Returns the approximate heap usage of this task. */
   long sizeBytes() {
     if (result instanceof TaskResult.Failure) {
       return TaskBatch.FAULT_BYTES;

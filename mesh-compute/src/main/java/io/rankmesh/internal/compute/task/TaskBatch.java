@@ -12,7 +12,10 @@ import java.util.function.Function;
 
 /** The items that a {@link TaskWorker} shares with the thread that runs them. Thread-safe. */
 final class TaskBatch {
-  /** Limits the items of a batch, and its results. The last one may exceed it. */
+  /**
+   * Limits the total size of a batch's items, and that of its results. The last item or result may
+   * exceed the limit.
+   */
   static final int MAX_BYTES = 1 << 20;
 
   /** The assumed size of an exception with its stack trace. */
@@ -33,7 +36,7 @@ final class TaskBatch {
     this.end = items.size();
   }
 
-  /** Runs the items in order. An interrupt makes the current one the last. */
+  /** Runs the items in order. After an interrupt, no further item starts. */
   void run(Function<byte[], Outcome> task) {
     for (int i = 0; !hasEnded(); i++) {
       onFinished(task.apply(items.get(i)));

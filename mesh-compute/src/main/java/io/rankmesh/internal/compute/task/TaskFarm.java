@@ -58,7 +58,10 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
   private static final Logger LOG = LoggerFactory.getLogger(TaskFarm.class);
   private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(100);
 
-  /** A request is repeated after this time, so a task can take any time. */
+  /**
+   * The timeout of a request to a {@link TaskWorker}. The request is then repeated, so a task has
+   * no time limit.
+   */
   private static final Duration POLL = Duration.ofMinutes(10);
 
   private final Inlet<Task> in = Inlet.create("TaskFarm.in");
@@ -154,7 +157,10 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
       return ended.thenCompose(done -> workers.stop());
     }
 
-    /** A map whose results are all stored needs no workers. */
+    /**
+     * Passes an item to the scheduler. The first item without a result spawns the workers, so a map
+     * whose results are all stored starts none.
+     */
     private void onItem(Task task) {
       if (task.isFatal) {
         last = Optional.of(task);
@@ -187,7 +193,7 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
       }
     }
 
-    /** Continues on the stage's thread. */
+    /** Calls {@code next} within this stage when the future completes, unless the map has ended. */
     private <T> void then(CompletionStage<T> future, BiConsumer<T, Optional<Throwable>> next) {
       future.whenComplete(
           (value, failure) -> {
@@ -221,7 +227,10 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
           .thenAccept(spawned -> ended.thenRun(spawned::stop));
     }
 
-    /** One spawn is cheaper than one for each rank, but it fails if any rank is missing. */
+    /**
+     * Spawns all workers with a single call, which is cheapest. If a rank is missing, {@link
+     * #replaceWorkers} spawns them one by one.
+     */
     private void spawnAll() {
       List<Integer> all = IntStream.range(0, workers.size()).boxed().toList();
       CachedWorld copy = world.state();
@@ -300,7 +309,10 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
                   worker, number, report.with(all.stream().map(CompletableFuture::join).toList())));
     }
 
-    /** After a failed transfer, the request is repeated, because a lost rank has a better cause. */
+    /**
+     * Handles a report whose large results have been fetched. If a transfer has failed, asks the
+     * worker again first, to tell a lost rank from a broken connection.
+     */
     private void onFetched(int worker, long number, Report report) {
       report
           .loss()
@@ -385,7 +397,7 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
       replaceWorkers();
     }
 
-    /** Stops what is left of a worker before it spawns the next one. */
+    /** Stops and respawns the failed workers that are due. Aborts the map if no rank is left. */
     private void replaceWorkers() {
       CachedWorld copy = world.state();
       for (int worker : outages.takeDue(copy)) {
@@ -409,7 +421,10 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
       }
     }
 
-    /** The items in the window fail one by one, and those that were never read with the stream. */
+    /**
+     * Ends the map, and fails each unfinished item. If the input has not ended, the stream fails
+     * after those items.
+     */
     private void abort(String cause) {
       MeshException failure = new MeshException(workers + ": the map can't continue: " + cause);
       scheduler.abort(failure);

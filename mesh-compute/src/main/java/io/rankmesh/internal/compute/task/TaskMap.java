@@ -58,7 +58,10 @@ public record TaskMap<T, R>(
     Consumer<TaskProgress> listener) {
   private static final long CHUNK_BYTES = 256 << 10;
 
-  /** No chunks are buffered, and no supervision strategy may skip a task. */
+  /**
+   * Keeps the stream's buffers at one element, and keeps a caller's supervision strategy from
+   * skipping tasks.
+   */
   private static final Attributes ATTRIBUTES =
       Attributes.inputBuffer(1, 1)
           .and(ActorAttributes.withSupervisionStrategy(Supervision.getStoppingDecider()));
@@ -114,9 +117,12 @@ public record TaskMap<T, R>(
     }
   }
 
-  /** The state of one run, outside its farm. */
+  /** The state of one run of the map that its stream stages share. */
   static final class Run {
-    /** Completed by the farm, or by a caller that cancels it; the workers then stop. */
+    /**
+     * Completed when the {@link TaskFarm} ends or the caller closes the stream. The workers then
+     * stop.
+     */
     final CompletableFuture<Done> ended = new CompletableFuture<>();
 
     private final TaskMap<?, ?> map;
@@ -157,7 +163,7 @@ public record TaskMap<T, R>(
       return task;
     }
 
-    /** Returns the last task of an input that has thrown. */
+    /** Turns an exception of the input stream into a task that fails the map. */
     Task failure(Throwable e) {
       return Task.fatal(
           e instanceof RuntimeException own
@@ -179,7 +185,10 @@ public record TaskMap<T, R>(
           .async();
     }
 
-    /** The {@link TaskScheduler.Storage} of the run. */
+    /**
+     * Stores a new result if the map has a directory, and moves it from the heap to disk if asked;
+     * see {@link TaskScheduler.Storage}.
+     */
     void store(Task task, long watermark, boolean shouldLeaveMemory) {
       byte[] result = requireNonNull(task.result).orThrow();
       Optional<Supplier<byte[]>> onDisk =
@@ -189,7 +198,7 @@ public record TaskMap<T, R>(
       }
     }
 
-    /** A result is stored before the caller sees it. */
+    /** Flushes the stored results. {@link TaskFarm} calls this before the caller can see them. */
     void flush() {
       stored.ifPresent(StoredResults::flush);
     }

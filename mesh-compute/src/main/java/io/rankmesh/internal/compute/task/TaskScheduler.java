@@ -33,22 +33,28 @@ import java.util.function.Function;
  * of an item runs while no other task does.
  */
 final class TaskScheduler {
-  /** An item that kills its rank leaves one of four ranks, and stays within the restart limit. */
+  /**
+   * How often an item is tried. With three attempts, an item that kills its rank spares one of four
+   * ranks and stays within the restart limit.
+   */
   static final int MAX_ATTEMPTS = 3;
 
   static final int MAX_BATCH = 1000;
   static final int FIRST_BATCH = 100;
 
-  /** Limits the items and results in the window, unless workers would then stay idle. */
+  /**
+   * The memory limit for items and unconsumed results. It is exceeded if workers would otherwise
+   * stay idle.
+   */
   static final long WINDOW_BYTES = 16 << 20;
 
-  /** A request for a worker. One without items waits until the worker is idle. */
+  /** A batch for a worker. An empty batch asks the worker to reply when it is idle. */
   record Request(int worker, List<byte[]> items, List<Long> indices) {}
 
   /** Gets each new result as soon as it is finished. */
   interface Storage {
     /**
-     * Takes a task with a value.
+     * Stores the result of a task that has succeeded.
      *
      * @param watermark all items before this one are finished, if the map is ordered
      * @param shouldLeaveMemory whether too many results wait for a slow item, so that this one
@@ -82,7 +88,10 @@ final class TaskScheduler {
   private final Queue<Task> queue =
       new PriorityQueue<>(Comparator.comparingLong(task -> task.index));
 
-  /** The whole window if the results are ordered, and otherwise its finished part. */
+  /**
+   * The tasks in the order in which {@link #poll} returns them. An unordered map adds a task only
+   * when it is finished.
+   */
   private final Queue<Task> output = new ArrayDeque<>();
 
   private int held;
@@ -190,7 +199,7 @@ final class TaskScheduler {
     return requests;
   }
 
-  /** Takes the first items of the queue. */
+  /** Moves the next batch from the head of the queue to a worker. */
   private void assign(Worker worker, int maxItems) {
     long bytes = 0;
     while (!queue.isEmpty()
@@ -203,7 +212,10 @@ final class TaskScheduler {
     }
   }
 
-  /** Results that wait stop all items, except the one that they wait for. */
+  /**
+   * Returns whether a task may start now. While unconsumed results fill the window, only the task
+   * whose result is due next may start. A last attempt runs while no other task does.
+   */
   private boolean mayStart(Task task) {
     return (resultBytes < WINDOW_BYTES || results < workers.size() || task == output.peek())
         && (!hasLastAttempts || mayRunBesideOthers(task));
@@ -228,7 +240,10 @@ final class TaskScheduler {
     workers.get(index).state = State.UNCONFIRMED;
   }
 
-  /** Ignores what a worker reports about items that it had before it was taken for lost. */
+  /**
+   * Records a worker's results, requeues the items that it hands back, and adapts its batch size.
+   * Ignores the results of items that were requeued when the worker seemed lost.
+   */
   void onReport(int index, Report report) {
     Worker worker = workers.get(index);
     int finished = Math.min(report.outcomes().size(), worker.items.size());
@@ -256,8 +271,8 @@ final class TaskScheduler {
   }
 
   /**
-   * Retries the items of a worker. Ranks are often lost together, so the idle workers must reply
-   * before an item spends an attempt on them.
+   * Requeues the items of a lost worker, or fails those without attempts left. Idle workers must
+   * reply before they get more items, because ranks are often lost together.
    */
   void onLost(int index, String cause) {
     Worker worker = workers.get(index);
@@ -283,7 +298,10 @@ final class TaskScheduler {
     }
   }
 
-  /** Queues the items of a worker again. None of them is the cause, so none spends an attempt. */
+  /**
+   * Requeues the items of a worker whose rank was restarted, moved or drained. This does not count
+   * as an attempt.
+   */
   void onStoppedOnRequest(int index) {
     Worker worker = workers.get(index);
     worker.state = State.DOWN;
@@ -323,7 +341,10 @@ final class TaskScheduler {
     failOrSplit(worker, item -> failure(item, fault));
   }
 
-  /** Only an item that was alone is known to be the cause. */
+  /**
+   * Fails the worker's item if it has only one. Otherwise retries each item alone, to find the one
+   * at fault.
+   */
   private void failOrSplit(Worker worker, Function<String, TaskResult<byte[]>> failure) {
     if (worker.items.size() == 1) {
       finish(worker.items.element(), failure.apply("item " + worker.items.element().index));

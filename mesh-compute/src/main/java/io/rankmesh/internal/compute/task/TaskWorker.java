@@ -33,15 +33,19 @@ final class TaskWorker {
   /** Time after which the items of a batch that have not started are handed back. */
   static final Duration TIME_SLICE = Duration.ofMillis(100);
 
-  /** {@code ranks} are those of the map, in its order. */
+  /**
+   * The spawn parameters of a worker.
+   *
+   * @param ranks the world rank of each worker of the map, by index
+   */
   record Params(Closure function, int[] ranks) implements MeshSerializable {}
 
   sealed interface Command extends MeshSerializable, DeadLetterSuppression {}
 
   /**
    * Runs a batch of serialized items, and replies when it has ended or its time slice is over.
-   * Without items, replies when no task is running. A request with the number of the previous one
-   * has no effect, except that it gets the reply to that one.
+   * Without items, replies when no task is running. A request that repeats the previous {@code
+   * number} runs nothing, and gets the same reply.
    *
    * @param indices the positions of the items in the input of the map
    */
@@ -53,7 +57,8 @@ final class TaskWorker {
   private record TimeSliceExpired() implements Command {}
 
   /**
-   * The outcomes of the first items of a batch that have not been reported yet.
+   * The reply to {@link Run}, with the outcomes of the items that have finished since the last
+   * report.
    *
    * @param isBusy whether the next item is running. All others are handed back.
    * @param elapsed time since the start of the batch
@@ -140,7 +145,10 @@ final class TaskWorker {
     return Behaviors.same();
   }
 
-  /** Runs on the thread of the batch. */
+  /**
+   * Fetches the function if necessary, and calls it for each item. Blocks, so it runs outside the
+   * actor.
+   */
   private void run(TaskBatch tasks) {
     try {
       if (function == null) {
@@ -191,7 +199,10 @@ final class TaskWorker {
     request.orElseThrow().replyTo().tell(report.with(offered));
   }
 
-  /** The interrupt alone would not end the batch, because a task may clear it. */
+  /**
+   * Ends the batch after the running task. Interrupting the thread is not enough, because a task
+   * may clear the flag.
+   */
   private Behavior<Command> onPostStop() {
     batch.cut();
     return Behaviors.same();

@@ -14,7 +14,7 @@ public final class ArrayPool {
   /** The size of the longest pooled array. G1 may allocate longer ones as humongous objects. */
   public static final int MAX_BYTES = 508 << 10;
 
-  /** Shorter arrays are cheap to allocate. */
+  /** The size of the shortest pooled array. Shorter arrays are cheap to allocate. */
   private static final int MIN_BYTES = 128 << 10;
 
   /** The pool holds at most 32 MiB, and at most a sixteenth of the heap. */
@@ -22,7 +22,8 @@ public final class ArrayPool {
       Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16) / MAX_BYTES;
 
   /**
-   * The most recently used array is first, because it is probably still in the processor's cache.
+   * The free arrays. The most recently used comes first, because it is probably still in the
+   * processor's cache.
    */
   private static final Deque<Free> FREE = new ArrayDeque<>();
 
@@ -53,7 +54,7 @@ public final class ArrayPool {
         : new byte[length];
   }
 
-  /** Takes an array that nothing will read or write any more. */
+  /** Returns an array to the pool. Nothing may read or write it afterwards. */
   public static void release(Primitive type, Object array) {
     if (isPooled(type, Array.getLength(array))) {
       synchronized (FREE) {

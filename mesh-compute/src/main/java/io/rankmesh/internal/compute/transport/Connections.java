@@ -78,7 +78,10 @@ public final class Connections implements Extension {
     return ID.apply(system);
   }
 
-  /** Keeps the port and the connections open while a condition holds. A user counts once. */
+  /**
+   * Keeps the port and the connections open while a condition holds. Does nothing if {@code user}
+   * is already registered.
+   */
   public synchronized void keepOpenFor(Object user, BooleanSupplier isActive) {
     users.putIfAbsent(user, isActive);
   }
@@ -120,7 +123,10 @@ public final class Connections implements Extension {
     return address;
   }
 
-  /** Both of Artery's placeholders, such as {@code <getHostName>}, stand for the local host. */
+  /**
+   * Returns the address that Artery binds to, which the data port uses too. Placeholders such as
+   * {@code <getHostName>} mean the local host.
+   */
   private InetAddress networkInterface(String canonical) throws IOException {
     String bound = system.settings().config().getString(ARTERY + "bind.hostname");
     return bound.startsWith("<")
@@ -153,7 +159,7 @@ public final class Connections implements Extension {
     return connection;
   }
 
-  /** Asks for the responses to all frames so far, without the delay. */
+  /** Asks all connected nodes to acknowledge the sent frames without the usual delay. */
   public void flush() {
     outbound.values().forEach(Outbound::ping);
   }
@@ -170,7 +176,7 @@ public final class Connections implements Extension {
     }
   }
 
-  /** Closes the port too. Its next one has another address. */
+  /** Closes the port and all connections. A reopened port has a new {@link #address()}. */
   synchronized void close() {
     if (listener != null) {
       listener.close();
@@ -181,7 +187,7 @@ public final class Connections implements Extension {
     disconnect();
   }
 
-  /** Closes the sockets in both directions. */
+  /** Closes all inbound and outbound connections, but not the port. */
   void disconnect() {
     wires.forEach(Wire::close);
   }
@@ -208,7 +214,10 @@ public final class Connections implements Extension {
     outbound.remove(to.text(), failed);
   }
 
-  /** A thread that a job's own thread had created would keep the classes of its driver. */
+  /**
+   * Runs a task on a new daemon thread. A dispatcher creates the thread, because a child of a job's
+   * thread would keep the driver's classes from being unloaded.
+   */
   void start(String name, Runnable task) {
     MeshProps.executor(system)
         .execute(

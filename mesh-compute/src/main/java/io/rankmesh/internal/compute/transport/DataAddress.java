@@ -20,7 +20,7 @@ record DataAddress(UUID token, String host, int port) {
         Integer.parseInt(text.substring(colon + 1)));
   }
 
-  /** Returns the form for messages. */
+  /** Returns {@code token@host:port}, which {@link #parse} reads. */
   String text() {
     return token + "@" + this;
   }

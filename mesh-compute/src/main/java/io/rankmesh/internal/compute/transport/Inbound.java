@@ -7,11 +7,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the frames of an accepted connection, passes them to their receivers, and replies. */
 final class Inbound {
-  // The errors in a reply.
+  // Error codes, which a reply has in place of a length.
   static final int REFUSED = -1;
   static final int TOO_LARGE = -2;
 
-  /** Frames are acknowledged after this many bytes or this time, and also in mid-frame. */
+  /**
+   * Frames are acknowledged after this many bytes or {@link #ACK_DELAY_NANOS}, even in the middle
+   * of a frame.
+   */
   private static final int ACK_BYTES = 1 << 20;
 
   private static final long ACK_DELAY_NANOS = Duration.ofMillis(10).toNanos();
@@ -55,7 +58,10 @@ final class Inbound {
     }
   }
 
-  /** Leaves the acknowledgement after a short frame to {@link #onFrame}, where it includes that. */
+  /**
+   * Counts received bytes, and sends a due acknowledgement in the middle of a long frame. A short
+   * frame is left to {@link #onFrame}, whose acknowledgement covers it.
+   */
   private void onRead(int bytes) throws IOException {
     unacknowledgedBytes += bytes;
     if (bytes == Wire.CHUNK_BYTES && isAckDue()) {

@@ -19,7 +19,10 @@ public final class LargeValues {
   /** Values up to this size stay in the message, which saves a round trip. */
   public static final int INLINE_BYTES = 64 << 10;
 
-  /** The first byte of a reference, and of no value. The id and the address follow. */
+  /**
+   * The first byte of a reference; no serialized value starts with it. The id and the address
+   * follow.
+   */
   private static final byte REFERENCE = -1;
 
   private static final int HEADER_BYTES = 1 + Long.BYTES;
@@ -69,7 +72,10 @@ public final class LargeValues {
     return value;
   }
 
-  /** A fetch that has timed out is not repeated, because it has had all the tolerated time. */
+  /**
+   * Fetches a value, with up to {@code tries} attempts if the connection fails. A timeout is not
+   * retried, because it has used up {@code mesh.link.delivery-timeout}.
+   */
   private static void fetch(
       Connections node, String address, long id, int tries, CompletableFuture<byte[]> value) {
     long sinceNanos = AwakeClock.nanos();

@@ -24,16 +24,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The port of a node. A connection gets a thread and buffers only after it has sent the token, so
- * strangers cost almost nothing.
+ * Accepts connections on a node's data port. A connection gets a thread and buffers only after it
+ * has sent the token of the {@link DataAddress}, so other clients cost almost nothing.
  */
 final class Listener {
   private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
-  /** Beyond this number of connections without a token, the oldest is dropped. */
+  /**
+   * The most connections that may be open without having sent the token. Beyond that, the oldest is
+   * closed.
+   */
   private static final int MAX_PENDING = 512;
 
-  /** Programs other than the mesh ignore the reservation of a port. */
+  /**
+   * How often to try binding a port. Another program may take a port that the mesh has reserved.
+   */
   private static final int BIND_ATTEMPTS = 5;
 
   private static final Duration TICK = Duration.ofSeconds(1);

@@ -32,10 +32,16 @@ import org.slf4j.LoggerFactory;
 final class Outbound {
   private static final Logger LOG = LoggerFactory.getLogger(Outbound.class);
 
-  /** A listener may drop a connection before it has accepted it, such as during a flood. */
+  /**
+   * How often to try a connection that the peer refuses or drops. A flooded {@link Listener} drops
+   * valid connections too.
+   */
   private static final int OPENING_ATTEMPTS = 3;
 
-  /** A new socket after this time avoids TCP's backoff, which would prolong a loss of packets. */
+  /**
+   * The timeout of one attempt to connect. Retrying with a new socket avoids TCP's backoff, which
+   * would prolong an outage.
+   */
   private static final int CONNECT_MILLIS = 3000;
 
   /** Pause between attempts to connect, which fail at once while the network has no route. */
@@ -45,13 +51,16 @@ final class Outbound {
       "; firewalls must allow the ports of mesh.port-range between the machines of a job and its"
           + " driver";
 
-  /** No receiver has this id, so a frame for it is answered at once. */
+  /** The receiver id of a ping. No receiver has this id, so the peer replies at once. */
   private static final long NOBODY = 0;
 
-  /** This much in flight fits into the kernel's buffer, so the sender can write it itself. */
+  /**
+   * With at most this many bytes in flight, the caller of {@link #send} writes to the socket
+   * itself. They fit into the kernel's buffer, so the write can't block.
+   */
   private static final int DIRECT_BYTES = 16 << 10;
 
-  /** What a frame takes in that buffer in addition to its bytes. */
+  /** The overhead that each frame counts toward {@link #DIRECT_BYTES}. */
   private static final int FRAME_BYTES = 128;
 
   private final Connections node;
@@ -94,7 +103,10 @@ final class Outbound {
     return sent.response();
   }
 
-  /** Saves waking the writer. The reader notices a failure. */
+  /**
+   * Writes a frame on the caller's thread, which saves waking the writer thread. An error closes
+   * the socket, and the reader thread reports it.
+   */
   private void writeNow(Wire wire, Frame frame) {
     try {
       write(wire, frame);

@@ -10,7 +10,7 @@ public final class TransferException extends RuntimeException {
   public enum Kind {
     /** The connection has failed, or could not be opened. The frame may have arrived. */
     DISCONNECTED,
-    /** The node has no such receiver, or that does not accept the sender. */
+    /** The node has no such receiver, or the receiver has refused the frame. */
     REFUSED,
     /** The bytes do not fit into the heap, so another try would fail too. */
     TOO_LARGE

@@ -36,7 +36,10 @@ final class Wire {
 
   private static final int BUFFER_BYTES = 32 << 10;
 
-  /** The bytes and the value that is read from them exist at the same time. */
+  /**
+   * The largest frame or response that this node accepts. The heap must hold both its bytes and the
+   * deserialized value.
+   */
   private static final long LARGEST_BYTES = Runtime.getRuntime().maxMemory() / 2;
 
   final DataInputStream in = new DataInputStream(new BufferedInputStream(new In(), BUFFER_BYTES));
@@ -129,7 +132,10 @@ final class Wire {
     }
   }
 
-  /** Ends the blocked calls if the deadline has passed. Returns whether the socket is closed. */
+  /**
+   * Closes the socket if the peer has been silent past the deadline, which ends blocked reads and
+   * writes. Returns whether the socket is closed.
+   */
   boolean closeIfSilent() {
     if (AwakeClock.nanos() - deadlineNanos > 0) {
       hasTimedOut = true;
@@ -142,7 +148,10 @@ final class Wire {
     return hasTimedOut;
   }
 
-  /** Sends no TLS alert, because that could block. A cut frame is noticed by its length. */
+  /**
+   * Closes the socket without a TLS alert, which could block. The peer detects a truncated frame by
+   * its length.
+   */
   void close() {
     close(socket);
   }
@@ -175,7 +184,10 @@ final class Wire {
       throw new UnsupportedOperationException("the buffer writes arrays");
     }
 
-    /** Only a long write shows that the peer reads, because the kernel buffers a short one. */
+    /**
+     * Writes in chunks, and extends the deadline between them. A short write does not extend it,
+     * because the kernel buffers that even if the peer is gone.
+     */
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
       int done = 0;
@@ -190,7 +202,10 @@ final class Wire {
     }
   }
 
-  /** The socket for tls-channel. Reading ahead saves a system call for each TLS record. */
+  /**
+   * Adapts the socket to the ByteChannel that the tls-channel library needs. Reading ahead saves a
+   * system call for each TLS record.
+   */
   private final class Plain implements ByteChannel {
     private @Nullable InputStream source;
 

@@ -107,7 +107,8 @@ public final class DurableCommits {
   }
 
   /**
-   * Returns whether a change of the matching worlds waits for a write, so that copies are stale.
+   * Returns whether a change of the matching worlds is still waiting to be stored, so that
+   * subscribers have not seen it.
    */
   public boolean holdsBack(SnapshotFilter filter) {
     return Stream.concat(saving.stream(), waiting.stream())

@@ -131,7 +131,10 @@ public record HostEvents(
     state.hostUsable();
   }
 
-  /** The causes and the eviction deadline of a world depend on whether its hosts are reachable. */
+  /**
+   * Marks the worlds on a node for review. Their causes and eviction deadlines depend on whether
+   * their hosts are reachable.
+   */
   private void review(ClusterNode node) {
     for (WorldState world : state.hosts().on(node).map(state::worldsOn).orElse(List.of())) {
       world.unpublished().status();

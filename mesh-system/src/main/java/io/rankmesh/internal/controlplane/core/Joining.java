@@ -58,9 +58,9 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
         world
             .slot(proc)
             .filter(
-                knownSlot ->
-                    knownSlot.hasProcess()
-                        && knownSlot.incarnation() == request.incarnation().number());
+                current ->
+                    current.hasProcess()
+                        && current.incarnation() == request.incarnation().number());
     if (slot.isEmpty()) {
       world.ranks().adopt(request);
     } else if (slot.get().state() instanceof Stopping) {

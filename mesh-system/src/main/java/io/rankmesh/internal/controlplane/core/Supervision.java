@@ -364,7 +364,7 @@ public record Supervision(
     }
     state.world(proc.world()).ifPresent(state::wake);
     Optional<ProcSlot> slot =
-        state.slot(proc).filter(knownSlot -> knownSlot.isRunningAs(after.incarnation()));
+        state.slot(proc).filter(current -> current.isRunningAs(after.incarnation()));
     // A proc that is stopping may fall silent or leave the cluster. Its host reports the exit.
     if (slot.isEmpty()) {
       return;

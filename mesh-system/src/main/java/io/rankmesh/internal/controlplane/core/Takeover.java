@@ -95,7 +95,7 @@ final class Takeover {
       record
           .ending()
           .or(() -> everything)
-          .ifPresent(knownEnding -> shutdowns.restore(record.world(), knownEnding));
+          .ifPresent(ending -> shutdowns.restore(record.world(), ending));
     }
 
     // Last, because its deadline depends on the worlds.
@@ -199,7 +199,8 @@ final class Takeover {
   }
 
   /**
-   * Gives the procs that have not rejoined their whole time, as when one of their hosts returns.
+   * Restarts the time that a world's procs have to rejoin after a takeover, such as when their host
+   * becomes reachable.
    */
   void restartDeadline(WorldState world) {
     if (isOver && world.ranks().count(Unknown.class) > 0) {

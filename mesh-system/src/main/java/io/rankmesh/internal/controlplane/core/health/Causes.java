@@ -150,7 +150,7 @@ public final class Causes {
   private static WorldCause awaited(WorldState world, ProcSlot slot) {
     Optional<String> death =
         world.budget().of(slot.rank()).stream()
-            .filter(knownDeath -> knownDeath.rank() == slot.rank())
+            .filter(loss -> loss.rank() == slot.rank())
             .reduce((earlier, later) -> later)
             .filter(last -> world.goal().isRecovering(slot.rank()))
             .map(Death::reason);

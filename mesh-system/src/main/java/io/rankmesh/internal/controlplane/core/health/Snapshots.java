@@ -91,7 +91,10 @@ public record Snapshots(MeshState state) {
         world.isStopping());
   }
 
-  /** Leaves out the options that only tune a JVM, so that a job can resume with a larger heap. */
+  /**
+   * Returns the digests of a world's files, jars, variables and system properties. Other JVM
+   * options are left out, so that a job can resume with a larger heap.
+   */
   private static Map<String, String> inputs(Environment environment) {
     Map<String, String> inputs = new HashMap<>();
     environment.files().forEach(file -> inputs.put("file " + file.name(), file.sha256()));
@@ -107,7 +110,10 @@ public record Snapshots(MeshState state) {
     return inputs;
   }
 
-  /** Leaves out a secret, which could be guessed from its digest, and may be rotated. */
+  /**
+   * Returns the digest of a variable or property. The value of a secret is left out, because it
+   * could be guessed from the digest, and may be rotated.
+   */
   private static String digest(String name, String value) {
     String text = SECRET.matcher(name).find() ? name : name + "=" + value;
     return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();

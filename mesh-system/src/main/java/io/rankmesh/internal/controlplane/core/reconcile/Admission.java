@@ -181,7 +181,7 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
               .toList();
       String host =
           wanted
-              .map(knownHost -> "the host on " + knownHost.node() + " has no")
+              .map(target -> "the host on " + target.node() + " has no")
               .orElse("no other host has");
       String next = "start another host, which has room for " + world.procsPerHost();
       return new Refuse(world.id(), host + " room for " + listed(homeless), next);

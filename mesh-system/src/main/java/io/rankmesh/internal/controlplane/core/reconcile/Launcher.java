@@ -124,14 +124,14 @@ public record Launcher(MeshState state) {
    */
   public void terminateUnwanted(HostNode host, ProcIncarnations running) {
     Optional<WorldState> world =
-        state.world(running.world()).filter(knownWorld -> knownWorld.request().isPresent());
+        state.world(running.world()).filter(existing -> existing.request().isPresent());
     RankSet unwanted =
         RankSet.of(
             running.ranks().stream()
                 .filter(
                     rank ->
                         world
-                            .filter(knownWorld -> isWanted(knownWorld, rank, running.incarnation()))
+                            .filter(existing -> isWanted(existing, rank, running.incarnation()))
                             .isEmpty()));
     if (!unwanted.isEmpty()) {
       state.emit(

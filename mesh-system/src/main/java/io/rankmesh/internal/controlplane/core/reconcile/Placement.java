@@ -97,7 +97,7 @@ final class Placement {
     Optional<HostNode> host = hostAt(own);
     if (hasRoom(own, rank) && host.filter(this::mustLeave).isEmpty()) {
       Optional<HostNode> chosen = host.or(this::nextSpare);
-      chosen.ifPresent(knownHost -> add(rank, own, knownHost));
+      chosen.ifPresent(target -> add(rank, own, target));
       if (chosen.isPresent() || world.hosts().isRegular()) {
         return chosen.isPresent();
       }
@@ -117,7 +117,7 @@ final class Placement {
   private boolean stay(int rank) {
     Optional<Integer> own = world.ranks().get(rank).flatMap(ProcSlot::hostRank);
     Optional<HostNode> host = own.flatMap(this::hostAt).filter(this::isUsable);
-    host.ifPresent(knownHost -> add(rank, own.get(), knownHost));
+    host.ifPresent(target -> add(rank, own.get(), target));
     return host.isPresent();
   }
 
@@ -125,7 +125,7 @@ final class Placement {
     for (HostNode host : candidates()) {
       Optional<Integer> hostRank =
           world.hosts().rankOf(host).or(() -> Optional.ofNullable(addedHostRanks.get(host)));
-      if (isPermitted.test(host) && hostRank.filter(known -> !hasRoom(known, rank)).isEmpty()) {
+      if (isPermitted.test(host) && hostRank.filter(index -> !hasRoom(index, rank)).isEmpty()) {
         add(rank, hostRank.orElseGet(this::freeHostRank), host);
         return true;
       }

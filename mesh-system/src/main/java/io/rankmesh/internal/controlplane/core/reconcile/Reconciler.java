@@ -166,7 +166,10 @@ public record Reconciler(
     }
   }
 
-  /** Ranks that restart jointly may fail on a connection to a silent one before that is lost. */
+  /**
+   * Returns whether a rank was lost because of a silent node. In a world that restarts jointly,
+   * that includes a rank that has failed on a connection while a peer was silent.
+   */
   private boolean isCausedBySilence(WorldState world, ProcSlot slot, Lost lost, Instant now) {
     return lost.health().isLostToSilence()
         || (world.restartsJointly()

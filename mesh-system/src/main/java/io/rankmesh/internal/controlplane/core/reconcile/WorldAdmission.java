@@ -22,7 +22,7 @@ import java.util.Optional;
 
 /** Admits new worlds, and the hosts that were started for them. */
 public record WorldAdmission(MeshState state) {
-  /** Limit for procs inside a host's JVM. Any {@link RankSet} of them fits into one message. */
+  /** Limit for procs inside a host's JVM. Any {@code RankSet} of them fits into one message. */
   private static final int MAX_LOCAL_PROCS_PER_HOST = 100_000;
 
   /** Maximum number of hosts that a refusal lists. */
@@ -35,7 +35,7 @@ public record WorldAdmission(MeshState state) {
 
   public UpsertWorldReply upsert(WorldRequest request, Instant now) {
     Optional<WorldRequest> known = state.converging(request.world()).flatMap(WorldState::request);
-    if (known.filter(knownRequest -> knownRequest.uid().equals(request.uid())).isPresent()) {
+    if (known.filter(earlier -> earlier.uid().equals(request.uid())).isPresent()) {
       return new UpsertWorldReply.Accepted(request.world()); // the reply was lost
     }
     Optional<Refusal> refusal = refusal(request);

@@ -98,7 +98,7 @@ public final class HostPool {
         host -> versions.getOrDefault(host.clusterNode(), NO_VERSION), Comparator.reverseOrder());
   }
 
-  /** Marks a node as unreachable. It need not be that of a host. */
+  /** Marks a node as unreachable, whether or not it is a host. */
   public void unreachable(ClusterNode node, Instant now) {
     change(node, () -> unreachable.putIfAbsent(node, now));
   }
@@ -120,7 +120,10 @@ public final class HostPool {
     return unreachable.keySet().stream().flatMap(node -> on(node).stream());
   }
 
-  /** Returns whether most hosts are unreachable, so that the fault may be on this side. */
+  /**
+   * Returns whether most hosts are unreachable, which suggests that the control plane itself is cut
+   * off.
+   */
   public boolean areMostUnreachable() {
     return 2 * unreachableHosts().count() > byNode.size();
   }

@@ -128,7 +128,7 @@ public final class SupervisionLedger {
   void remove(WorldId world) {
     WorldEntry entry = worlds.remove(world);
     if (entry != null) {
-      entry.procs.forEach((proc, knownEntry) -> byNode.remove(knownEntry.join().member(), proc));
+      entry.procs.forEach((proc, removed) -> byNode.remove(removed.join().member(), proc));
     }
   }
 
