@@ -285,6 +285,15 @@ class ArchitectureTest {
   }
 
   @Test
+  void hasNoBehaviorThatTakesObject() {
+    assertThat(MAIN.stream().flatMap(type -> type.getMethods().stream()))
+        .filteredOn(
+            method -> method.getReturnType().getName().endsWith(".Behavior<java.lang.Object>"))
+        .as("behaviours that need a sealed interface and MessageAdapters")
+        .isEmpty();
+  }
+
+  @Test
   void takesNoClassOfTheProductForTheUsers() {
     assertThat(MAIN.that(not(resideInAnyPackage(packages("examples..", "testkit")))))
         .map(JavaClass::getName)

@@ -80,7 +80,7 @@ public final class HostAgent {
   private final ControlTransport transport;
   private final ChildTable table;
   private final OutputStore output;
-  private final ActorRef<Object> batcher;
+  private final ActorRef<ControlPlaneBatcher.Command> batcher;
   private final HostLifecycle lifecycle;
   private final ChildSupervisor children;
   private final HostStops stops;
@@ -297,7 +297,7 @@ public final class HostAgent {
                   stop.incarnation(),
                   stop.timeout(),
                   stop.reason(),
-                  batcher.narrow()));
+                  ControlPlaneBatcher.stopResults(batcher)));
     } else if (message instanceof HostMessage.ProcReady ready) {
       children.onReady(ready);
     } else if (message instanceof HostMessage.Announce announce) {

@@ -12,6 +12,7 @@ import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.protocol.CodeMessage;
 import io.rankmesh.internal.protocol.CodeMessage.Kept;
 import io.rankmesh.internal.protocol.CodeMessage.Piece;
+import io.rankmesh.internal.protocol.MessageAdapters;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.topology.WorldId;
 import java.io.IOException;
@@ -109,20 +110,14 @@ public final class CodeAgent {
    *
    * @param keepers returns the agents of the reachable control plane nodes
    */
-  public static Behavior<Object> create(
+  public static Behavior<Command> create(
       CodeSettings settings, InstantSource clock, Supplier<List<ActorRef<CodeMessage>>> keepers) {
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
                     timers -> new CodeAgent(context, timers, settings, clock, keepers).running()));
-    return Behaviors.transformMessages(
-        Object.class,
-        behavior,
-        builder ->
-            builder
-                .match(CodeMessage.class, Received::new)
-                .match(Command.class, command -> command));
+    return MessageAdapters.around(behavior, cases -> cases.match(CodeMessage.class, Received::new));
   }
 
   private Behavior<Command> running() {
@@ -177,7 +172,7 @@ public final class CodeAgent {
     if (users.containsKey(keep.replyTo())) { // repeated while the jars are being loaded
       return;
     }
-    ActorRef<CodeMessage> self = context.getSelf().<Object>unsafeUpcast().narrow();
+    ActorRef<CodeMessage> self = context.getSelf().unsafeUpcast();
     CompletableFuture<List<Path>> files = new CompletableFuture<>();
     files.whenComplete(
         (done, failure) -> {

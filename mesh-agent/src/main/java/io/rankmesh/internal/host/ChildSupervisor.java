@@ -38,9 +38,11 @@ import io.rankmesh.protocol.host.HostMessage.StopProcs;
 import io.rankmesh.protocol.host.HostMessage.TerminateProcs;
 import io.rankmesh.protocol.host.HostMessage.WriteInput;
 import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.protocol.system.HostReport.ProcsExited;
+import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
@@ -72,7 +74,8 @@ public final class ChildSupervisor {
   private final HostLifecycle lifecycle;
   private final SpawnPlanner planner;
   private final OutputStore output;
-  private final ActorRef<Object> controlPlane;
+  private final ActorRef<SystemMessage> controlPlane;
+  private final ActorRef<ProcStopResult> stopResults;
   private final RejoinCoordinator rejoins;
   private final ChildLauncher launcher;
   private final ProcMonitor monitor;
@@ -81,7 +84,7 @@ public final class ChildSupervisor {
   private final Map<ProcIncarnation, RunningChild> running = new HashMap<>();
 
   /**
-   * @param controlPlane the {@link ControlPlaneBatcher}
+   * @param batcher forwards reports to the control plane
    */
   public ChildSupervisor(
       ActorContext<HostAgentCommand> context,
@@ -90,7 +93,7 @@ public final class ChildSupervisor {
       ChildTable table,
       HostLifecycle lifecycle,
       OutputStore output,
-      ActorRef<Object> controlPlane,
+      ActorRef<ControlPlaneBatcher.Command> batcher,
       RejoinCoordinator rejoins) {
     this.context = context;
     this.timers = timers;
@@ -99,12 +102,12 @@ public final class ChildSupervisor {
     this.lifecycle = lifecycle;
     this.planner = new SpawnPlanner(table);
     this.output = output;
-    this.controlPlane = controlPlane;
+    this.controlPlane = ControlPlaneBatcher.controlPlane(batcher);
+    this.stopResults = ControlPlaneBatcher.stopResults(batcher);
     this.rejoins = rejoins;
-    this.leased = new LeasedProcs(timers, setup, controlPlane.narrow(), this::kill);
-    this.launcher = new ChildLauncher(context, setup, controlPlane.narrow(), leased, output);
-    this.monitor =
-        new ProcMonitor(timers, setup.detection(), controlPlane.narrow(), table, this::kill);
+    this.leased = new LeasedProcs(timers, setup, controlPlane, this::kill);
+    this.launcher = new ChildLauncher(context, setup, controlPlane, leased, output);
+    this.monitor = new ProcMonitor(timers, setup.detection(), controlPlane, table, this::kill);
     this.stopper =
         new ProcStopper(
             timers, setup.settings().exitTimeout(), table, rejoins, monitor, running::get);
@@ -369,8 +372,7 @@ public final class ChildSupervisor {
     for (ProcIncarnation proc : stop.procs().stream().toList()) {
       Incarnation meant = new Incarnation(proc.incarnation(), setup.incarnation().nodeUid());
       ProcMessage request =
-          new ProcMessage.Stop(
-              stop.epoch(), meant, stop.timeout(), stop.reason(), controlPlane.narrow());
+          new ProcMessage.Stop(stop.epoch(), meant, stop.timeout(), stop.reason(), stopResults);
       Optional<RunningChild> child = table.find(proc.proc()).map(Child::proc).map(running::get);
       child.flatMap(RunningChild::agentInHost).ifPresent(agent -> agent.tell(request));
       stopper.stopWithWorld(proc, Optional.of(stop.timeout()));

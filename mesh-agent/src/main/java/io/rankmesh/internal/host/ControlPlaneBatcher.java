@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.proc.EpochGuard;
+import io.rankmesh.internal.protocol.MessageAdapters;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.ProtocolMessage.Ack;
@@ -33,10 +34,6 @@ import java.util.Optional;
  * Forwards the messages of a host and its LOCAL procs to the control plane. Tens of thousands of
  * procs can start, join and stop at the same time. The resulting messages are therefore collected
  * for a short time and combined into a few. All other messages are forwarded unchanged.
- *
- * <p>The behaviour accepts messages of several protocols: every {@link SystemMessage}, the stop
- * results of LOCAL procs, replies from the control plane, {@link TakenOver} and {@link
- * AfterReports}.
  */
 public final class ControlPlaneBatcher {
   static final Duration PAUSE = Duration.ofMillis(20);
@@ -48,8 +45,8 @@ public final class ControlPlaneBatcher {
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(3);
 
   private final HostSetup setup;
-  private final Timers<Object> timers;
-  private final ActorContext<Object> context;
+  private final Timers<Command> timers;
+  private final ActorContext<Command> context;
   private final MessageBatch batch;
   private final EpochGuard epochs = new EpochGuard();
   private final Map<ProcId, Join> joining = new HashMap<>();
@@ -57,33 +54,47 @@ public final class ControlPlaneBatcher {
   private int unacknowledged;
   private int sentAtOnce;
 
+  public sealed interface Command {}
+
+  private record Forward(SystemMessage message) implements Command {}
+
+  private record Stopped(ProcStopResult result) implements Command {}
+
+  private record JoinReplied(JoinLocalReply reply) implements Command {}
+
+  private record StopsAcknowledged() implements Command {}
+
   /** Another control plane has taken over. */
-  public record TakenOver(Epoch epoch) {}
+  public record TakenOver(Epoch epoch) implements Command {}
 
   /**
    * Runs the task, on this actor's thread, after the control plane has acknowledged all stopped
    * procs or the wait for its acknowledgement has expired.
    */
-  record AfterReports(Runnable task) {}
+  record AfterReports(Runnable task) implements Command {}
 
-  private record PauseExpired() {}
+  private record PauseExpired() implements Command {}
 
   /** The control plane has acknowledged a report, or has not replied in time. */
-  private record ReportAcknowledged(HostReport.ExitReport report, boolean isAcknowledged) {}
+  private record ReportAcknowledged(HostReport.ExitReport report, boolean isAcknowledged)
+      implements Command {}
 
-  private record AckTimeout() {}
+  private record AckTimeout() implements Command {}
 
   /** Timer that is active while a reply to joins is expected. */
-  private record JoinsPending() {}
+  private record JoinsPending() implements Command {}
 
   private ControlPlaneBatcher(
-      ActorContext<Object> context, Timers<Object> timers, HostSetup setup, ActorRef<?> hostAgent) {
+      ActorContext<Command> context,
+      Timers<Command> timers,
+      HostSetup setup,
+      ActorRef<?> hostAgent) {
     this.context = context;
     this.setup = setup;
     this.timers = timers;
     String address = ActorRefResolver.get(context.getSystem()).toSerializationFormat(hostAgent);
     ProcAddress withoutUid = new ProcAddress(address.substring(0, address.indexOf('#')));
-    this.batch = new MessageBatch(setup, withoutUid, context.getSelf());
+    this.batch = new MessageBatch(setup, withoutUid, context.getSelf().unsafeUpcast());
   }
 
   /**
@@ -91,25 +102,41 @@ public final class ControlPlaneBatcher {
    *
    * @param hostAgent the parent of the agents of LOCAL procs
    */
-  public static Behavior<Object> create(HostSetup setup, ActorRef<?> hostAgent) {
-    return Behaviors.setup(
-        context ->
-            Timers.withTimers(
-                timers -> new ControlPlaneBatcher(context, timers, setup, hostAgent).running()));
+  public static Behavior<Command> create(HostSetup setup, ActorRef<?> hostAgent) {
+    Behavior<Command> behavior =
+        Behaviors.setup(
+            context ->
+                Timers.withTimers(
+                    timers ->
+                        new ControlPlaneBatcher(context, timers, setup, hostAgent).running()));
+    return MessageAdapters.around(
+        behavior,
+        cases ->
+            cases
+                .match(SystemMessage.class, Forward::new)
+                .match(ProcStopResult.class, Stopped::new)
+                .match(JoinLocalReply.class, JoinReplied::new)
+                .match(Ack.class, ack -> new StopsAcknowledged()));
   }
 
-  private Behavior<Object> running() {
-    return Behaviors.receive(Object.class)
-        .onMessage(Join.class, this::onJoin)
-        .onMessage(HostReport.ProcStarted.class, this::onProcStarted)
-        .onMessage(HostReport.ProcExited.class, this::onProcExited)
-        .onMessage(HostReport.ProcsExited.class, this::onProcsExited)
-        .onMessage(SystemMessage.class, this::forward)
-        .onMessage(ProcStopResult.class, this::collect)
+  /** Returns the batcher as a stand-in for the control plane. */
+  public static ActorRef<SystemMessage> controlPlane(ActorRef<Command> batcher) {
+    return batcher.unsafeUpcast();
+  }
+
+  /** Returns the batcher as the recipient of the stop results of LOCAL procs. */
+  public static ActorRef<ProcStopResult> stopResults(ActorRef<Command> batcher) {
+    return batcher.unsafeUpcast();
+  }
+
+  private Behavior<Command> running() {
+    return Behaviors.receive(Command.class)
+        .onMessage(Forward.class, forward -> onForward(forward.message()))
+        .onMessage(Stopped.class, stopped -> collect(stopped.result()))
         .onMessage(AfterReports.class, this::onAfterReports)
         .onMessage(TakenOver.class, this::onTakenOver)
-        .onMessage(JoinLocalReply.class, this::onJoinReply)
-        .onMessage(Ack.class, ack -> onAcknowledged(unacknowledged - 1))
+        .onMessage(JoinReplied.class, replied -> onJoinReply(replied.reply()))
+        .onMessage(StopsAcknowledged.class, ack -> onAcknowledged(unacknowledged - 1))
         .onMessage(AckTimeout.class, timeout -> onAcknowledged(0))
         .onMessage(ReportAcknowledged.class, this::onReportAcknowledged)
         .onMessage(PauseExpired.class, expired -> onPauseExpired())
@@ -117,22 +144,35 @@ public final class ControlPlaneBatcher {
         .build();
   }
 
-  private Behavior<Object> forward(SystemMessage message) {
+  private Behavior<Command> onForward(SystemMessage message) {
+    if (message instanceof Join join) {
+      return onJoin(join);
+    } else if (message instanceof HostReport.ProcStarted started) {
+      return onProcStarted(started);
+    } else if (message instanceof HostReport.ProcExited exited) {
+      return onProcExited(exited);
+    } else if (message instanceof HostReport.ProcsExited exited) {
+      return onProcsExited(exited);
+    }
+    return forward(message);
+  }
+
+  private Behavior<Command> forward(SystemMessage message) {
     setup.controlPlane().tell(message);
     return Behaviors.same();
   }
 
   /** Processes have different process IDs, so the reports of their starts cannot be combined. */
-  private Behavior<Object> onProcStarted(HostReport.ProcStarted started) {
+  private Behavior<Command> onProcStarted(HostReport.ProcStarted started) {
     return started.pid() == setup.pid() ? collect(started) : forward(started);
   }
 
-  private Behavior<Object> onProcExited(HostReport.ProcExited exited) {
+  private Behavior<Command> onProcExited(HostReport.ProcExited exited) {
     forget(exited.proc(), exited.incarnation());
     return collect(exited);
   }
 
-  private Behavior<Object> onProcsExited(HostReport.ProcsExited exited) {
+  private Behavior<Command> onProcsExited(HostReport.ProcsExited exited) {
     exited.procs().stream().forEach(proc -> forget(proc.proc(), proc.incarnation()));
     send();
     sendUntilAcknowledged(exited);
@@ -143,7 +183,7 @@ public final class ControlPlaneBatcher {
    * Collects a join unless the same join is already in progress. A proc retries its join after a
    * short interval, but the reply takes longer when many procs join.
    */
-  private Behavior<Object> onJoin(Join join) {
+  private Behavior<Command> onJoin(Join join) {
     if (join.pid() != setup.pid()) {
       return forward(join); // of a program, which has a process of its own
     }
@@ -154,7 +194,7 @@ public final class ControlPlaneBatcher {
   /**
    * Allows joins that were sent to the older control plane to be resent when the procs retry them.
    */
-  private Behavior<Object> onTakenOver(TakenOver takeover) {
+  private Behavior<Command> onTakenOver(TakenOver takeover) {
     epochs.observe(takeover.epoch());
     timers.cancel(JoinsPending.class);
     return Behaviors.same();
@@ -164,7 +204,7 @@ public final class ControlPlaneBatcher {
    * Sends the first few messages immediately. Later messages wait until the pause has expired or
    * the batch is full.
    */
-  private Behavior<Object> collect(Object message) {
+  private Behavior<Command> collect(Object message) {
     batch.add(message);
     if (sentAtOnce < MessageBatch.FEW) {
       sentAtOnce++;
@@ -175,20 +215,20 @@ public final class ControlPlaneBatcher {
     return Behaviors.same();
   }
 
-  private Behavior<Object> onPauseExpired() {
+  private Behavior<Command> onPauseExpired() {
     sentAtOnce = 0;
     send();
     return Behaviors.same();
   }
 
-  private Behavior<Object> onAfterReports(AfterReports after) {
+  private Behavior<Command> onAfterReports(AfterReports after) {
     afterReports.add(after.task());
     send();
     return onAcknowledged(unacknowledged);
   }
 
   /** Sets the number of outstanding acknowledgements. Runs the waiting tasks if none is left. */
-  private Behavior<Object> onAcknowledged(int left) {
+  private Behavior<Command> onAcknowledged(int left) {
     unacknowledged = Math.max(0, left);
     if (unacknowledged == 0) {
       timers.cancel(AckTimeout.class);
@@ -235,14 +275,14 @@ public final class ControlPlaneBatcher {
         (ack, silence) -> new ReportAcknowledged(report, silence == null));
   }
 
-  private Behavior<Object> onReportAcknowledged(ReportAcknowledged acknowledged) {
+  private Behavior<Command> onReportAcknowledged(ReportAcknowledged acknowledged) {
     if (!acknowledged.isAcknowledged()) {
       sendUntilAcknowledged(acknowledged.report());
     }
     return Behaviors.same();
   }
 
-  private Behavior<Object> onJoinReply(JoinLocalReply reply) {
+  private Behavior<Command> onJoinReply(JoinLocalReply reply) {
     if (epochs.isStale(reply.epoch())) {
       context
           .getLog()

@@ -34,7 +34,7 @@ public final class HostStops {
   private final HostLifecycle lifecycle;
   private final ChildSupervisor children;
   private final OutputStore output;
-  private final ActorRef<Object> controlPlane;
+  private final ActorRef<ControlPlaneBatcher.Command> controlPlane;
   private final Map<Long, ActorRef<HostStopResult>> callers = new HashMap<>();
   private final CompletableFuture<Done> shutDown = new CompletableFuture<>();
 
@@ -48,7 +48,7 @@ public final class HostStops {
       HostLifecycle lifecycle,
       ChildSupervisor children,
       OutputStore output,
-      ActorRef<Object> controlPlane) {
+      ActorRef<ControlPlaneBatcher.Command> controlPlane) {
     this.context = context;
     this.setup = setup;
     this.table = table;

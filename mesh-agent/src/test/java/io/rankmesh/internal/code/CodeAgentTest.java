@@ -88,7 +88,9 @@ class CodeAgentTest {
     CodeSettings settings = new CodeSettings(cache, 2 * BYTES, TIMEOUT);
     ActorRef<Object> agent =
         kit.spawn(
-            CodeAgent.create(settings, InstantSource.system(), () -> keepers), MeshProps.BLOCKING);
+                CodeAgent.create(settings, InstantSource.system(), () -> keepers),
+                MeshProps.BLOCKING)
+            .unsafeUpcast();
     agents.add(agent);
     return agent;
   }

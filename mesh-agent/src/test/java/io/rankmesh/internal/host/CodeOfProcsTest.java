@@ -53,11 +53,11 @@ class CodeOfProcsTest {
     code = ClassPathJars.of(List.of(classes));
     CodeSettings settings =
         new CodeSettings(directory.resolve("cache"), 1_000_000, Duration.ofHours(1));
-    ActorRef<Object> agent =
+    ActorRef<CodeAgent.Command> agent =
         kit.spawn(
             CodeAgent.create(settings, InstantSource.system(), () -> List.of(keeper.getRef())),
             MeshProps.BLOCKING);
-    host = new TestHost(kit, TestHost.LONG, START_TIMEOUT, agent.narrow());
+    host = new TestHost(kit, TestHost.LONG, START_TIMEOUT, agent);
     host.isLeased = true;
     host.spawn(new Environment.Jvm(List.of(), code.jars()), TestHost.TRAIN, 0);
   }

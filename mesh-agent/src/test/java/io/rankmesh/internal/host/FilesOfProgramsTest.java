@@ -61,11 +61,11 @@ class FilesOfProgramsTest {
     keeper = kit.createTestProbe(CodeMessage.class);
     CodeSettings settings =
         new CodeSettings(directory.resolve("cache"), 1_000_000, Duration.ofHours(1));
-    ActorRef<Object> agent =
+    ActorRef<CodeAgent.Command> agent =
         kit.spawn(
             CodeAgent.create(settings, InstantSource.system(), () -> List.of(keeper.getRef())),
             MeshProps.BLOCKING);
-    host = new TestHost(kit, TestHost.LONG, Duration.ZERO, agent.narrow());
+    host = new TestHost(kit, TestHost.LONG, Duration.ZERO, agent);
   }
 
   @AfterEach

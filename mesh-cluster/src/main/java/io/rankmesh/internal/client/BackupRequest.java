@@ -11,6 +11,7 @@ import io.rankmesh.internal.code.CodeSettings;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.protocol.CodeMessage;
+import io.rankmesh.internal.protocol.MessageAdapters;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.store.Backups;
@@ -34,7 +35,13 @@ public final class BackupRequest {
   /** The code agents of the control plane nodes. */
   private volatile List<ActorRef<CodeMessage>> keepers = List.of();
 
-  private record Stop() {}
+  private sealed interface Command {}
+
+  private record Search() implements Command {}
+
+  private record Found(CodeMessage.Keepers keepers) implements Command {}
+
+  private record Stop() implements Command {}
 
   private BackupRequest(ControlPlaneClient client, Path file) {
     this.client = client;
@@ -59,7 +66,7 @@ public final class BackupRequest {
         records.worlds().stream().map(it -> client.codec().decode(it, WorldRecord.class)).toList();
     List<CodeJar> code = Backups.code(worlds);
     CompletableFuture<List<Path>> jars = client.pending();
-    ActorRef<Object> download = client.start(download(code, jars), "backup");
+    ActorRef<Command> download = client.start(download(code, jars), "backup");
     return jars.thenApplyAsync(
             files -> write(records, worlds, files), MeshProps.blockingExecutor(system))
         .whenComplete((saved, failure) -> download.tell(new Stop()))
@@ -73,32 +80,45 @@ public final class BackupRequest {
    * Returns an actor that downloads the jars into the user's cache. They are not evicted until the
    * actor stops.
    */
-  private Behavior<Object> download(List<CodeJar> code, CompletableFuture<List<Path>> jars) {
+  private Behavior<Command> download(List<CodeJar> code, CompletableFuture<List<Path>> jars) {
     CodeAgent.Load load = new CodeAgent.Load(file, code, text -> {}, jars);
-    Behavior<Object> agent =
+    Behavior<CodeAgent.Command> agent =
         CodeAgent.create(
             CodeSettings.from(system.settings().config()), WallClock::now, () -> keepers);
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> {
-                  var find = new CodeMessage.FindKeepers(context.getSelf().narrow());
-                  timers.startTimerWithFixedDelay(
-                      find, Duration.ZERO, client.settings().retryInterval());
-                  ActorRef<Object> loader = context.spawn(agent, "code", MeshProps.BLOCKING);
-                  loader.tell(load);
-                  return Behaviors.receiveMessage(message -> on(message, () -> loader.tell(load)));
-                }));
+    Behavior<Command> behavior =
+        Behaviors.setup(
+            context ->
+                Behaviors.withTimers(
+                    timers -> {
+                      timers.startTimerWithFixedDelay(
+                          new Search(), Duration.ZERO, client.settings().retryInterval());
+                      ActorRef<CodeAgent.Command> loader =
+                          context.spawn(agent, "code", MeshProps.BLOCKING);
+                      loader.tell(load);
+                      return Behaviors.receive(Command.class)
+                          .onMessage(
+                              Search.class, search -> onSearch(context.getSelf().unsafeUpcast()))
+                          .onMessage(
+                              Found.class,
+                              found -> onFound(found.keepers(), () -> loader.tell(load)))
+                          .onMessage(Stop.class, stop -> Behaviors.stopped())
+                          .build();
+                    }));
+    return MessageAdapters.around(
+        behavior, cases -> cases.match(CodeMessage.Keepers.class, Found::new));
   }
 
-  private Behavior<Object> on(Object message, Runnable loadAgain) {
-    if (message instanceof CodeMessage.FindKeepers find) {
-      NodeActors.codeAgent(system, client.contact()).tell(find);
-    } else if (message instanceof CodeMessage.Keepers found && !found.nodes().equals(keepers)) {
+  private Behavior<Command> onSearch(ActorRef<CodeMessage.Keepers> replyTo) {
+    NodeActors.codeAgent(system, client.contact()).tell(new CodeMessage.FindKeepers(replyTo));
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onFound(CodeMessage.Keepers found, Runnable loadAgain) {
+    if (!found.nodes().equals(keepers)) {
       keepers = found.nodes();
       loadAgain.run();
     }
-    return message instanceof Stop ? Behaviors.stopped() : Behaviors.same();
+    return Behaviors.same();
   }
 
   private List<WorldId> write(Records records, List<WorldRecord> worlds, List<Path> jars) {

@@ -53,9 +53,17 @@ final class ContactPoints {
   private long askedAt;
   private boolean isSilent;
 
-  record Refresh() implements DeadLetterSuppression {}
+  private sealed interface Command {}
 
-  private record Discovered(List<String> nodes) implements DeadLetterSuppression {}
+  private record Forward(SystemMessage message) implements Command {}
+
+  private record Identified(ActorIdentity reply) implements Command {}
+
+  private record Listed(ContactList.Contacts contacts) implements Command {}
+
+  record Refresh() implements Command, DeadLetterSuppression {}
+
+  private record Discovered(List<String> nodes) implements Command, DeadLetterSuppression {}
 
   /**
    * @param seeds addresses of the nodes; the first one has replied, and is used first
@@ -77,7 +85,7 @@ final class ContactPoints {
 
   /** Returns the behavior of the actor that forwards the messages. */
   Behavior<SystemMessage> behavior() {
-    Behavior<Object> behavior =
+    Behavior<Command> behavior =
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
@@ -86,27 +94,37 @@ final class ContactPoints {
                       seeds.stream().skip(1).forEach(node -> identify(node, context));
                       return Behaviors.receiveMessage(message -> on(message, context));
                     }));
-    return behavior.narrow();
+    return Behaviors.transformMessages(
+            Object.class,
+            behavior,
+            cases ->
+                cases
+                    .match(Command.class, command -> command)
+                    .match(ActorIdentity.class, Identified::new)
+                    .match(ContactList.Contacts.class, Listed::new)
+                    .match(SystemMessage.class, Forward::new))
+        .narrow();
   }
 
-  private Behavior<Object> on(Object message, ActorContext<Object> context) {
-    if (message instanceof ActorIdentity reply) {
+  private Behavior<Command> on(Command message, ActorContext<Command> context) {
+    if (message instanceof Identified identified) {
+      ActorIdentity reply = identified.reply();
       hasReplied.add(reply.correlationId());
       isSilent &= !reply.correlationId().equals(current);
-    } else if (message instanceof ContactList.Contacts contacts) {
-      onContacts(contacts, context);
+    } else if (message instanceof Listed listed) {
+      onContacts(listed.contacts(), context);
     } else if (message instanceof Discovered discovered) {
       add(discovered.nodes(), context);
     } else if (message instanceof Refresh) {
       onRefresh(context);
-    } else {
+    } else if (message instanceof Forward forward) {
       NodeActors.receptionists(context.getSystem(), contact(context))
-          .tell(message, ActorRef.noSender());
+          .tell(forward.message(), ActorRef.noSender());
     }
     return Behaviors.same();
   }
 
-  private void onRefresh(ActorContext<Object> context) {
+  private void onRefresh(ActorContext<Command> context) {
     if (askedForList.isPresent()) {
       search(context);
       if (askedForList.get().equals(current)) { // it may respond, but be cut off from the others
@@ -114,16 +132,16 @@ final class ContactPoints {
       }
     }
     askedForList = Optional.of(contact(context));
-    ContactList.ask(context.getSystem(), current, context.getSelf().narrow());
+    ContactList.ask(context.getSystem(), current, context.getSelf().unsafeUpcast());
   }
 
   /**
    * Looks for control plane nodes through the known hosts and the discovery source. Ignores a
    * failed lookup, because the next refresh repeats it.
    */
-  private void search(ActorContext<Object> context) {
+  private void search(ActorContext<Command> context) {
     var self = context.getSelf();
-    hosts.forEach(host -> ContactList.ask(context.getSystem(), host, self.narrow()));
+    hosts.forEach(host -> ContactList.ask(context.getSystem(), host, self.unsafeUpcast()));
     source.ifPresent(
         from ->
             from.addresses(context.getSystem()).thenApply(Discovered::new).thenAccept(self::tell));

@@ -26,7 +26,8 @@ public record EventStream(
 
   /** Subscribes. Returns the action that closes the stream. */
   public Runnable start(ControlPlaneClient client) {
-    ActorRef<Object> actor = client.start(WorldSubscription.create(client, filter, this), "events");
+    ActorRef<WorldSubscription.Command> actor =
+        client.start(WorldSubscription.create(client, filter, this), "events");
     if (actor.equals(client.system().deadLetters())) {
       onClosed();
     }

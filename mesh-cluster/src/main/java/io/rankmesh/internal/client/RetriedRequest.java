@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
+import io.rankmesh.internal.protocol.MessageAdapters;
 import io.rankmesh.internal.protocol.ReplyInTransit;
 import io.rankmesh.internal.protocol.ReplyReturned;
 import io.rankmesh.internal.protocol.Unavailable;
@@ -31,7 +32,7 @@ final class RetriedRequest<T> {
    */
   private static final int MAX_RETURNED = 3;
 
-  private final Timers<Object> timers;
+  private final Timers<Command> timers;
   private final ActorRef<SystemMessage> controlPlane;
   private final Request<T> request;
   private final SystemMessage message;
@@ -69,20 +70,30 @@ final class RetriedRequest<T> {
     }
   }
 
-  private record Retry() {}
+  sealed interface Command {}
 
-  private record TimedOut() {}
+  private record Replied<R>(R reply) implements Command {}
+
+  private record Progressed() implements Command {}
+
+  private record Returned(ReplyReturned notice) implements Command {}
+
+  private record Deferred(Unavailable notice) implements Command {}
+
+  private record Retry() implements Command {}
+
+  private record TimedOut() implements Command {}
 
   private RetriedRequest(
-      ActorRef<Object> self,
-      Timers<Object> timers,
+      ActorRef<Command> self,
+      Timers<Command> timers,
       ActorRef<SystemMessage> controlPlane,
       Request<T> request,
       CompletableFuture<T> result) {
     this.timers = timers;
     this.controlPlane = controlPlane;
     this.request = request;
-    this.message = request.message().apply(self.narrow());
+    this.message = request.message().apply(self.unsafeUpcast());
     this.result = result;
   }
 
@@ -92,58 +103,68 @@ final class RetriedRequest<T> {
    *
    * @param retry interval between the attempts
    */
-  static <T> Behavior<Object> create(
+  static <T> Behavior<Command> create(
       ActorRef<SystemMessage> controlPlane,
       Request<T> request,
       Duration retry,
       CompletableFuture<T> result) {
-    return Behaviors.setup(
-        context ->
-            Timers.withTimers(
-                timers ->
-                    new RetriedRequest<>(context.getSelf(), timers, controlPlane, request, result)
-                        .start(retry)));
+    Behavior<Command> behavior =
+        Behaviors.setup(
+            context ->
+                Timers.withTimers(
+                    timers ->
+                        new RetriedRequest<>(
+                                context.getSelf(), timers, controlPlane, request, result)
+                            .start(retry)));
+    return MessageAdapters.around(
+        behavior,
+        cases ->
+            cases
+                .match(StopReply.Stopping.class, stopping -> new Progressed())
+                .match(request.replyType(), Replied::new)
+                .match(ReplyInTransit.class, inTransit -> new Progressed())
+                .match(ReplyReturned.class, Returned::new)
+                .match(Unavailable.class, Deferred::new));
   }
 
-  private Behavior<Object> start(Duration retry) {
+  private Behavior<Command> start(Duration retry) {
     startTimeout();
     timers.startTimerWithFixedDelay(new Retry(), retry);
     send();
-    return Behaviors.receive(Object.class)
-        .onMessage(StopReply.Stopping.class, progress -> onProgress())
-        .onMessage(request.replyType(), this::onReply)
-        .onMessage(ReplyInTransit.class, progress -> onProgress())
-        .onMessage(ReplyReturned.class, this::onReturned)
-        .onMessage(Unavailable.class, this::onUnavailable)
+    return Behaviors.receive(Command.class)
+        .onMessage(Replied.class, replied -> onReply(request.replyType().cast(replied.reply())))
+        .onMessage(Progressed.class, progress -> onProgress())
+        .onMessage(Returned.class, failed -> onReturned(failed.notice()))
+        .onMessage(Deferred.class, deferred -> onUnavailable(deferred.notice()))
         .onMessage(Retry.class, again -> result.isDone() ? Behaviors.stopped() : send())
         .onMessage(TimedOut.class, over -> onTimedOut())
         .build();
   }
 
-  private Behavior<Object> send() {
+  private Behavior<Command> send() {
     controlPlane.tell(message);
     return Behaviors.same();
   }
 
-  private Behavior<Object> startTimeout() {
+  private Behavior<Command> startTimeout() {
     timers.startSingleTimer(new TimedOut(), request.timeout());
     return Behaviors.same();
   }
 
-  private Behavior<Object> onProgress() {
+  private Behavior<Command> onProgress() {
     request.outage().ifPresent(Outage::onContact);
     silence = Duration.ZERO;
     unavailable = Optional.empty();
     return startTimeout();
   }
 
-  private Behavior<Object> onReply(T reply) {
+  private Behavior<Command> onReply(T reply) {
     request.outage().ifPresent(Outage::onContact);
     result.complete(reply);
     return Behaviors.stopped();
   }
 
-  private Behavior<Object> onReturned(ReplyReturned reply) {
+  private Behavior<Command> onReturned(ReplyReturned reply) {
     if (++returned < MAX_RETURNED) {
       return Behaviors.same();
     }
@@ -154,7 +175,7 @@ final class RetriedRequest<T> {
     return Behaviors.stopped();
   }
 
-  private Behavior<Object> onUnavailable(Unavailable reply) {
+  private Behavior<Command> onUnavailable(Unavailable reply) {
     String text = "system: the control plane can't serve " + request.what() + ": " + reply.reason();
     if (unavailable.isEmpty()) {
       CodeUpload.PROGRESS.info("{}", text);
@@ -163,7 +184,7 @@ final class RetriedRequest<T> {
     return Behaviors.same();
   }
 
-  private Behavior<Object> onTimedOut() {
+  private Behavior<Command> onTimedOut() {
     silence = silence.plus(request.timeout());
     if (unavailable.isPresent()) { // the control plane responds, so other waits are not affected
       if (request.outage().filter(outage -> outage.allows(silence)).isPresent()) {

@@ -7,9 +7,11 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
+import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.protocol.MeshShutDown;
+import io.rankmesh.internal.protocol.MessageAdapters;
 import io.rankmesh.internal.protocol.ReplyInTransit;
 import io.rankmesh.internal.protocol.Unavailable;
 import io.rankmesh.internal.time.Timers;
@@ -40,7 +42,7 @@ public final class WorldSubscription {
   private static final Logger LOG = LoggerFactory.getLogger(WorldSubscription.class);
 
   private final ActorRef<WorldUpdate> self;
-  private final Timers<Object> timers;
+  private final Timers<Command> timers;
   private final ControlPlaneClient client;
   private final SnapshotFilter filter;
   private final Listener listener;
@@ -76,31 +78,43 @@ public final class WorldSubscription {
     }
   }
 
+  public sealed interface Command {}
+
+  private record Updated(WorldUpdate update) implements Command {}
+
+  private record Progressed() implements Command {}
+
+  private record Deferred(Unavailable notice) implements Command {}
+
+  private record ShutDown() implements Command {}
+
+  private record ForRecorder(MeshSerializable message) implements Command {}
+
   /**
    * Completes the future when the listener has received all changes that have happened until now.
    * Fails it with {@link MeshException} if the control plane does not answer in time.
    */
-  record Sync(CompletableFuture<Done> synced) implements DeadLetterSuppression {}
+  record Sync(CompletableFuture<Done> synced) implements Command, DeadLetterSuppression {}
 
   /** Renews the subscription now. */
-  public record Renew() implements DeadLetterSuppression {}
+  public record Renew() implements Command, DeadLetterSuppression {}
 
   /** Cancels the subscription, and stops the actor. */
-  public record Close() implements DeadLetterSuppression {}
+  public record Close() implements Command, DeadLetterSuppression {}
 
-  private record Silence(Instant since, Duration length) {}
+  private record Silence(Instant since, Duration length) implements Command {}
 
-  private record WarningDue() {}
+  private record WarningDue() implements Command {}
 
-  private record StateOverdue(Instant since) {}
+  private record StateOverdue(Instant since) implements Command {}
 
   private WorldSubscription(
-      ActorRef<Object> self,
-      Timers<Object> timers,
+      ActorRef<Command> self,
+      Timers<Command> timers,
       ControlPlaneClient client,
       SnapshotFilter filter,
       Listener listener) {
-    this.self = self.narrow();
+    this.self = self.unsafeUpcast();
     this.timers = timers;
     this.client = client;
     this.filter = filter;
@@ -108,36 +122,46 @@ public final class WorldSubscription {
   }
 
   /** Creates the behavior. The actor itself is the subscriber. */
-  public static Behavior<Object> create(
+  public static Behavior<Command> create(
       ControlPlaneClient client, SnapshotFilter filter, Listener listener) {
-    return Behaviors.setup(
-        context ->
-            Timers.withTimers(
-                timers ->
-                    new WorldSubscription(context.getSelf(), timers, client, filter, listener)
-                        .start()));
+    Behavior<Command> behavior =
+        Behaviors.setup(
+            context ->
+                Timers.withTimers(
+                    timers ->
+                        new WorldSubscription(context.getSelf(), timers, client, filter, listener)
+                            .start()));
+    return MessageAdapters.around(
+        behavior,
+        cases ->
+            cases
+                .match(WorldUpdate.class, Updated::new)
+                .match(ReplyInTransit.class, inTransit -> new Progressed())
+                .match(Unavailable.class, Deferred::new)
+                .match(MeshShutDown.class, notice -> new ShutDown())
+                .match(MeshSerializable.class, ForRecorder::new));
   }
 
-  private Behavior<Object> start() {
+  private Behavior<Command> start() {
     awaitState();
     renew();
-    return Behaviors.receive(Object.class)
-        .onMessage(WorldUpdate.class, this::onUpdate)
-        .onMessage(ReplyInTransit.class, progress -> onProgress())
-        .onMessage(Unavailable.class, this::onUnavailable)
-        .onMessage(MeshShutDown.class, notice -> onShutdown())
+    return Behaviors.receive(Command.class)
+        .onMessage(Updated.class, updated -> onUpdate(updated.update()))
+        .onMessage(Progressed.class, progress -> onProgress())
+        .onMessage(Deferred.class, deferred -> onUnavailable(deferred.notice()))
+        .onMessage(ShutDown.class, notice -> onShutdown())
         .onMessage(Sync.class, this::onSync)
         .onMessage(Renew.class, due -> renew())
         .onMessage(WarningDue.class, due -> onWarningDue())
         .onMessage(Silence.class, this::onSilence)
         .onMessage(StateOverdue.class, this::onStateOverdue)
         .onMessage(Close.class, close -> Behaviors.stopped())
-        .onAnyMessage(this::onRecord)
+        .onMessage(ForRecorder.class, received -> onRecord(received.message()))
         .onSignal(PostStop.class, stopped -> onStopped())
         .build();
   }
 
-  private Behavior<Object> renew() {
+  private Behavior<Command> renew() {
     boolean isRecorder = listener.recorder().isPresent();
     client
         .controlPlane()
@@ -153,7 +177,7 @@ public final class WorldSubscription {
     return Behaviors.same();
   }
 
-  private Behavior<Object> onSync(Sync sync) {
+  private Behavior<Command> onSync(Sync sync) {
     syncs.put(++requests, sync.synced());
     return renew();
   }
@@ -163,7 +187,7 @@ public final class WorldSubscription {
    * not count as an answer, so the renewals continue. After an ignored bookmark, unsubscribes, so
    * that the next renewal brings the whole state.
    */
-  private Behavior<Object> onUpdate(WorldUpdate update) {
+  private Behavior<Command> onUpdate(WorldUpdate update) {
     Optional<WorldCache.Applied> applied = apply(update);
     if (applied.isEmpty()) {
       if (update instanceof WorldUpdate.Bookmark) {
@@ -203,7 +227,7 @@ public final class WorldSubscription {
     takeSyncs(requests).forEach(sync -> sync.completeExceptionally(error));
   }
 
-  private Behavior<Object> onProgress() {
+  private Behavior<Command> onProgress() {
     if (timers.isTimerActive(StateOverdue.class)) {
       awaitState();
     }
@@ -211,14 +235,14 @@ public final class WorldSubscription {
   }
 
   /** Notes that the control plane runs, but can't answer yet. The renewals go on. */
-  private Behavior<Object> onUnavailable(Unavailable notice) {
+  private Behavior<Command> onUnavailable(Unavailable notice) {
     unavailable = Optional.of(notice.reason());
     timers.cancel(new WarningDue());
     client.outage().onStale(self, notice.reason());
     return Behaviors.same();
   }
 
-  private Behavior<Object> onContact() {
+  private Behavior<Command> onContact() {
     unavailable = Optional.empty();
     client.outage().onCurrent(self);
     if (timers.isTimerActive(Silence.class)) {
@@ -232,7 +256,7 @@ public final class WorldSubscription {
     return Behaviors.same();
   }
 
-  private Behavior<Object> onWarningDue() {
+  private Behavior<Command> onWarningDue() {
     client.outage().warn();
     return Behaviors.same();
   }
@@ -243,7 +267,7 @@ public final class WorldSubscription {
         Silence.class, new Silence(soFar.since(), soFar.length().plus(step)), step);
   }
 
-  private Behavior<Object> onSilence(Silence silence) {
+  private Behavior<Command> onSilence(Silence silence) {
     if (unavailable.isPresent()) {
       failSyncs(
           new MeshException(
@@ -265,25 +289,25 @@ public final class WorldSubscription {
     timers.startSingleTimer(StateOverdue.class, new StateOverdue(WallClock.now()), timeout);
   }
 
-  private Behavior<Object> onStateOverdue(StateOverdue overdue) {
+  private Behavior<Command> onStateOverdue(StateOverdue overdue) {
     Duration timeout = client.settings().controlPlaneTimeout();
     listener.onStateOverdue(
         ControlPlaneClient.silent("a subscription to events", overdue.since(), timeout));
     return Behaviors.same();
   }
 
-  private Behavior<Object> onShutdown() {
+  private Behavior<Command> onShutdown() {
     client.outage().onShutdown();
     listener.onEnded(Optional.empty());
     return Behaviors.same();
   }
 
-  private Behavior<Object> onRecord(Object message) {
+  private Behavior<Command> onRecord(MeshSerializable message) {
     listener.recorder().ifPresent(recorder -> recorder.tell(message));
     return Behaviors.same();
   }
 
-  private Behavior<Object> onStopped() {
+  private Behavior<Command> onStopped() {
     client.controlPlane().tell(new SystemMessage.Unsubscribe(self));
     client.outage().onClosed(self);
     listener.onClosed();

@@ -46,7 +46,8 @@ public final class WorldWatch implements WorldSubscription.Listener {
   private final Set<Listener> listeners = new LinkedHashSet<>();
   private final CompletableFuture<Done> terminated = new CompletableFuture<>();
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
-  private final CompletableFuture<ActorRef<Object>> subscription = new CompletableFuture<>();
+  private final CompletableFuture<ActorRef<WorldSubscription.Command>> subscription =
+      new CompletableFuture<>();
   private volatile CachedWorld state;
 
   /** Receives each change in order, while the watch is locked. Must only enqueue it. */
@@ -63,7 +64,8 @@ public final class WorldWatch implements WorldSubscription.Listener {
 
   /** Subscribes to the world. */
   void start() {
-    Behavior<Object> behavior = WorldSubscription.create(client, SnapshotFilter.world(ref), this);
+    Behavior<WorldSubscription.Command> behavior =
+        WorldSubscription.create(client, SnapshotFilter.world(ref), this);
     subscription.complete(
         client.start(
             Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume()), "watch"));
@@ -81,7 +83,7 @@ public final class WorldWatch implements WorldSubscription.Listener {
    * Returns the {@link WorldSubscription} actor. A world that stops with its creator runs while
    * this actor stays subscribed.
    */
-  ActorRef<Object> subscriber() {
+  ActorRef<WorldSubscription.Command> subscriber() {
     return subscription.join();
   }
 

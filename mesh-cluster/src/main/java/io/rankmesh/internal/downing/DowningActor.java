@@ -39,7 +39,12 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Periodically checks the cluster and carries out the decisions of the {@link DowningStrategy}. */
+/**
+ * Periodically checks the cluster and carries out the decisions of the {@link DowningStrategy}.
+ *
+ * <p>This is a classic actor, as Akka's own resolver is: a {@code DowningProvider} supplies classic
+ * props. It also answers the sender of a {@link WaitingNode}, which a typed actor can't see.
+ */
 final class DowningActor extends AbstractActorWithTimers {
   private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
   private static final Duration IDLE = Duration.ofMillis(500);

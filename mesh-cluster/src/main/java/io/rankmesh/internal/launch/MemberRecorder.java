@@ -17,6 +17,7 @@ import io.rankmesh.internal.discovery.FormerCluster;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.downing.WaitingNode;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
+import io.rankmesh.internal.protocol.MessageAdapters;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.store.StoreDirectory;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
@@ -65,7 +66,11 @@ final class MemberRecorder {
   private Optional<FormerCluster> written = Optional.empty();
   private boolean hasFailed;
 
-  private enum Check {
+  private sealed interface Command {}
+
+  private record Called(WaitingNode.Call call) implements Command {}
+
+  private enum Check implements Command {
     NOW
   }
 
@@ -100,18 +105,29 @@ final class MemberRecorder {
       boolean isNew,
       CompletableFuture<Done> restart) {
     MemberRecorder recorder = new MemberRecorder(system, file, former, isNew, restart);
-    ActorRef<Object> actor =
-        system.systemActorOf(
-            Behaviors.withTimers(recorder::running), "mesh-member-recorder", MeshProps.BLOCKING);
-    recorder.cluster.subscriptions().tell(Subscribe.create(actor.narrow(), MemberEvent.class));
-    system.eventStream().tell(new EventStream.Subscribe<>(WaitingNode.Call.class, actor.narrow()));
+    Behavior<Command> behavior =
+        MessageAdapters.around(
+            Behaviors.withTimers(recorder::running),
+            cases ->
+                cases
+                    .match(WaitingNode.Call.class, Called::new)
+                    .match(MemberEvent.class, change -> Check.NOW));
+    ActorRef<Command> actor =
+        system.systemActorOf(behavior, "mesh-member-recorder", MeshProps.BLOCKING);
+    recorder
+        .cluster
+        .subscriptions()
+        .tell(Subscribe.create(actor.unsafeUpcast(), MemberEvent.class));
+    system
+        .eventStream()
+        .tell(new EventStream.Subscribe<>(WaitingNode.Call.class, actor.unsafeUpcast()));
   }
 
-  private Behavior<Object> running(TimerScheduler<Object> timers) {
+  private Behavior<Command> running(TimerScheduler<Command> timers) {
     timers.startTimerWithFixedDelay(Check.NOW, INTERVAL);
-    return Behaviors.receive(Object.class)
-        .onMessage(WaitingNode.Call.class, this::onCall)
-        .onAnyMessage(change -> onCheck())
+    return Behaviors.receive(Command.class)
+        .onMessage(Called.class, called -> onCall(called.call()))
+        .onMessageEquals(Check.NOW, this::onCheck)
         .build();
   }
 
@@ -121,7 +137,7 @@ final class MemberRecorder {
    * no worlds. Otherwise the caller is told to exit, except by a node with a new store, which may
    * have been started by mistake.
    */
-  private Behavior<Object> onCall(WaitingNode.Call call) {
+  private Behavior<Command> onCall(WaitingNode.Call call) {
     String caller = call.node().address();
     if (!isPresent() || !members.isCaughtUp()) {
       return Behaviors.same();
@@ -152,13 +168,13 @@ final class MemberRecorder {
     return Stream.concat(Stream.of(members.self()), formerPredecessors.stream()).toList();
   }
 
-  private Behavior<Object> restart(String caller) {
+  private Behavior<Command> restart(String caller) {
     LOG.warn("system: restarting to join {}, which is waiting for this node", caller);
     restart.complete(Done.getInstance());
     return Behaviors.stopped();
   }
 
-  private Behavior<Object> onCheck() {
+  private Behavior<Command> onCheck() {
     if (isPresent() && members.isCaughtUp()) {
       former = FormerCluster.NONE;
       write(new FormerCluster(others().map(MemberRecorder::address).toList(), List.of()));

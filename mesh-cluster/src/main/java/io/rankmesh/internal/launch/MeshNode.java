@@ -76,11 +76,11 @@ public final class MeshNode implements Extension {
     CodeSettings cached = CodeSettings.from(system.settings().config());
     Optional<CodeSettings> stored =
         store(system, self).map(store -> cached.withCache(StoreSettings.code(store)));
-    ActorRef<Object> codeAgent =
+    ActorRef<CodeAgent.Command> codeAgent =
         startCodeAgent(system, stored.orElse(cached), NodeActors.CODE_AGENT);
     this.controlPlaneNode =
         self.hasRole(MeshRoles.SYSTEM)
-            ? Optional.of(new ControlPlaneNode(system, codeAgent.narrow()))
+            ? Optional.of(new ControlPlaneNode(system, codeAgent))
             : Optional.empty();
     controlPlaneNode.ifPresent(node -> node.whenTerminated().thenAccept(terminated::complete));
     Behavior<SystemMessage> whenElected =
@@ -160,7 +160,7 @@ public final class MeshNode implements Extension {
         : Optional.empty();
   }
 
-  private static ActorRef<Object> startCodeAgent(
+  private static ActorRef<CodeAgent.Command> startCodeAgent(
       ActorSystem<?> system, CodeSettings settings, String name) {
     return system.systemActorOf(
         CodeAgent.create(settings, WallClock::now, () -> codeKeepers(system)),
@@ -226,7 +226,7 @@ public final class MeshNode implements Extension {
     return self.address().toString();
   }
 
-  private void startHost(ActorRef<Object> codeAgent) {
+  private void startHost(ActorRef<CodeAgent.Command> codeAgent) {
     HostSetup setup =
         new HostSetup(
             address(),
@@ -236,7 +236,7 @@ public final class MeshNode implements Extension {
             actorTypes,
             ProcMain.class.getName(),
             controlPlane,
-            codeAgent.narrow(),
+            codeAgent,
             OutputSink.standard(),
             HostSettings.from(system.settings().config()),
             FailureDetection.from(system.settings().config()),

@@ -5,6 +5,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.internal.settings.MeshProps;
+import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.system.HostReport.ProcsStopped;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Join;
@@ -47,20 +48,27 @@ final class Receptionist {
         : message;
   }
 
-  private record Expired() {}
+  private sealed interface RelayCommand {}
+
+  private record Replied(ProtocolMessage reply) implements RelayCommand {}
+
+  private record Expired() implements RelayCommand {}
 
   /** Forwards one reply to the proc. */
-  private static Behavior<Object> replyRelay(ActorRef<?> proc) {
-    return Behaviors.setup(
-        context -> {
-          context.setReceiveTimeout(REPLY_TIMEOUT, new Expired());
-          return Behaviors.receiveMessage(
-              message -> {
-                if (!(message instanceof Expired)) {
-                  proc.unsafeUpcast().tell(message);
-                }
-                return Behaviors.stopped();
-              });
-        });
+  private static Behavior<ProtocolMessage> replyRelay(ActorRef<?> proc) {
+    Behavior<RelayCommand> relay =
+        Behaviors.setup(
+            context -> {
+              context.setReceiveTimeout(REPLY_TIMEOUT, new Expired());
+              return Behaviors.receiveMessage(
+                  message -> {
+                    if (message instanceof Replied replied) {
+                      proc.unsafeUpcast().tell(replied.reply());
+                    }
+                    return Behaviors.stopped();
+                  });
+            });
+    return Behaviors.transformMessages(
+        ProtocolMessage.class, relay, cases -> cases.matchAny(Replied::new));
   }
 }

@@ -23,7 +23,7 @@ public record ClusterMembership(ActorSystem<?> system, Cluster cluster) implemen
 
   @Override
   public void subscribe(ActorRef<MembershipEvent> subscriber, Set<ClusterNode> storedHosts) {
-    ActorRef<Object> feed =
+    ActorRef<MembershipFeed.Command> feed =
         system.systemActorOf(
             MembershipFeed.create(subscriber, storedHosts),
             "mesh-membership-" + UUID.randomUUID(),

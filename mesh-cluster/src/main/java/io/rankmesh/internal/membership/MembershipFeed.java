@@ -21,6 +21,7 @@ import io.rankmesh.internal.controlplane.MembershipEvent.NodeUnreachable;
 import io.rankmesh.internal.downing.LeaseSettings;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.downing.ProcessProbe;
+import io.rankmesh.internal.protocol.MessageAdapters;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.topology.ProcId.ProcAddress;
@@ -41,8 +42,8 @@ import scala.jdk.javaapi.DurationConverters;
 final class MembershipFeed {
   private static final Duration INTERVAL = Duration.ofMillis(50);
 
-  private final ActorContext<Object> context;
-  private final Timers<Object> timers;
+  private final ActorContext<Command> context;
+  private final Timers<Command> timers;
   private final ActorRef<MembershipEvent> subscriber;
   private final Leases leases;
   private final LeaseSettings settings;
@@ -53,12 +54,20 @@ final class MembershipFeed {
   /** Hosts that are down or removed, and may still be running ranks. */
   private final Map<ClusterNode, ProcessProbe> lost = new HashMap<>();
 
-  private record Check() {}
+  sealed interface Command {}
 
-  private record Expired(ClusterNode host) {}
+  private record InitialState(CurrentClusterState state) implements Command {}
+
+  private record MemberChanged(ClusterEvent.MemberEvent event) implements Command {}
+
+  private record ReachabilityChanged(ClusterEvent.ReachabilityEvent event) implements Command {}
+
+  private record Check() implements Command {}
+
+  private record Expired(ClusterNode host) implements Command {}
 
   private MembershipFeed(
-      ActorContext<Object> context, Timers<Object> timers, ActorRef<MembershipEvent> subscriber) {
+      ActorContext<Command> context, Timers<Command> timers, ActorRef<MembershipEvent> subscriber) {
     context.setLoggerName(MembershipFeed.class);
     this.context = context;
     this.timers = timers;
@@ -75,22 +84,27 @@ final class MembershipFeed {
    *
    * @param stored the hosts of the stored worlds, which may no longer be members
    */
-  static Behavior<Object> create(ActorRef<MembershipEvent> subscriber, Set<ClusterNode> stored) {
-    return Behaviors.setup(
-        context ->
-            Timers.withTimers(
-                timers -> new MembershipFeed(context, timers, subscriber).running(stored)));
+  static Behavior<Command> create(ActorRef<MembershipEvent> subscriber, Set<ClusterNode> stored) {
+    Behavior<Command> behavior =
+        Behaviors.setup(
+            context ->
+                Timers.withTimers(
+                    timers -> new MembershipFeed(context, timers, subscriber).running(stored)));
+    return MessageAdapters.around(
+        behavior,
+        cases ->
+            cases
+                .match(CurrentClusterState.class, InitialState::new)
+                .match(ClusterEvent.MemberEvent.class, MemberChanged::new)
+                .match(ClusterEvent.ReachabilityEvent.class, ReachabilityChanged::new));
   }
 
-  private Behavior<Object> running(Set<ClusterNode> stored) {
+  private Behavior<Command> running(Set<ClusterNode> stored) {
     context.watch(subscriber);
-    return Behaviors.receive(Object.class)
-        .onMessage(CurrentClusterState.class, state -> onState(state, stored))
-        .onMessage(ClusterEvent.MemberEvent.class, event -> onMember(event.member()))
-        .onMessage(
-            ClusterEvent.UnreachableMember.class,
-            event -> report(new NodeUnreachable(node(event.member()))))
-        .onMessage(ClusterEvent.ReachableMember.class, event -> onReachable(node(event.member())))
+    return Behaviors.receive(Command.class)
+        .onMessage(InitialState.class, initial -> onState(initial.state(), stored))
+        .onMessage(MemberChanged.class, changed -> onMember(changed.event().member()))
+        .onMessage(ReachabilityChanged.class, changed -> onReachability(changed.event()))
         .onMessage(Check.class, check -> onCheck())
         .onMessage(Expired.class, expired -> stopped(expired.host::equals))
         .onSignal(Terminated.class, signal -> Behaviors.stopped())
@@ -98,7 +112,7 @@ final class MembershipFeed {
   }
 
   /** Reports lost nodes first, so that nothing starts on them. */
-  private Behavior<Object> onState(CurrentClusterState state, Set<ClusterNode> stored) {
+  private Behavior<Command> onState(CurrentClusterState state, Set<ClusterNode> stored) {
     Set<ClusterNode> nodes = new HashSet<>();
     state.getMembers().forEach(member -> nodes.add(node(member)));
     stored.stream()
@@ -109,7 +123,7 @@ final class MembershipFeed {
     return report(new MembershipEvent.Members(nodes));
   }
 
-  private Behavior<Object> onMember(Member member) {
+  private Behavior<Command> onMember(Member member) {
     ClusterNode node = node(member);
     MemberStatus status = member.status();
     boolean isHost = member.hasRole(MeshRoles.HOST);
@@ -134,7 +148,11 @@ final class MembershipFeed {
     return Behaviors.same();
   }
 
-  private Behavior<Object> onReachable(ClusterNode node) {
+  private Behavior<Command> onReachability(ClusterEvent.ReachabilityEvent event) {
+    ClusterNode node = node(event.member());
+    if (event instanceof ClusterEvent.UnreachableMember) {
+      return report(new NodeUnreachable(node));
+    }
     return lost.containsKey(node)
         ? Behaviors.same()
         : report(new MembershipEvent.NodeReachable(node));
@@ -143,7 +161,7 @@ final class MembershipFeed {
   /**
    * Only the removal shows that all members have seen the host down, and no longer renew its lease.
    */
-  private Behavior<Object> lose(ClusterNode host, Optional<Duration> leaseLeft) {
+  private Behavior<Command> lose(ClusterNode host, Optional<Duration> leaseLeft) {
     lost.computeIfAbsent(
         host, first -> ProcessProbe.of(AddressFromURIString.parse(host.address())));
     leaseLeft.ifPresent(left -> timers.startSingleTimer(new Expired(host), left));
@@ -173,7 +191,7 @@ final class MembershipFeed {
                 .line("down", host.address()));
   }
 
-  private Behavior<Object> onCheck() {
+  private Behavior<Command> onCheck() {
     stopped(host -> leases.isReleased(host) || requireNonNull(lost.get(host)).hasExited());
     if (!lost.isEmpty()) {
       timers.startSingleTimer(new Check(), INTERVAL);
@@ -181,7 +199,7 @@ final class MembershipFeed {
     return Behaviors.same();
   }
 
-  private Behavior<Object> stopped(Predicate<ClusterNode> hasStopped) {
+  private Behavior<Command> stopped(Predicate<ClusterNode> hasStopped) {
     for (ClusterNode host : lost.keySet().stream().filter(hasStopped).toList()) {
       lost.remove(host);
       leases.await(lost.keySet());
@@ -191,7 +209,7 @@ final class MembershipFeed {
     return Behaviors.same();
   }
 
-  private Behavior<Object> report(MembershipEvent event) {
+  private Behavior<Command> report(MembershipEvent event) {
     subscriber.tell(event);
     return Behaviors.same();
   }

@@ -54,7 +54,7 @@ public final class Recorder {
   private static final Set<MemberStatus> UP = Set.of(MemberStatus.up(), MemberStatus.weaklyUp());
 
   private final ActorContext<Command> context;
-  private final ActorRef<Object> subscription;
+  private final ActorRef<WorldSubscription.Command> subscription;
   private final LargeReplies replies;
   private final MeshHistory history;
   private final SamplingRounds rounds;

@@ -37,7 +37,7 @@ public final class DistributedWorldStore implements WorldStore {
   private final StoreSettings settings;
   private final ControlPlaneMembers members;
 
-  private final ActorRef<Object> replica;
+  private final ActorRef<ReplicaActor.Command> replica;
   private final ActorRef<RecordCopier.Command> copier;
 
   /** What the replica tells its node. The methods must not block. */
@@ -127,7 +127,8 @@ public final class DistributedWorldStore implements WorldStore {
    * Sends a request to the {@link ReplicaActor}. The reply completes on another dispatcher, so that
    * callbacks don't run on the replica's thread.
    */
-  private <T> CompletableFuture<T> ask(Function<CompletableFuture<T>, Object> request) {
+  private <T> CompletableFuture<T> ask(
+      Function<CompletableFuture<T>, ReplicaActor.Command> request) {
     CompletableFuture<T> reply = new CompletableFuture<>();
     replica.tell(request.apply(reply));
     return reply.thenApplyAsync(Function.identity(), MeshProps.executor(system));

@@ -11,6 +11,7 @@ import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.internal.protocol.MessageAdapters;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.wire.PayloadCodec;
@@ -37,7 +38,7 @@ import java.util.stream.StreamSupport;
  * replied or the last attempt has timed out.
  */
 final class RecordCollector {
-  private final ActorContext<Object> context;
+  private final ActorContext<Command> context;
   private final PayloadCodec codec;
   private final CompletableFuture<Found> result;
   private final Set<String> waiting;
@@ -54,10 +55,15 @@ final class RecordCollector {
    */
   record Found(Map<String, List<WorldRecord>> copies, Epoch newest, List<String> meshes) {}
 
-  private record Timeout(Duration after, int attemptsLeft) implements DeadLetterSuppression {}
+  private sealed interface Command {}
+
+  private record Replied(HostMessage.KeptRecords records) implements Command {}
+
+  private record Timeout(Duration after, int attemptsLeft)
+      implements Command, DeadLetterSuppression {}
 
   private RecordCollector(
-      ActorContext<Object> context, Set<String> awaited, CompletableFuture<Found> result) {
+      ActorContext<Command> context, Set<String> awaited, CompletableFuture<Found> result) {
     this.context = context;
     this.codec = new PayloadCodec(context.getSystem());
     this.waiting = new HashSet<>(awaited);
@@ -76,12 +82,16 @@ final class RecordCollector {
       return CompletableFuture.completedFuture(new Found(Map.of(), new Epoch(0), List.of()));
     }
     CompletableFuture<Found> result = new CompletableFuture<>();
-    Behavior<Object> collector =
+    Behavior<Command> collector =
         Behaviors.setup(
             context ->
                 new RecordCollector(context, reachable.isEmpty() ? hosts : reachable, result)
                     .ask(hosts, timeout, attempts));
-    system.systemActorOf(collector, "mesh-records-" + UUID.randomUUID(), MeshProps.AGENT);
+    system.systemActorOf(
+        MessageAdapters.around(
+            collector, cases -> cases.match(HostMessage.KeptRecords.class, Replied::new)),
+        "mesh-records-" + UUID.randomUUID(),
+        MeshProps.AGENT);
     return result;
   }
 
@@ -95,19 +105,19 @@ final class RecordCollector {
         .collect(Collectors.toSet());
   }
 
-  private Behavior<Object> ask(Set<String> hosts, Duration timeout, int attempts) {
+  private Behavior<Command> ask(Set<String> hosts, Duration timeout, int attempts) {
     for (String host : hosts) {
       NodeActors.hostAgent(context.getSystem(), host)
-          .tell(new HostMessage.ReadRecords(context.getSelf().narrow()));
+          .tell(new HostMessage.ReadRecords(context.getSelf().unsafeUpcast()));
     }
     context.scheduleOnce(timeout, context.getSelf(), new Timeout(timeout, attempts - 1));
-    return Behaviors.receive(Object.class)
-        .onMessage(HostMessage.KeptRecords.class, this::onRecords)
+    return Behaviors.receive(Command.class)
+        .onMessage(Replied.class, replied -> onRecords(replied.records()))
         .onMessage(Timeout.class, this::onTimeout)
         .build();
   }
 
-  private Behavior<Object> onRecords(HostMessage.KeptRecords kept) {
+  private Behavior<Command> onRecords(HostMessage.KeptRecords kept) {
     for (RecordCopy copy : kept.copies()) {
       read(copy).ifPresent(copies.computeIfAbsent(copy.mesh(), first -> new ArrayList<>())::add);
     }
@@ -126,7 +136,7 @@ final class RecordCollector {
     }
   }
 
-  private Behavior<Object> onTimeout(Timeout timeout) {
+  private Behavior<Command> onTimeout(Timeout timeout) {
     if (timeout.attemptsLeft() > 0) {
       return ask(waiting, timeout.after(), timeout.attemptsLeft());
     }
@@ -134,7 +144,7 @@ final class RecordCollector {
     return complete();
   }
 
-  private Behavior<Object> complete() {
+  private Behavior<Command> complete() {
     result.complete(new Found(copies, newest, List.copyOf(meshes)));
     return Behaviors.stopped();
   }

@@ -11,6 +11,7 @@ import io.rankmesh.internal.controlplane.WorldStore.StoredState;
 import io.rankmesh.internal.controlplane.WorldStore.Superseded;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
+import io.rankmesh.internal.protocol.MessageAdapters;
 import io.rankmesh.internal.protocol.ReplicaMessage;
 import io.rankmesh.internal.protocol.StoredData;
 import io.rankmesh.internal.protocol.WorldRecord;
@@ -42,7 +43,7 @@ final class ReplicaActor implements Replica.Context {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaActor.class);
   private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
 
-  private final ActorContext<Object> context;
+  private final ActorContext<Command> context;
   private final ControlPlaneMembers members;
   private final DistributedWorldStore.Listener listener;
   private final Optional<ActorRef<DiskStore.Command>> disk;
@@ -53,26 +54,29 @@ final class ReplicaActor implements Replica.Context {
   private CompletableFuture<?> lastReply = CompletableFuture.completedFuture(null);
   private long waitingSinceNanos;
 
-  record TakeOver(Leader.Takeover takeover, CompletableFuture<StoredState> reply) {}
+  sealed interface Command {}
+
+  private record Received(ReplicaMessage message) implements Command {}
+
+  record TakeOver(Leader.Takeover takeover, CompletableFuture<StoredState> reply)
+      implements Command {}
 
   /**
    * Asks to store records on a majority. The reply is the state at the takeover, or fails with
    * {@link Superseded} if {@code epoch} is outdated.
    */
   record Save(
-      Epoch epoch,
-      List<WorldRecord> worlds,
-      Instant expired,
-      CompletableFuture<StoredState> reply) {}
+      Epoch epoch, List<WorldRecord> worlds, Instant expired, CompletableFuture<StoredState> reply)
+      implements Command {}
 
-  record StopMesh(CompletableFuture<StoredState> reply) {}
+  record StopMesh(CompletableFuture<StoredState> reply) implements Command {}
 
-  private enum Tick {
+  private enum Tick implements Command {
     NOW
   }
 
   private ReplicaActor(
-      ActorContext<Object> context,
+      ActorContext<Command> context,
       StoreSettings settings,
       ControlPlaneMembers members,
       DistributedWorldStore.Listener listener,
@@ -90,30 +94,35 @@ final class ReplicaActor implements Replica.Context {
     this.replica = new Replica(members.self(), stored, settings.replica(), this);
   }
 
-  static Behavior<Object> create(
+  static Behavior<Command> create(
       StoreSettings settings,
       ControlPlaneMembers members,
       DistributedWorldStore.Listener listener,
       Optional<StoreDirectory> directory,
       List<StoredData> stored) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> {
-                  timers.startTimerWithFixedDelay(Tick.NOW, settings.retryInterval());
-                  return new ReplicaActor(context, settings, members, listener, directory, stored)
-                      .running();
-                }));
+    Behavior<Command> behavior =
+        Behaviors.setup(
+            context ->
+                Behaviors.withTimers(
+                    timers -> {
+                      timers.startTimerWithFixedDelay(Tick.NOW, settings.retryInterval());
+                      return new ReplicaActor(
+                              context, settings, members, listener, directory, stored)
+                          .running();
+                    }));
+    return MessageAdapters.around(
+        behavior, cases -> cases.match(ReplicaMessage.class, Received::new));
   }
 
   /**
    * Returns the behaviour, which resumes after an exception. That is safe because a bucket is only
    * ever replaced as a whole.
    */
-  private Behavior<Object> running() {
-    Behavior<Object> running =
-        Behaviors.receive(Object.class)
-            .onMessage(ReplicaMessage.class, message -> same(() -> replica.onMessage(message)))
+  private Behavior<Command> running() {
+    Behavior<Command> running =
+        Behaviors.receive(Command.class)
+            .onMessage(
+                Received.class, received -> same(() -> replica.onMessage(received.message())))
             .onMessage(TakeOver.class, takeOver -> same(() -> onTakeOver(takeOver)))
             .onMessage(Save.class, save -> same(() -> onSave(save)))
             .onMessage(StopMesh.class, stop -> same(() -> write(Leader::stopMesh, stop.reply())))
@@ -122,7 +131,7 @@ final class ReplicaActor implements Replica.Context {
     return Behaviors.supervise(running).onFailure(SupervisorStrategy.resume());
   }
 
-  private static Behavior<Object> same(Runnable handler) {
+  private static Behavior<Command> same(Runnable handler) {
     handler.run();
     return Behaviors.same();
   }
@@ -204,7 +213,7 @@ final class ReplicaActor implements Replica.Context {
 
   private ActorRef<ReplicaMessage> replicaOn(ClusterNode node) {
     return node.equals(members.self())
-        ? context.getSelf().narrow()
+        ? context.getSelf().unsafeUpcast()
         : ActorRefResolver.get(context.getSystem())
             .resolveActorRef(node.address() + "/system/" + NAME);
   }

@@ -187,7 +187,10 @@ class WorldWatchTest {
   void aReplacedMeshIsNamed() {
     SystemSnapshot restored = new SystemSnapshot(List.of(), List.of(), "restored", 2);
 
-    watch.subscriber().tell(new WorldUpdate.State(new WorldUpdate.Version(2, 0), restored, false));
+    watch
+        .subscriber()
+        .unsafeUpcast()
+        .tell(new WorldUpdate.State(new WorldUpdate.Version(2, 0), restored, false));
 
     assertThat(watch.state().end()).contains(new TerminationCause.Forgotten(true));
   }
@@ -218,7 +221,7 @@ class WorldWatchTest {
   @DisplayName(
       "SA-19: a wait for the state outlasts a slow write, and fails with the reason if that goes on")
   void aSlowWriteIsNoOutage() {
-    ActorRef<Object> subscriber = watch.subscriber();
+    ActorRef<Object> subscriber = watch.subscriber().unsafeUpcast();
     controlPlane.isSilent(true);
     CompletableFuture<CachedWorld> state = watch.sync();
     subscriber.tell(new Unavailable("its disk is full"));

@@ -29,7 +29,7 @@ public final class Failover {
 
   private static final int MAX_FAILURES = 2;
 
-  private final ActorContext<Object> context;
+  private final ActorContext<Command> context;
   private final ControlPlaneSetup setup;
   private final Function<ActorRef<Poisoned>, Behavior<ControlPlaneCommand>> newEpoch;
 
@@ -38,13 +38,17 @@ public final class Failover {
 
   private Optional<ActorRef<ControlPlaneCommand>> epoch = Optional.empty();
 
-  /** A message has caused an exception. Its repetitions must not end every epoch. */
-  public record Poisoned(SystemMessage message, RuntimeException cause) {}
+  sealed interface Command {}
 
-  private record Begin() {}
+  private record Received(SystemMessage message) implements Command {}
+
+  /** A message has caused an exception. Its repetitions must not end every epoch. */
+  public record Poisoned(SystemMessage message, RuntimeException cause) implements Command {}
+
+  private record Begin() implements Command {}
 
   private Failover(
-      ActorContext<Object> context,
+      ActorContext<Command> context,
       ControlPlaneSetup setup,
       Function<ActorRef<Poisoned>, Behavior<ControlPlaneCommand>> newEpoch) {
     this.context = context;
@@ -55,18 +59,20 @@ public final class Failover {
   public static Behavior<SystemMessage> create(
       ControlPlaneSetup setup,
       Function<ActorRef<Poisoned>, Behavior<ControlPlaneCommand>> newEpoch) {
-    return Behaviors.<Object>setup(context -> new Failover(context, setup, newEpoch).begin())
-        .narrow();
+    Behavior<Command> behavior =
+        Behaviors.setup(context -> new Failover(context, setup, newEpoch).begin());
+    return Behaviors.transformMessages(
+        SystemMessage.class, behavior, cases -> cases.matchAny(Received::new));
   }
 
-  private Behavior<Object> begin() {
+  private Behavior<Command> begin() {
     ActorRef<ControlPlaneCommand> child =
         context.spawnAnonymous(
             newEpoch.apply(context.getSelf().narrow()), MeshProps.SAME_AS_PARENT);
     context.watch(child);
     epoch = Optional.of(child);
-    return Behaviors.receive(Object.class)
-        .onMessage(SystemMessage.class, this::onMessage)
+    return Behaviors.receive(Command.class)
+        .onMessage(Received.class, received -> onMessage(received.message()))
         .onMessage(Poisoned.class, this::onPoisoned)
         .onMessage(Begin.class, next -> begin())
         .onSignal(ChildFailed.class, failed -> onFailed())
@@ -78,7 +84,7 @@ public final class Failover {
    * Messages between two epochs are lost, as in any failover. A call that has failed is refused.
    * Any other message gets a second epoch, because its sender can't handle a refusal.
    */
-  private Behavior<Object> onMessage(SystemMessage message) {
+  private Behavior<Command> onMessage(SystemMessage message) {
     List<RuntimeException> causes =
         poisoned.isEmpty() ? List.of() : poisoned.getOrDefault(content(message), List.of());
     if (message instanceof SystemMessage.Call call && !causes.isEmpty()) {
@@ -89,7 +95,7 @@ public final class Failover {
     return Behaviors.same();
   }
 
-  private Behavior<Object> onPoisoned(Poisoned poison) {
+  private Behavior<Command> onPoisoned(Poisoned poison) {
     Object content = content(poison.message());
     List<RuntimeException> causes = poisoned.computeIfAbsent(content, first -> new ArrayList<>());
     causes.add(poison.cause());
@@ -130,7 +136,7 @@ public final class Failover {
     return message;
   }
 
-  private Behavior<Object> onFailed() {
+  private Behavior<Command> onFailed() {
     context.getLog().error("system: the control plane has failed; it restarts from its store");
     epoch = Optional.empty();
     context.scheduleOnce(setup.settings().limits().retry(), context.getSelf(), new Begin());

@@ -7,6 +7,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.internal.proc.EpochGuard;
 import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.protocol.MessageAdapters;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.ProtocolMessage.Ack;
@@ -25,8 +26,8 @@ import java.time.Duration;
  * <p>Replies from a control plane that has been replaced are ignored, including refusals.
  */
 public final class SystemJoin {
-  private final ActorContext<Object> context;
-  private final Timers<Object> timers;
+  private final ActorContext<Command> context;
+  private final Timers<Command> timers;
   private final ProcSetup setup;
   private final EpochGuard epochs;
   private final ActorRef<ProcMessage> agent;
@@ -34,11 +35,17 @@ public final class SystemJoin {
   private Runnable request; // resent until the reply arrives
   private boolean hasJoined;
 
-  private record Ask(Duration thenWait) {}
+  public sealed interface Command {}
+
+  private record Replied(JoinReply reply) implements Command {}
+
+  private record HostNotified() implements Command {}
+
+  private record Ask(Duration thenWait) implements Command {}
 
   private SystemJoin(
-      ActorContext<Object> context,
-      Timers<Object> timers,
+      ActorContext<Command> context,
+      Timers<Command> timers,
       ProcSetup setup,
       Epoch atLeast,
       ActorRef<ProcMessage> agent,
@@ -59,7 +66,7 @@ public final class SystemJoin {
             setup.labels(),
             ProcLifecycle.MANAGED_BY_SYSTEM,
             agent,
-            context.getSelf().narrow());
+            context.getSelf().unsafeUpcast());
     this.request = () -> setup.controlPlane().tell(join);
   }
 
@@ -70,35 +77,41 @@ public final class SystemJoin {
    * @param agent the proc's agent, as others address it
    * @param parent receives the reply
    */
-  public static Behavior<Object> create(
+  public static Behavior<Command> create(
       ProcSetup setup,
       Epoch atLeast,
       ActorRef<ProcMessage> agent,
       ActorRef<ProcAgentCommand> parent) {
-    return Behaviors.setup(
-        context -> {
-          context.getSelf().tell(new Ask(setup.settings().joinInterval()));
-          return Timers.withTimers(
-              timers -> new SystemJoin(context, timers, setup, atLeast, agent, parent).running());
-        });
+    Behavior<Command> behavior =
+        Behaviors.setup(
+            context -> {
+              context.getSelf().tell(new Ask(setup.settings().joinInterval()));
+              return Timers.withTimers(
+                  timers ->
+                      new SystemJoin(context, timers, setup, atLeast, agent, parent).running());
+            });
+    return MessageAdapters.around(
+        behavior,
+        cases ->
+            cases.match(JoinReply.class, Replied::new).match(Ack.class, ack -> new HostNotified()));
   }
 
-  private Behavior<Object> running() {
-    return Behaviors.receive(Object.class)
+  private Behavior<Command> running() {
+    return Behaviors.receive(Command.class)
         .onMessage(Ask.class, this::onAsk)
-        .onMessage(JoinReply.class, this::onJoinReply)
-        .onMessage(Ack.class, fromHost -> Behaviors.stopped())
+        .onMessage(Replied.class, replied -> onJoinReply(replied.reply()))
+        .onMessage(HostNotified.class, notified -> Behaviors.stopped())
         .build();
   }
 
-  private Behavior<Object> onAsk(Ask ask) {
+  private Behavior<Command> onAsk(Ask ask) {
     Ask next = new Ask(setup.settings().nextJoinInterval(ask.thenWait()));
     timers.startSingleTimer(Ask.class, next, ask.thenWait());
     request.run();
     return Behaviors.same();
   }
 
-  private Behavior<Object> onJoinReply(JoinReply reply) {
+  private Behavior<Command> onJoinReply(JoinReply reply) {
     if (hasJoined) {
       return Behaviors.same();
     }
@@ -112,7 +125,8 @@ public final class SystemJoin {
       return Behaviors.stopped();
     }
     HostMessage ready =
-        new HostMessage.ProcReady(setup.id(), reply.epoch(), agent, context.getSelf().narrow());
+        new HostMessage.ProcReady(
+            setup.id(), reply.epoch(), agent, context.getSelf().unsafeUpcast());
     hasJoined = true;
     request = () -> setup.host().get().tell(ready);
     return onAsk(new Ask(setup.settings().joinInterval()));
