@@ -8,7 +8,7 @@ import akka.actor.typed.ActorSystem;
 import io.rankmesh.StopReport.Outcome;
 import io.rankmesh.actor.Status;
 import io.rankmesh.internal.ask.ActorCalls;
-import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage.KeepaliveGetState;
 import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
 import io.rankmesh.testing.Waiting;
@@ -77,7 +77,7 @@ class OwnedMeshTest {
     get(orphan.ask(Echo.Heard.class, Echo.Recall::new).one());
 
     world
-        .actors(ActorLedger.AGENT, KeepaliveGetState.class)
+        .actors(ProcMessage.AGENT_NAME, KeepaliveGetState.class)
         .cast(
             new KeepaliveGetState(
                 new ResourceName("orphan"),

@@ -3,8 +3,8 @@ package io.rankmesh.internal.messaging;
 import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.admin.WorldStacks.AskProgress;
-import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
 import io.rankmesh.topology.ActorId;
@@ -83,7 +83,7 @@ final class AskLog {
     }
 
     private boolean isToAgents() {
-      return first.name().equals(ActorLedger.AGENT);
+      return first.name().equals(ProcMessage.AGENT_NAME);
     }
 
     private AskProgress progress(long now) {

@@ -10,9 +10,9 @@ import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.messaging.Route;
 import io.rankmesh.internal.proc.CastWorld.Heard;
 import io.rankmesh.internal.proc.TestCaster.Answers;
-import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult;
+import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
@@ -105,10 +105,10 @@ class SlowMembersTest {
     List<Target> inboxes =
         IntStream.of(ranks)
             .mapToObj(
-                rank -> new Target(world.id.proc(rank).actor(ActorLedger.AGENT, 0).inbox(), 1))
+                rank -> new Target(world.id.proc(rank).actor(ProcMessage.AGENT_NAME, 0).inbox(), 1))
             .toList();
     Route route = new Route.ToNode(THERE.address());
-    return new Receivers(world.id, ActorLedger.AGENT, Optional.empty(), Map.of(route, inboxes))
+    return new Receivers(world.id, ProcMessage.AGENT_NAME, Optional.empty(), Map.of(route, inboxes))
         .inLaneOf(CastWorld.ACTOR);
   }
 

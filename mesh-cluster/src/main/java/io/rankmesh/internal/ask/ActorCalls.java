@@ -12,7 +12,6 @@ import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.RankLocations;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.error.ErrorText;
-import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
 import io.rankmesh.protocol.proc.MeshAgentMessage.GspawnResult;
@@ -57,7 +56,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
   public static Recipients agents(RankLocations there, IntStream ranks) {
     int[] chosen = ranks.toArray();
     return Recipients.of(
-        there.group(ActorLedger.AGENT, IntStream.of(chosen)), IntStream.of(chosen));
+        there.group(ProcMessage.AGENT_NAME, IntStream.of(chosen)), IntStream.of(chosen));
   }
 
   /**

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.ask;
 
 import io.rankmesh.internal.messaging.Receivers;
-import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;
@@ -55,6 +55,6 @@ public record Recipients(Receivers group, int[] ranks, IntUnaryOperator position
   }
 
   boolean areAgents() {
-    return group.actor().equals(ActorLedger.AGENT);
+    return group.actor().equals(ProcMessage.AGENT_NAME);
   }
 }

@@ -12,10 +12,10 @@ import io.rankmesh.internal.client.RankLocations;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.messaging.Cast;
 import io.rankmesh.internal.messaging.Receivers;
-import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.proc.MeshAgentMessage.GspawnResult;
+import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
 import io.rankmesh.protocol.proc.ResourceMessage.ResourceState;
@@ -108,7 +108,7 @@ public record MemberSpawner(
   /** Renewals reach the agents in any incarnation of their procs. */
   private Consumer<Duration> renewal(int[] ranks) {
     Supplier<Receivers> agents =
-        world.group(locations -> locations.group(ActorLedger.AGENT, IntStream.of(ranks)));
+        world.group(locations -> locations.group(ProcMessage.AGENT_NAME, IntStream.of(ranks)));
     // The world watch reports failures, so neither replies nor undelivered renewals are needed.
     ActorRef<ResourceState> nobody = world.controlPlaneClient().system().ignoreRef();
     return length -> {

@@ -18,7 +18,7 @@ import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.messaging.Route;
-import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.testing.Defect;
 import io.rankmesh.testing.Waiting;
 import java.time.Duration;
@@ -283,7 +283,7 @@ class GatherTest {
   }
 
   private void gatherFromAgents() {
-    start(ActorLedger.AGENT, Ask.class);
+    start(ProcMessage.AGENT_NAME, Ask.class);
   }
 
   private void start(String actor, Class<Ask> messages) {

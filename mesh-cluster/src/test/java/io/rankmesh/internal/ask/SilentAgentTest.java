@@ -11,7 +11,6 @@ import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.Events;
 import io.rankmesh.internal.client.ScriptedControlPlane;
 import io.rankmesh.internal.client.WorldClient;
-import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult;
@@ -41,7 +40,7 @@ class SilentAgentTest {
           "mesh.client.advanced.stop-margin = 20ms");
 
   private final ProbeProc<ProcMessage> agent =
-      new ProbeProc<>(kit, Events.rank(0).actor(ActorLedger.AGENT, 0), ProcMessage.class);
+      new ProbeProc<>(kit, Events.rank(0).actor(ProcMessage.AGENT_NAME, 0), ProcMessage.class);
   private final WorldClient world =
       new ScriptedControlPlane(kit, Events.world(List.of(agent.info()))).world();
   private final ActorCalls calls = new ActorCalls(world, "a", SPAWN);

@@ -10,7 +10,6 @@ import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.Events;
 import io.rankmesh.internal.client.ScriptedControlPlane;
 import io.rankmesh.internal.client.WorldClient;
-import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.supervision.MemberSpawner;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
 import io.rankmesh.protocol.proc.MeshAgentMessage.GspawnResult;
@@ -86,6 +85,7 @@ class SlowSpawnTest {
   }
 
   private ProbeProc<ProcMessage> agent(int rank) {
-    return new ProbeProc<>(kit, Events.rank(rank).actor(ActorLedger.AGENT, 0), ProcMessage.class);
+    return new ProbeProc<>(
+        kit, Events.rank(rank).actor(ProcMessage.AGENT_NAME, 0), ProcMessage.class);
   }
 }

@@ -28,6 +28,8 @@ public sealed interface ProcMessage extends ProtocolMessage
         MailboxAdminMessage,
         IntrospectMessage,
         ProcMessage.ActorSupervisionEvent {
+  /** The actor name under which the agent receives these messages. No other actor can use it. */
+  String AGENT_NAME = "proc_agent";
 
   /**
    * Stops all actors and then the proc. The control plane sends this message once to each proc.

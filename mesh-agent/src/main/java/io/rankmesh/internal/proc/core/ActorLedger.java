@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.actor.Status;
 import io.rankmesh.admin.Inspection.ActorInfo;
+import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.proc.ProcMessage.MemberState;
@@ -38,8 +39,6 @@ import org.jspecify.annotations.Nullable;
  * <p>An input that arrives too late, such as a stop of a terminated actor, has no effect.
  */
 public final class ActorLedger {
-  /** Name of a proc's agent. The name is reserved, so no other actor can use it. */
-  public static final String AGENT = "proc_agent";
 
   private static final String CLIENT = "client";
 
@@ -105,7 +104,7 @@ public final class ActorLedger {
     if (stopping) {
       return Optional.of("the proc is stopping");
     }
-    if (name.equals(AGENT) || isInUse(name)) {
+    if (name.equals(ProcMessage.AGENT_NAME) || isInUse(name)) {
       return Optional.of("the name is in use; choose another");
     }
     Entry entry = successor(name, origin, now);

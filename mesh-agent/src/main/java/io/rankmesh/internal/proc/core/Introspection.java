@@ -6,6 +6,7 @@ import io.rankmesh.admin.Inspection.ActorInfo;
 import io.rankmesh.admin.Inspection.ProcSnapshot;
 import io.rankmesh.protocol.proc.IntrospectMessage.IntrospectReply;
 import io.rankmesh.protocol.proc.IntrospectMessage.IntrospectReply.ProcNode;
+import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;
@@ -111,7 +112,7 @@ public record Introspection(
 
   private ActorInfo agent(Instant now) {
     return new ActorInfo(
-        proc.actor(ActorLedger.AGENT, 0),
+        proc.actor(ProcMessage.AGENT_NAME, 0),
         "mesh agent",
         new Status.Running(),
         Optional.empty(),

@@ -28,7 +28,6 @@ import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcClient;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLeases;
-import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
@@ -95,7 +94,7 @@ public final class ProcMessaging implements LinkedProc {
     this.router = Router.get(system);
     this.addresses = new AddressBook(system, setup, this, agent, commands);
 
-    ActorId name = setup.proc().actor(ActorLedger.AGENT, 0);
+    ActorId name = setup.proc().actor(ProcMessage.AGENT_NAME, 0);
     owners.add(name);
     // The agent also receives casts, which start an actor on all ranks of a world.
     open(name.inbox(), ProcMessage.class, agent);
@@ -253,7 +252,7 @@ public final class ProcMessaging implements LinkedProc {
     if (stop.isEmpty()
         || port.index() != PortId.INBOX
         || !actor.owner().equals(id())
-        || actor.name().equals(ActorLedger.AGENT)) {
+        || actor.name().equals(ProcMessage.AGENT_NAME)) {
       return Optional.empty();
     }
     return Optional.of(stop.get());

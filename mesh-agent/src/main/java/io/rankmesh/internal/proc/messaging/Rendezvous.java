@@ -5,8 +5,8 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.internal.messaging.ReplyRefs;
 import io.rankmesh.internal.proc.ProcSetup;
-import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.settings.MeshProps;
+import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcMessage.FindMember;
 import io.rankmesh.protocol.proc.ProcMessage.MemberState;
 import io.rankmesh.topology.ActorId;
@@ -125,7 +125,10 @@ public final class Rendezvous {
       return;
     }
     proc.deliver(
-            actor, to.actor(ActorLedger.AGENT, 0).inbox(), request, proc.addresses()::onReturned)
+            actor,
+            to.actor(ProcMessage.AGENT_NAME, 0).inbox(),
+            request,
+            proc.addresses()::onReturned)
         .whenComplete(
             (delivered, failure) -> {
               if (failure != null && !isForLackOfAddress(to, failure)) {
