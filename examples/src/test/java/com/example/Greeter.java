@@ -19,13 +19,22 @@ public class Greeter {
         });
   }
 
-  public static void main(String[] args) {
-    try (Mesh mesh = Mesh.connect()) {
-      World world = mesh.createWorld(WorldSpec.named("hello").withShape("host=2,slot=2")).join();
-      ActorMesh<Greet> greeters = world.spawn("greeter", TYPE, "Hello").join();
-      Gathered<String> replies =
-          greeters.ask(String.class, replyTo -> new Greet("Ann", replyTo)).gather().join();
-      replies.valuesOrThrow().values().forEach(System.out::println);
-    }
+  // Spawn this on the node with the roles. It logs "Hello Ann from rank 0" and three more.
+  static Behavior<String> greetAll() {
+    return Behaviors.setup(
+        context -> {
+          context.pipeToSelf(
+              Mesh.get(context.getSystem())
+                  .createWorld(WorldSpec.named("hello").withShape("slot=4"))
+                  .thenCompose(world -> world.spawn("greeter", TYPE, "Hello"))
+                  .thenCompose(all -> all.ask(String.class, to -> new Greet("Ann", to)).gather())
+                  .thenApply(replies -> String.join(", ", replies.valuesOrThrow().values())),
+              (text, failure) -> failure == null ? text : failure.toString());
+          return Behaviors.receiveMessage(
+              text -> {
+                context.getLog().info(text);
+                return Behaviors.stopped();
+              });
+        });
   }
 }

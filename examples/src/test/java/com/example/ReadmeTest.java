@@ -2,6 +2,12 @@ package com.example;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Join;
+import com.typesafe.config.ConfigFactory;
 import io.rankmesh.compute.Compute;
 import io.rankmesh.testing.Documentation;
 import io.rankmesh.testing.Waiting;
@@ -10,9 +16,19 @@ import io.rankmesh.testkit.TestMesh;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** The README shows {@link Greeter}, {@link Sum} and {@link GreeterTest}. */
+/**
+ * The README shows {@link Greeter}, {@link Sum} and {@link GreeterTest}. RunIT runs its cluster.
+ */
 @MeshTest
 class ReadmeTest {
+  private static final String CLUSTER_NODE =
+      """
+      include required(classpath("long-timeouts.conf"))
+      akka.actor.provider = cluster
+      akka.actor.testkit.typed.default-timeout = 2m
+      akka.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
+      """;
+
   @Test
   void showsTheCodeThatIsTested() {
     Path sources = Path.of("src/test/java/com/example");
@@ -22,6 +38,29 @@ class ReadmeTest {
         sources.resolve("Greeter.java"),
         sources.resolve("Sum.java"),
         sources.resolve("GreeterTest.java"));
+  }
+
+  @Test
+  void anApplicationThatHasTheRolesGreetsFromEveryRank() {
+    String roles = "akka.cluster.roles = [mesh-system, mesh-host]";
+    assertThat(Path.of("../README.md")).content().contains(roles);
+    ActorTestKit application =
+        ActorTestKit.create(ConfigFactory.load(ConfigFactory.parseString(CLUSTER_NODE + roles)));
+    try {
+      Cluster cluster = Cluster.get(application.system());
+      cluster.manager().tell(Join.create(cluster.selfMember().address()));
+      TestProbe<String> received = application.createTestProbe();
+
+      application.spawn(Behaviors.monitor(String.class, received.ref(), Greeter.greetAll()));
+
+      assertThat(received.receiveMessage(Waiting.LIMIT).split(", "))
+          .hasSize(4)
+          .startsWith("Hello Ann from rank 0")
+          .endsWith("Hello Ann from rank 3");
+    } finally {
+      application.system().terminate();
+      Waiting.get(application.system().getWhenTerminated());
+    }
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.rankmesh.it.consumer.GreetingProgram;
 import io.rankmesh.it.deployment.ConsumerProject;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
+import io.rankmesh.testing.Documentation;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
@@ -95,21 +96,38 @@ class RunIT {
 
   @Test
   @Tag("nightly")
-  void connectsTheProgramToAMeshWithTls() {
-    String keys = directory.resolve("keys").toString();
-    MainInThisJvm.run("tls", "new", keys).succeeds();
-    try (Program system = Program.mesh("system", "--port", "0", "--tls", keys)) {
-      String seed = RunningMesh.addressOf("system", system);
-      String classes = directory.resolve("classes").toString();
-      try (Program one = Program.mesh("host", "--seed", seed, "--tls", keys);
-          Program other = Program.mesh("host", "--seed", seed, "--tls", keys);
-          Program program = Program.mesh("run", "--seed", seed, "--tls", keys, classes, "--jvm")) {
+  void runsTheClusterOfTheReadmeWithTls() throws IOException {
+    MainInThisJvm.run("tls", "new", directory.resolve("keys").toString()).succeeds();
+    Files.writeString(
+        directory.resolve("Sum.java"), Documentation.blocks("README.md", "java").get(1));
+    List<String> commands =
+        Documentation.blocks("README.md", "sh")
+            .get(1)
+            .lines()
+            .map(line -> line.replaceAll("^[.]/mesh | +#.*", ""))
+            .toList();
+
+    try (Program system = start(commands.get(0) + " --port=0", "")) {
+      String seed = RunningMesh.addressOf("system", system).replaceFirst(".*@", "");
+      try (Program one = start(commands.get(1), seed);
+          Program other = start(commands.get(2), seed);
+          Program job = start(commands.get(3), seed)) {
         RunningMesh.addressOf("host", one);
         RunningMesh.addressOf("host", other);
-        assertThat(program.awaitExit()).isZero();
-        assertThat(program.stdout().lines()).contains("Hi Ann from 0", "Hi Ann from 1");
+
+        assertThat(job.awaitExit()).isZero();
+        assertThat(job.stdout().lines()).contains("[6, 6, 6, 6]");
       }
     }
+  }
+
+  /** Starts a command of the README with the seed, source file and keys of the test. */
+  private Program start(String command, String seed) {
+    return Program.mesh(
+        Stream.of(command.replaceFirst("\\w+", "$0 --tls keys").split(" "))
+            .map(word -> word.replace("127.0.0.1:25520", seed))
+            .map(word -> word.matches("keys|Sum.java") ? directory.resolve(word).toString() : word)
+            .toArray(String[]::new));
   }
 
   @Test
