@@ -138,6 +138,26 @@ public final class PrivateDirectory {
     }
   }
 
+  /**
+   * Creates a file that gives other users no more access than its directory does. The umask alone
+   * may let them write to it.
+   */
+  public static Path newFile(Path file) throws IOException {
+    return Files.createFile(file, permissions(ofParent(file).replace('x', '-')));
+  }
+
+  /** Creates a directory that gives other users no more access than its parent does. */
+  public static void newDirectory(Path directory) throws IOException {
+    Files.createDirectory(directory, permissions(ofParent(directory)));
+  }
+
+  private static String ofParent(Path entry) throws IOException {
+    Path parent = requireNonNull(entry.toAbsolutePath().getParent());
+    return POSIX
+        ? "rwx" + PosixFilePermissions.toString(Files.getPosixFilePermissions(parent)).substring(3)
+        : "rwx------";
+  }
+
   /** Opens a file for reading and writing. If it is new, only the user has access to it. */
   private static FileChannel open(Path file) throws IOException {
     return FileChannel.open(

@@ -3,11 +3,11 @@ package io.rankmesh.internal.compute.checkpoint;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
-import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.rankmesh.compute.CheckpointException;
+import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -88,7 +88,7 @@ final class CheckpointDirectory {
     String staging = STAGING_PREFIX + UUID.randomUUID();
     try {
       Files.createDirectories(root);
-      Files.createDirectory(root.resolve(staging));
+      PrivateDirectory.newDirectory(root.resolve(staging));
       for (Path earlier : entries(STAGING)) {
         if (!earlier.endsWith(staging)) {
           fence(earlier, root.resolve(staging));
@@ -164,7 +164,7 @@ final class CheckpointDirectory {
    */
   void begin(String staging, long number) {
     try {
-      Files.createDirectory(pending(staging, number));
+      PrivateDirectory.newDirectory(pending(staging, number));
     } catch (IOException e) {
       throw notWritten(staging, number, e);
     }
@@ -350,7 +350,7 @@ final class CheckpointDirectory {
   }
 
   private static void writeDurably(Path file, byte[] bytes) throws IOException {
-    try (FileChannel out = FileChannel.open(file, CREATE_NEW, WRITE)) {
+    try (FileChannel out = FileChannel.open(PrivateDirectory.newFile(file), WRITE)) {
       int done = 0;
       while (done < bytes.length) {
         done += out.write(ByteBuffer.wrap(bytes, done, Math.min(CHUNK_BYTES, bytes.length - done)));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rankmesh.compute.CheckpointException;
 import io.rankmesh.internal.compute.graph.Digests;
+import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -149,7 +150,7 @@ final class ProvenanceFile {
     String id = UUID.randomUUID().toString();
     Path draft = file.resolveSibling("provenance-" + id);
     try {
-      try (FileOutputStream out = new FileOutputStream(draft.toFile())) {
+      try (FileOutputStream out = new FileOutputStream(PrivateDirectory.newFile(draft).toFile())) {
         content(id).store(out, "The digests of what has produced this directory");
         out.getFD().sync();
       }

@@ -109,6 +109,7 @@ public final class StoredResults {
     Writer() throws IOException {
       Path path = Path.of(location.path(), "map-" + UUID.randomUUID() + RESULTS);
       provenance.create();
+      PrivateDirectory.newFile(path);
       this.out =
           keep(
               new DataOutputStream(

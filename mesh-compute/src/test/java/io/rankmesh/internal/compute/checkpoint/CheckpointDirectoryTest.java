@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rankmesh.compute.CheckpointException;
 import io.rankmesh.internal.compute.checkpoint.CheckpointDirectory.Claim;
 import io.rankmesh.internal.compute.checkpoint.CheckpointDirectory.Part;
+import io.rankmesh.testing.SyncedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -205,5 +207,32 @@ class CheckpointDirectoryTest {
 
     assertThat(files).allMatch(Files::exists);
     assertThat(root.resolve("checkpoint-3")).doesNotExist();
+  }
+
+  @Test
+  @DisplayName("CO-10: all files are on disk before the commit, and the commit before it returns")
+  void syncsBeforeAndAfterTheCommit() throws Throwable {
+    Path pending = root.resolve(staging).resolve("3");
+
+    assertThat(SyncedFiles.in(root, () -> commit(staging, 3)))
+        .containsExactly(
+            pending.resolve("rank-0"),
+            pending.resolve("rank-1"),
+            pending.resolve("manifest"),
+            pending,
+            root);
+  }
+
+  @Test
+  @DisplayName(
+      "SY-10: a checkpoint is no more open to others than its directory, whatever the umask")
+  void isAsPrivateAsItsDirectory() throws IOException {
+    try (Stream<Path> entries = Files.walk(root)) {
+      for (Path entry : entries.toList()) {
+        assertThat(Files.getPosixFilePermissions(entry))
+            .as("%s", entry)
+            .isSubsetOf(Files.getPosixFilePermissions(root));
+      }
+    }
   }
 }

@@ -82,6 +82,32 @@ class StoredResultsTest {
   }
 
   @Test
+  @DisplayName("SY-10: results are no more open to others than their directory, whatever the umask")
+  void areAsPrivateAsTheirDirectory() throws IOException {
+    store(0);
+
+    for (Path file : PrivateDirectory.list(directory, "*")) {
+      assertThat(Files.getPosixFilePermissions(file))
+          .as("%s", file)
+          .isSubsetOf(Files.getPosixFilePermissions(directory));
+    }
+  }
+
+  @Test
+  void yieldsNoResultWithAnAlteredByte() throws IOException {
+    store(0);
+    Path results = PrivateDirectory.list(directory, "*.results").get(0);
+    byte[] intact = Files.readAllBytes(results);
+    for (int i = 0; i < intact.length; i++) {
+      byte[] altered = intact.clone();
+      altered[i] ^= 1;
+      Files.write(results, altered);
+
+      assertThat(found(open(PROGRAM))).as("byte %s", i).isEmpty();
+    }
+  }
+
+  @Test
   void allocatesNothingForADamagedLength() throws IOException {
     store(0);
     Path results = PrivateDirectory.list(directory, "*.results").get(0);
