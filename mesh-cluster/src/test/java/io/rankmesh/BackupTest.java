@@ -8,6 +8,7 @@ import akka.actor.typed.ActorSystem;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.os.PrivateDirectory;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
@@ -79,6 +80,7 @@ class BackupTest {
       assertThat(restored.worlds()).containsExactly(SERVICE, SHIPPED);
       assertThat(restored.leftOut()).containsOnlyKeys("job");
       assertThat(restored.hosts()).hasSize(1);
+      assertThat(PrivateDirectory.isPrivate(store)).isTrue();
       assertThat(store.resolve("code/0")).isDirectoryContaining("glob:**.jar");
     }
   }

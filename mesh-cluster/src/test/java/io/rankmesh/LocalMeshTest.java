@@ -27,6 +27,7 @@ class LocalMeshTest {
       get(local.mesh().createWorld(WorldSpec.named("w").withShape("slot=1")));
 
       assertThat(local.system().settings().config().getList("akka.cluster.seed-nodes")).isEmpty();
+      assertThat(local.system().address().getHost()).contains("127.0.0.1");
     }
     assertThat(store).isEmptyDirectory();
   }

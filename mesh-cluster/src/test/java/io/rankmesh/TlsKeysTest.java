@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.DisplayName;
@@ -23,6 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TlsKeysTest {
   private static final String FILE = "mesh.p12";
+  private static final String MUTUAL =
+      "akka.remote.artery.ssl.config-ssl-engine.require-mutual-authentication";
   private static final TlsKeys KEYS = TlsKeys.temporary();
 
   @TempDir Path directory;
@@ -113,5 +116,41 @@ class TlsKeysTest {
     assertThat(NodeConfig.detached().withTls(KEYS).over(other).entrySet())
         .containsAll(KEYS.settings().entrySet())
         .doesNotContainAnyElementsOf(other.entrySet());
+  }
+
+  @Test
+  @DisplayName("SY-9: by default, a node listens on loopback with mutual TLS and the user's keys")
+  void mutualTlsIsTheDefault() {
+    Config node = byDefault(ConfigFactory.empty());
+
+    assertThat(node.entrySet()).containsAll(TlsKeys.ofUser().settings().entrySet());
+    assertThat(node.getString("akka.remote.artery.transport")).isEqualTo("tls-tcp");
+    assertThat(node.getBoolean(MUTUAL)).isTrue();
+    assertThat(node.getString("akka.remote.artery.canonical.hostname")).isEqualTo("127.0.0.1");
+    assertThat(node.getString("akka.remote.artery.bind.hostname")).isEmpty();
+  }
+
+  @Test
+  @DisplayName("SY-9: no setting of Akka turns mutual TLS off")
+  void akkasSettingsDoNotWeakenTheDefault() {
+    Config oneWay = ConfigFactory.parseString(MUTUAL + " = off").withFallback(KEYS.settings());
+    Config udp = ConfigFactory.parseString("akka.remote.artery.transport = aeron-udp");
+
+    assertThat(byDefault(oneWay).getBoolean(MUTUAL)).isTrue();
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> byDefault(udp))
+        .withMessageContaining("has no TLS");
+  }
+
+  /** Configures a node without the system property by which the build turns TLS off. */
+  private static Config byDefault(Config application) {
+    Optional<String> ofBuild = Optional.ofNullable(System.clearProperty("mesh.tls"));
+    ConfigFactory.invalidateCaches();
+    try {
+      return NodeConfig.withRoles(MeshRoles.HOST).over(application);
+    } finally {
+      ofBuild.ifPresent(value -> System.setProperty("mesh.tls", value));
+      ConfigFactory.invalidateCaches();
+    }
   }
 }

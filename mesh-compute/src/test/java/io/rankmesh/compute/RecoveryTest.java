@@ -17,6 +17,7 @@ import io.rankmesh.actor.ActorType;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.compute.Relaxation.State;
+import io.rankmesh.internal.compute.code.CodeServer;
 import io.rankmesh.internal.compute.job.JobState;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
@@ -406,6 +407,19 @@ class RecoveryTest {
       get(job.handle((values, failure) -> "ended"));
       return job;
     }
+  }
+
+  @Test
+  @DisplayName("CO-22: a program includes its whole class path, and what the world gives its ranks")
+  void comparesMoreThanTheFunctionUses() {
+    world = mesh.world(WORLD);
+    CodeServer code = CodeServer.get(mesh.system());
+
+    assertThat(
+            code.provenance(code.prepare(withRate(1), world), Map.of("variable RATE", "1"))
+                .keySet())
+        .contains("variable RATE", "resource application.conf")
+        .anyMatch(input -> input.startsWith("jar "));
   }
 
   @Test

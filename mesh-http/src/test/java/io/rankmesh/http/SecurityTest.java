@@ -145,7 +145,13 @@ class SecurityTest extends HttpTest {
   void sendsSecurityHeaders(String path) throws IOException {
     assertThat(raw("GET " + path + " HTTP/1.1", "Host: localhost"))
         .contains(
-            "Cache-Control: no-store", "X-Content-Type-Options: nosniff", "frame-ancestors 'none'");
+            "Cache-Control: no-store",
+            "X-Content-Type-Options: nosniff",
+            "Referrer-Policy: no-referrer",
+            "Cross-Origin-Resource-Policy: same-origin",
+            "default-src 'none'; script-src 'self';",
+            "frame-ancestors 'none'")
+        .doesNotContain("Access-Control-Allow");
   }
 
   @Test
@@ -250,12 +256,25 @@ class SecurityTest extends HttpTest {
   }
 
   @Test
+  @DisplayName("SY-9: only the whole token is accepted")
+  void refusesAPartOfTheToken() throws IOException {
+    String token = http.token();
+    String prefix = token.substring(0, token.length() - 1);
+    for (String wrong : List.of("", prefix, prefix + "x", "x" + token.substring(1), "x" + token)) {
+      assertThat(
+              status("GET /metrics HTTP/1.1", "Host: localhost", "Authorization: Bearer " + wrong))
+          .as(wrong)
+          .isEqualTo("401");
+    }
+  }
+
+  @Test
   @DisplayName("each server has a token of its own in a private file, until it stops")
   void createsAToken() throws IOException {
     Path file;
     try (MeshHttp other = MeshHttp.start(Mesh.get(mesh.system()))) {
       file = other.tokenFile();
-      assertThat(other.token()).isNotEqualTo(http.token());
+      assertThat(other.token()).hasSize(64).isNotEqualTo(http.token());
       assertThat(file).hasContent(other.token());
       assertThat(Files.getPosixFilePermissions(file)).isEqualTo(permissions("rw-------"));
     }
@@ -290,10 +309,12 @@ class SecurityTest extends HttpTest {
       Files.writeString(shared, "0123456789abcdef");
       Files.setPosixFilePermissions(shared, permissions("rw-r-----"));
       assertThat(token(shared)).isEqualTo("0123456789abcdef");
-      Files.setPosixFilePermissions(shared, permissions("rw-r--r--"));
-      assertThatIllegalArgumentException()
-          .isThrownBy(() -> token(shared))
-          .withMessageContaining("chmod o-rw " + shared);
+      for (String open : List.of("rw----r--", "rw-----w-")) {
+        Files.setPosixFilePermissions(shared, permissions(open));
+        assertThatIllegalArgumentException()
+            .isThrownBy(() -> token(shared))
+            .withMessageContaining("chmod o-rw " + shared);
+      }
     } finally {
       Files.delete(shared);
     }
@@ -313,6 +334,7 @@ class SecurityTest extends HttpTest {
   @Test
   @DisplayName("SY-9: the server listens on loopback unless a host is given")
   void listensOnLoopback() {
+    assertThat(http.address()).hasHost("127.0.0.1");
     assertThat(settings("address = 8080").requireAddress().getAddress().isLoopbackAddress())
         .isTrue();
     assertThat(settings("address = \"[::1]:8080\"").requireAddress().getPort()).isEqualTo(8080);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -14,6 +15,8 @@ class TokenFileTest {
     Files.delete(file.path());
     file.restore();
     assertThat(file.path()).hasContent(file.token());
+    assertThat(Files.getPosixFilePermissions(file.path()))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
 
     file.close();
     file.restore();

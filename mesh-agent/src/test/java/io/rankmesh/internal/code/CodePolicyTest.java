@@ -131,4 +131,14 @@ class CodePolicyTest {
       assertThat(refusal(host, new Environment.Jvm(List.of(), code.jars()))).isEmpty();
     }
   }
+
+  @Test
+  void aNodeIsExposedIfItListensBeyondLoopbackWithoutMutualTls() {
+    String local = "akka.remote.artery.canonical.hostname = 127.0.0.1\n";
+    String open = local + "akka.remote.artery.bind.hostname = 0.0.0.0\n";
+
+    assertThat(CodeSettings.exposure(host(open).config())).isPresent();
+    assertThat(CodeSettings.exposure(host(open + TLS).config())).isEmpty();
+    assertThat(CodeSettings.exposure(host(local).config())).isEmpty();
+  }
 }

@@ -70,6 +70,12 @@ class ContentStoreTest {
   }
 
   @Test
+  @DisplayName("SY-10: other users can't read cached code")
+  void isPrivate() throws IOException {
+    assertThat(PrivateDirectory.isPrivate(directory.resolve("code"))).isTrue();
+  }
+
+  @Test
   void keepsAJarForTheNextProcess() throws IOException {
     CodeJar jar = add('a', 10);
 

@@ -9,11 +9,13 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.internal.proc.ProcClient;
+import io.rankmesh.internal.proc.lifecycle.ActorGuard;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.protocol.system.SystemMessage.Join;
@@ -23,6 +25,7 @@ import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -133,6 +136,23 @@ class LeasedProcsTest {
     setLease(true); // too late for a proc that has missed a message
     assertThat(nextOutcome()).isEqualTo(new Outcome.LeaseExpired());
     assertThat(returned.receiveMessage().message()).isEqualTo("by name");
+  }
+
+  @Test
+  @DisplayName("HA-16: the constructor of a LOCAL actor does not run after expiry")
+  void aLocalActorDoesNotStartAfterExpiry() {
+    AtomicBoolean hasStarted = new AtomicBoolean();
+    Behavior<String> actor =
+        Behaviors.setup(
+            context -> {
+              hasStarted.set(true);
+              return Behaviors.empty();
+            });
+    ActorGuard<String> guard = new ActorGuard<>(TRAIN.proc(0).actor("a", 0), () -> false);
+
+    KIT.stop(KIT.spawn(Behaviors.intercept(() -> guard, actor)));
+
+    assertThat(hasStarted).isFalse();
   }
 
   @Test

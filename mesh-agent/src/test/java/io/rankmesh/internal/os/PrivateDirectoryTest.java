@@ -12,6 +12,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PrivateDirectoryTest {
   @Test
@@ -23,6 +25,28 @@ class PrivateDirectoryTest {
 
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)))
         .isEqualTo("rwx------");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"rwx-w----", "rwx----w-"})
+  @DisplayName(
+      "SY-10: a directory that others can write to is refused, because they may have done so")
+  void refusesOtherWriters(String permissions, @TempDir Path directory) throws IOException {
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString(permissions));
+
+    assertThatIOException().isThrownBy(() -> PrivateDirectory.create(directory));
+  }
+
+  @Test
+  @DisplayName("SY-10: a directory of another user is refused, even behind a link of this user")
+  void refusesAnotherOwner(@TempDir Path directory) throws IOException {
+    assumeTrue(PrivateDirectory.user().equals("root"), "only root can give a directory away");
+    Path foreign = Files.setAttribute(Files.createTempDirectory(directory, ""), "unix:uid", 65534);
+    Path link = Files.createSymbolicLink(directory.resolve("link"), foreign);
+
+    assertThat(PrivateDirectory.isPrivate(foreign)).isFalse();
+    assertThat(PrivateDirectory.createOrCheck(foreign)).isFalse();
+    assertThat(PrivateDirectory.createOrCheck(link)).isFalse();
   }
 
   @Test

@@ -132,6 +132,26 @@ class ChildGuardTest {
   }
 
   @Test
+  @DisplayName(
+      "HA-5: the guard spares a process that has the PID of a child, but another start time")
+  void sparesAReusedPid() throws Exception {
+    Process stranger = new ProcessBuilder("cat").start();
+    sleepers.add(stranger.toHandle());
+    assertThat(script()).containsOnlyOnce("children=''");
+    String withChild = script().replace("children=''", "children=" + stranger.pid() + ":0");
+    ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", withChild, "guard");
+    builder.environment().put("MESH_GUARD", "no launch");
+    Process guard = builder.redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    sleepers.add(guard.toHandle());
+
+    guard.getOutputStream().close();
+    Processes.awaitEnd(guard.toHandle());
+
+    stranger.getOutputStream().close();
+    assertThat(Waiting.get(stranger.onExit()).exitValue()).isZero();
+  }
+
+  @Test
   void aGuardRunsWhileChildrenAreRunning() throws Exception {
     ChildGuard guard = guard(Duration.ZERO);
     ProcessHandle child = sleeper();

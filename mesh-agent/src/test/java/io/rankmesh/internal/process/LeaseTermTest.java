@@ -67,6 +67,16 @@ class LeaseTermTest {
   }
 
   @Test
+  @DisplayName("HA-16: a late renewal does not revive a term that the host has found expired")
+  void aLateRenewalRevivesNothing() {
+    remaining = Duration.ZERO;
+    assertThat(term.isHeld()).isFalse();
+
+    remaining = LONG;
+    assertThat(term.isHeld()).isFalse();
+  }
+
+  @Test
   @DisplayName("HA-16: the guard kills a child that was forked but never registered")
   void killsAnUnregisteredChild() throws IOException {
     ProcessBuilder builder = new ProcessBuilder("sleep", "600");

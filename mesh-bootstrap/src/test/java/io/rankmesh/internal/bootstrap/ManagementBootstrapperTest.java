@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.http.javadsl.server.Directives;
@@ -41,17 +42,17 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A control plane node and a host that find each other with Cluster Bootstrap, over TLS. */
-@Tag("ecosystem")
 class ManagementBootstrapperTest {
   private static final String SEED_NODES = "/bootstrap/seed-nodes";
   private static final TlsKeys KEYS = TlsKeys.temporary();
   private static final int PORT = ReservedPorts.next();
   private static final int MANAGEMENT_PORT = ReservedPorts.next();
-  private static final List<CompletableFuture<Integer>> EXITS = new ArrayList<>();
 
   private static ActorSystem<?> controlPlane;
 
@@ -64,30 +65,45 @@ class ManagementBootstrapperTest {
   }
 
   @BeforeAll
-  static void startMesh() {
-    run(config(MeshRoles.HOST, 0, MANAGEMENT_PORT - PORT));
-    controlPlane = run(config(MeshRoles.SYSTEM, PORT, MANAGEMENT_PORT - PORT));
-    Waiting.until(
-        "the control plane is up",
-        () -> Cluster.get(controlPlane).selfMember().status() == MemberStatus.up());
-    Mesh mesh = Mesh.get(controlPlane);
-    Waiting.until(
-        "the host has joined",
-        () -> Waiting.get(mesh.snapshot(SnapshotFilter.all())).idleHosts().size() == 1);
+  static void openThePort() {
+    ManagementBootstrapper bootstrapper = new ManagementBootstrapper();
+    int port = ReservedPorts.next();
+    Config config = bootstrapper.configure(config(MeshRoles.SYSTEM, port, MANAGEMENT_PORT - port));
+    controlPlane = ActorSystem.create(Behaviors.empty(), NodeConfig.SYSTEM_NAME, config);
+    bootstrapper.start(controlPlane, false);
   }
 
   @AfterAll
-  static void stopMesh() {
-    Waiting.get(Mesh.get(controlPlane).admin().shutdown());
-    assertThat(EXITS).allSatisfy(exit -> assertThat(Waiting.get(exit)).isZero());
+  static void stop() {
+    controlPlane.terminate();
+    Waiting.get(controlPlane.getWhenTerminated());
   }
 
   @Test
-  @DisplayName("SY-8: the management port lists the seed nodes")
-  void listsTheSeedNodes() throws Exception {
-    assertThat(request(tls(true), "GET", SEED_NODES))
-        .startsWith("HTTP/1.1 200")
-        .contains(controlPlane.address().toString());
+  @Tag("ecosystem")
+  @DisplayName("SY-8: a host finds the seed nodes at the management port")
+  void aHostFindsTheSeedNodes() {
+    int offset = ReservedPorts.next() - PORT;
+    List<CompletableFuture<Integer>> exits = new ArrayList<>();
+    run(config(MeshRoles.HOST, 0, offset), exits);
+    ActorSystem<?> seed = run(config(MeshRoles.SYSTEM, PORT, offset), exits);
+    Waiting.until(
+        "the control plane is up",
+        () -> Cluster.get(seed).selfMember().status() == MemberStatus.up());
+    Mesh mesh = Mesh.get(seed);
+    Waiting.until(
+        "the host has joined",
+        () -> Waiting.get(mesh.snapshot(SnapshotFilter.all())).idleHosts().size() == 1);
+
+    Waiting.get(mesh.admin().shutdown());
+    assertThat(exits).allSatisfy(exit -> assertThat(Waiting.get(exit)).isZero());
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX) // macOS has only one loopback address
+  @DisplayName("SY-9: the management port is open only on the interface of Artery")
+  void listensWhereArteryDoes() {
+    assertThatIOException().isThrownBy(() -> new Socket("127.0.0.2", MANAGEMENT_PORT).close());
   }
 
   @ParameterizedTest
@@ -123,6 +139,7 @@ class ManagementBootstrapperTest {
   }
 
   @Test
+  @Tag("ecosystem")
   void aNodeDoesNotStartIfItsManagementPortIsInUse() throws IOException {
     int port = ReservedPorts.next();
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -162,9 +179,9 @@ class ManagementBootstrapperTest {
         .over(settings.withFallback(timeouts));
   }
 
-  private static ActorSystem<?> run(Config config) {
+  private static ActorSystem<?> run(Config config, List<CompletableFuture<Integer>> exits) {
     CompletableFuture<ActorSystem<?>> started = new CompletableFuture<>();
-    EXITS.add(
+    exits.add(
         CompletableFuture.supplyAsync(
             () -> MeshProgram.run("node", config, started::complete),
             task -> new Thread(task).start()));

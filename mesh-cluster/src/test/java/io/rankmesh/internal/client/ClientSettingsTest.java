@@ -86,7 +86,6 @@ class ClientSettingsTest {
     "advanced.spawn-timeout, 11d, must be at most 10 d",
     "stop-timeout, -1s, must be 0 or longer",
     "max-restarts, 0, must be in 1..",
-    "max-restarts, 0, must be in 1..",
     "labels, red, labels"
   })
   void aBadValueNamesItsPath(String key, String value, String why) {

@@ -42,4 +42,9 @@ class DebuggingTest {
         .hasMessage(
             "can't debug train[4]: the last rank of the world is 3 (for another world, use WORLD[4])");
   }
+
+  @Test
+  void theDebugPortIsOnLoopback() {
+    assertThat(DebugTarget.JVM_OPTION).contains("address=127.0.0.1:");
+  }
 }

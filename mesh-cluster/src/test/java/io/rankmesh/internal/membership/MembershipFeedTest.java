@@ -1,6 +1,7 @@
 package io.rankmesh.internal.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
@@ -114,6 +115,7 @@ class MembershipFeedTest {
         akka.cluster.run-coordinated-shutdown-when-down = off
         akka.cluster.failure-detector.acceptable-heartbeat-pause = 200ms
         akka.cluster.split-brain-resolver.stable-after = 200ms
+        akka.cluster.down-removal-margin = 300ms
         """;
     Cluster cluster = Cluster.get(node(MeshRoles.SYSTEM, settings));
     Member host = Cluster.get(node(MeshRoles.HOST, settings)).selfMember();
@@ -132,7 +134,7 @@ class MembershipFeedTest {
           .anyMatch(event -> event instanceof Members members && members.nodes().contains(removed))
           .doesNotContain(new NodeRemoved(former));
       assertThat(Duration.ofNanos(System.nanoTime() - startNs))
-          .isGreaterThan(Duration.ofMillis(400));
+          .isGreaterThan(Duration.ofMillis(700));
     }
   }
 
@@ -157,6 +159,24 @@ class MembershipFeedTest {
 
       until(events, new NodeRemoved(former)::equals);
     }
+    List<String> reachable = List.of(contact.address().toString());
+    assertThatThrownBy(ManualDowning.request(contact, reachable, reachable, Waiting.LIMIT)::join)
+        .hasMessageContaining("is reachable");
+  }
+
+  @Test
+  @DisplayName("SY-3: a node that has had no control plane for the grace period downs itself")
+  void aNodeGivesUpAfterTheGracePeriod() {
+    String withoutMajority =
+        """
+        mesh.control-plane-nodes = 3
+        mesh.host.control-plane-grace = 1ms
+        """;
+    Cluster cluster = Cluster.get(join(MeshRoles.SYSTEM, withoutMajority));
+
+    Waiting.until(
+        "the exit",
+        () -> cluster.isTerminated() || cluster.selfMember().status() == MemberStatus.down());
   }
 
   @ParameterizedTest
@@ -180,6 +200,12 @@ class MembershipFeedTest {
   }
 
   private ActorSystem<Void> node(String role, String settings) {
+    ActorSystem<Void> node = join(role, settings);
+    Waiting.until("the node", () -> Cluster.get(node).selfMember().status() == MemberStatus.up());
+    return node;
+  }
+
+  private ActorSystem<Void> join(String role, String settings) {
     Config own =
         ConfigFactory.parseString(settings).withFallback(ConfigFactory.defaultApplication());
     ActorTestKit kit =
@@ -189,7 +215,6 @@ class MembershipFeedTest {
     kits.add(kit);
     Cluster cluster = Cluster.get(kit.system());
     cluster.join(Cluster.get(kits.get(0).system()).selfAddress());
-    Waiting.until("the node", () -> cluster.selfMember().status() == MemberStatus.up());
     return kit.system();
   }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.MeshException;
 import io.rankmesh.internal.membership.MeshVersion;
+import io.rankmesh.internal.os.PrivateDirectory;
+import io.rankmesh.testing.SyncedFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -12,6 +14,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +53,27 @@ class StoreDirectoryTest {
       put(first, "two", "");
     }
     assertThat(texts()).isEqualTo(Map.of("one", "b", "two", ""));
+  }
+
+  @Test
+  @DisplayName(
+      "SA-19: a value is on disk before it replaces the old one, and then the rename is too")
+  void syncsBeforeAndAfterTheRename() throws Throwable {
+    try (StoreDirectory store = open()) {
+      assertThat(SyncedFiles.in(path, () -> put(store, "one", "a")))
+          .containsExactly(path.resolve("one.tmp"), path);
+    }
+  }
+
+  @Test
+  @DisplayName("SY-10: only the user can read a store, which has the secrets of the worlds")
+  void isPrivate() throws IOException {
+    Files.setPosixFilePermissions(
+        Files.createDirectories(path), PosixFilePermissions.fromString("rwxr-xr-x"));
+
+    open().close();
+
+    assertThat(PrivateDirectory.isPrivate(path)).isTrue();
   }
 
   @Test

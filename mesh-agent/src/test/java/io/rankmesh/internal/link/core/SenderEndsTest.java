@@ -88,6 +88,22 @@ class SenderEndsTest {
   }
 
   @Test
+  @DisplayName("RT-5: a timeout returns nothing while a lease lets the receiver still handle it")
+  void aTimeoutWaitsForTheLease() {
+    fill();
+    link.pass(10_000); // the sender is paused, and renews the lease before its next tick
+    link.sender.onAck(
+        TestLink.ack(TestLink.RECEIVER, 1, link.now, link.now, 1, LeaseState.EXPIRED), link.now);
+    assertThat(link.frames()).anyMatch(frame -> frame.echo() == link.now);
+
+    link.silence(1000);
+    assertThat(link.returned).isEmpty();
+
+    link.silence(250);
+    assertAllReturned(TIMED_OUT);
+  }
+
+  @Test
   @DisplayName("RT-5: a late ack of an earlier epoch reopens the link")
   void aLateAckReopensTheLink() {
     fill();

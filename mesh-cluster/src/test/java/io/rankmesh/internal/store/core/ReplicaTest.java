@@ -195,6 +195,28 @@ class ReplicaTest {
   }
 
   @Test
+  @DisplayName("SA-19: a node promises each epoch to one leader, even across a restart")
+  void anEpochHasOneLeader() {
+    Term promised = promise(c);
+    restart(c, c.disk);
+    c.members.add(b.id);
+    Term rival =
+        new Term(
+            promised.mesh(),
+            promised.epoch(),
+            b.id,
+            List.of(a.id, b.id, c.id),
+            3,
+            promised.voters());
+
+    c.replica.onMessage(new Prepare(b.id, rival, Map.of()));
+    c.flush();
+
+    assertThat(promise(c)).isEqualTo(promised);
+    assertThat(c.log).last().asString().contains("another leader");
+  }
+
+  @Test
   @DisplayName("SA-19: after two restores, the store of the first one is refused")
   void anEarlierRestoreLoses() {
     SimulatedNodes two = new SimulatedNodes(2, 1, true, false);

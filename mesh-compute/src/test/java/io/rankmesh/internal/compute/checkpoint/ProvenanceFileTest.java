@@ -71,6 +71,12 @@ class ProvenanceFileTest {
     of(FIRST).create();
 
     of(Map.of("class A", "1", "jar a-2.jar", "secret")).check(true);
-    assertThat(Files.readString(directory.resolve("provenance"))).doesNotContain("secret");
+    Path file = directory.resolve("provenance");
+    List<String> digests =
+        Files.readAllLines(file).stream().filter(line -> !line.startsWith("#")).toList();
+    Files.delete(file);
+    of(FIRST).create();
+
+    assertThat(Files.readString(file)).doesNotContain("secret").doesNotContain(digests);
   }
 }

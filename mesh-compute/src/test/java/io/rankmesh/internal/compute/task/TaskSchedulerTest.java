@@ -53,6 +53,17 @@ class TaskSchedulerTest {
   }
 
   @Test
+  @DisplayName("CO-13: an item is sent again until its transfer has failed three times")
+  void retriesAFailedTransfer() {
+    TaskScheduler scheduler = started(1, 1, TaskSchedulerTest::bytes);
+    for (int transfer = 1; transfer <= 3; transfer++) {
+      assertThat(scheduler.dispatch()).flatMap(Request::indices).containsExactly(0L);
+      assertThat(scheduler.onUntransferred(0)).isEqualTo(transfer < 3);
+      scheduler.onReport(0, IDLE);
+    }
+  }
+
+  @Test
   @DisplayName("an item spends no attempt on idle ranks that were lost with its own")
   void survivesRanksThatAreLostTogether() {
     TaskScheduler scheduler = started(1, 5, TaskSchedulerTest::bytes);

@@ -10,6 +10,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.remote.artery.tcp.ConfigSSLEngineProvider;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
+import com.sun.management.ThreadMXBean;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.NodeConfig;
@@ -17,7 +18,10 @@ import io.rankmesh.TlsKeys;
 import io.rankmesh.internal.compute.transport.TransferException.Kind;
 import io.rankmesh.internal.os.PortReservation;
 import io.rankmesh.testing.Waiting;
+import java.io.EOFException;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -35,16 +39,23 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import scala.Option;
 
 /** Real nodes and sockets, without a mesh. */
 class ConnectionsTest {
   private static final String PLAIN = "mesh.host.accept-code = on";
   private static final String HASTY =
       PLAIN + ", mesh.link { delivery-timeout = 500ms, advanced.lease = 200ms }";
+  private static final Config KEYS = TlsKeys.temporary().settings();
   private static final byte[] HELLO = {1, 2, 3};
 
   private final List<ActorSystem<Void>> systems = new ArrayList<>();
@@ -108,38 +119,104 @@ class ConnectionsTest {
   @Test
   @DisplayName("CO-14: with TLS, only a node with the mesh's keys reaches a receiver")
   void usesTheKeysOfTheNode(@TempDir Path directory) throws IOException {
-    Config keys = TlsKeys.create(directory.resolve("ours")).settings();
-    Connections server = node(keys);
+    Connections server = node(KEYS);
     long echo = echo(server);
     byte[] large = new byte[3_000_001];
     new Random(1).nextBytes(large);
 
-    Connections stranger = node(TlsKeys.create(directory.resolve("theirs")).settings());
+    Config theirs = TlsKeys.create(directory).settings();
+    Connections stranger = node(theirs);
+    Connections intruder =
+        node(
+            KEYS.withOnlyPath("akka.remote.artery.ssl.config-ssl-engine.trust-store")
+                .withFallback(theirs));
     assertThat(failure(stranger.send(server.address(), echo, 0, HELLO)))
         .hasMessageContainingAll("can't connect", "SSL");
+    assertThat(failure(intruder.send(server.address(), echo, 0, HELLO)))
+        .hasMessageContaining("can't connect");
     assertThat(failure(node(HASTY).send(server.address(), echo, 0, HELLO)).kind())
         .isEqualTo(Kind.DISCONNECTED);
     assertThat(received).hasValue(0);
 
-    assertThat(Arrays.mismatch(get(node(keys).send(server.address(), echo, 0, large)), large))
+    assertThat(Arrays.mismatch(get(node(KEYS).send(server.address(), echo, 0, large)), large))
         .isEqualTo(-1);
   }
 
   @Test
-  @DisplayName("CO-14: an application's own SSL engine provider secures the connections")
-  void usesTheProviderOfTheApplication(@TempDir Path directory) {
-    Config keys = TlsKeys.create(directory).settings();
-    Connections server = node(keys);
+  @DisplayName(
+      "CO-14: an application's own SSL engine provider secures the connections, and may reject a peer")
+  void usesTheProviderOfTheApplication() {
+    Connections other = node(KEYS);
+    AtomicReference<Throwable> objection = new AtomicReference<>(new IOException("unknown peer"));
     Config withoutProvider =
         ConfigFactory.parseString(PLAIN + ", akka.remote.artery.ssl.ssl-engine-provider = none")
-            .withFallback(keys);
+            .withFallback(KEYS);
     Connections embedded =
         node(
             ActorSystemSetup.create(
-                BootstrapSetup.create(config(withoutProvider)),
-                SSLEngineProviderSetup.create(ConfigSSLEngineProvider::new)));
+                BootstrapSetup.create(config(withoutProvider)), objecting(objection)));
 
-    assertThat(get(embedded.send(server.address(), echo(server), 0, HELLO))).isEqualTo(HELLO);
+    assertThat(failure(embedded.send(other.address(), echo(other), 0, HELLO)))
+        .as("as a client")
+        .hasMessageContaining("unknown peer");
+    assertThat(failure(other.send(embedded.address(), echo(embedded), 0, HELLO)))
+        .as("as a server")
+        .hasMessageContaining("can't connect");
+    assertThat(received).hasValue(0);
+
+    objection.set(null);
+    assertThat(get(embedded.send(other.address(), echo(other), 0, HELLO))).isEqualTo(HELLO);
+    assertThat(get(other.send(embedded.address(), echo(embedded), 0, HELLO))).isEqualTo(HELLO);
+  }
+
+  private static SSLEngineProviderSetup objecting(AtomicReference<Throwable> objection) {
+    return SSLEngineProviderSetup.create(
+        system ->
+            new ConfigSSLEngineProvider(system) {
+              @Override
+              public Option<Throwable> verifyClientSession(String host, SSLSession session) {
+                return Option.apply(objection.get());
+              }
+
+              @Override
+              public Option<Throwable> verifyServerSession(String host, SSLSession session) {
+                return Option.apply(objection.get());
+              }
+            });
+  }
+
+  @ParameterizedTest
+  @EnabledOnOs(OS.LINUX) // macOS has only one loopback address
+  @CsvSource({"'', 127.0.0.1", "127.0.0.2, 127.0.0.2"})
+  @DisplayName("CO-14: the port is open only on the interface of Artery")
+  void listensWhereArteryDoes(String setting, String open) throws IOException {
+    Connections server = node(PLAIN + ", akka.remote.artery.bind.hostname = \"" + setting + "\"");
+    int port = DataAddress.parse(server.address()).port();
+
+    new Socket(open, port).close();
+    assertThatThrownBy(() -> new Socket("127.0.0.3", port).close())
+        .isInstanceOf(ConnectException.class);
+  }
+
+  @Test
+  @DisplayName("CO-14: a frame gets no memory if it names no receiver, or exceeds half of the heap")
+  void allocatesNothingForARefusedFrame() throws IOException {
+    Connections node = node(PLAIN);
+    int length = 64 << 20;
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        Socket peer = new Socket(server.getInetAddress(), server.getLocalPort());
+        Socket accepted = server.accept()) {
+      peer.getOutputStream().write(ByteBuffer.allocate(20).putInt(16, length).array());
+      peer.shutdownOutput();
+      long before = threads.getCurrentThreadAllocatedBytes();
+
+      assertThatThrownBy(new Inbound(node.watch(accepted), node)::run)
+          .isInstanceOf(EOFException.class);
+      Wire.allocate((int) Math.min(Runtime.getRuntime().maxMemory() / 2 + 1, Integer.MAX_VALUE));
+
+      assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(length);
+    }
   }
 
   @Test
@@ -220,9 +297,12 @@ class ConnectionsTest {
   void checksTheIdentityOfTheListener() {
     Connections server = node(PLAIN);
     DataAddress current = DataAddress.parse(server.address());
-    DataAddress former = new DataAddress(UUID.randomUUID(), current.host(), current.port());
+    Connections other = node(PLAIN);
+    DataAddress former =
+        new DataAddress(DataAddress.parse(other.address()).token(), current.host(), current.port());
 
-    assertThat(failure(node(PLAIN).send(former.text(), echo(server), 0, HELLO)).kind())
+    assertThat(echo(server)).as("the first id of each node").isNotEqualTo(echo(other));
+    assertThat(failure(other.send(former.text(), echo(server), 0, HELLO)).kind())
         .isEqualTo(Kind.DISCONNECTED);
     assertThat(received).hasValue(0);
   }

@@ -5,6 +5,7 @@ import static io.rankmesh.internal.controlplane.core.Scene.EVAL;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
@@ -18,8 +19,12 @@ import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SnapshotsTest {
   private static final Labels GPU = Labels.of("kind", "gpu");
@@ -39,6 +44,45 @@ class SnapshotsTest {
         .isEqualTo(Labels.of("gpu", "a100"));
     SnapshotFilter other = new SnapshotFilter(List.of(), Labels.none(), Labels.of("gpu", "h100"));
     assertThat(labelled.worlds.snapshot(other).get(0).procs()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RATE, true",
+    "MAX_TOKENS, true",
+    "DB_PASSWORD, false",
+    "my.secret.file, false",
+    "CREDENTIALS, false",
+    "HF_TOKEN, false",
+    "API_KEY, false",
+    "ACCESS_KEY, false",
+    "privateKey, false"
+  })
+  @DisplayName("CO-22: a snapshot has digests of variables and properties, but none of a secret")
+  void hasNoDigestOfASecret(String name, boolean isCompared) {
+    Map<String, String> first = inputs(TRAIN, name, "first");
+    Map<String, String> second = inputs(EVAL, name, "second");
+
+    assertThat(scene.snapshot(TRAIN).toString()).doesNotContain("first");
+    assertThat(first)
+        .containsOnlyKeys("variable " + name, "option -D" + name, "shipped a", "file a");
+    for (String input : List.of("variable " + name, "option -D" + name)) {
+      assertThat(first.get(input).equals(second.get(input))).as(input).isNotEqualTo(isCompared);
+    }
+  }
+
+  private Map<String, String> inputs(WorldId world, String name, String value) {
+    var files = List.of(new Environment.CodeJar("a", "a".repeat(64), 1));
+    Environment jvm =
+        new Environment.Jvm(
+            List.of("-Xmx1g", "-D" + name + "=" + value),
+            files,
+            Optional.empty(),
+            Map.of(name, value),
+            files,
+            1);
+    scene.create(Given.worldSpec(world, Shape.of(1), 1, jvm, Labels.none()));
+    return scene.snapshot(world).inputs();
   }
 
   @Test
