@@ -3,6 +3,7 @@ package io.rankmesh.cli.options;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigList;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.settings.Addresses;
 import java.nio.file.Files;
@@ -101,8 +102,7 @@ public final class NodeOptions {
    *     the host name or the keys can't be used
    */
   public Config load(NodeConfig node, Config options, Map<String, Object> defaults) {
-    Config unresolved = options.withFallback(file()).withFallback(ConfigFactory.parseMap(defaults));
-    Config settings = unresolved.resolve();
+    Config settings = options.withFallback(file()).withFallback(ConfigFactory.parseMap(defaults));
     String hostname = bind.orElse(settings.getString(HOSTNAME));
     if (hostname.isEmpty()) {
       throw new IllegalArgumentException(
@@ -124,7 +124,7 @@ public final class NodeOptions {
     tls.warnIfInsecure();
     return tls.applyTo(withOthers(node, settings))
         .withAddress(hostname, settings.getInt(PORT))
-        .over(unresolved.withFallback(ConfigFactory.defaultApplication()));
+        .over(settings.withFallback(ConfigFactory.defaultApplication()));
   }
 
   /**
@@ -136,10 +136,7 @@ public final class NodeOptions {
     return load(NodeConfig.detached(), anyPort.withFallback(options), defaults);
   }
 
-  /**
-   * Returns the settings of {@code --config}. They are unresolved, so that {@code +=} appends to a
-   * default.
-   */
+  /** Returns the settings of {@code --config}. */
   public Config file() {
     return file.map(NodeOptions::read).orElseGet(ConfigFactory::empty);
   }
@@ -151,7 +148,7 @@ public final class NodeOptions {
 
   /** Returns whether the options or the file say how to find a running mesh. */
   public boolean namesMesh() {
-    Config settings = file().resolve();
+    Config settings = file();
     return !others.seeds().isEmpty()
         || !source(settings).equals(OFF)
         || (settings.hasPath(SEEDS) && !settings.getStringList(SEEDS).isEmpty());
@@ -202,11 +199,24 @@ public final class NodeOptions {
       throw new IllegalArgumentException(file + ": the file does not exist or can't be read");
     }
     try {
-      Config settings = ConfigFactory.parseFile(file.toFile());
-      settings.resolve(); // throws if a substitution has no value
-      return settings;
+      return resolve(ConfigFactory.parseFile(file.toFile()));
     } catch (ConfigException e) {
       throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
     }
+  }
+
+  /** Resolves the substitutions of a file, so that {@code +=} appends to the default of a list. */
+  private static Config resolve(Config file) {
+    Config overDefaults =
+        file.withFallback(ConfigFactory.parseResources("mesh-program.conf"))
+            .withFallback(ConfigFactory.defaultReference())
+            .resolve();
+    Config resolved = file.resolve();
+    for (var setting : resolved.entrySet()) {
+      if (setting.getValue() instanceof ConfigList) {
+        resolved = resolved.withValue(setting.getKey(), overDefaults.getValue(setting.getKey()));
+      }
+    }
+    return resolved;
   }
 }

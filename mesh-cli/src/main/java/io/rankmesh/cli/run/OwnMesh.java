@@ -60,10 +60,7 @@ final class OwnMesh implements RunMesh {
     this.messages = messages;
     this.port = LoopbackPort.preferring(port);
     this.client =
-        tls.applyTo(
-                ConfigFactory.defaultOverrides()
-                    .withFallback(settings.resolve())
-                    .withFallback(DEFAULTS))
+        tls.applyTo(ConfigFactory.defaultOverrides().withFallback(settings).withFallback(DEFAULTS))
             .withValue(NodeOptions.HOSTNAME, ConfigValueFactory.fromAnyRef("127.0.0.1"))
             .withValue(NodeOptions.DISCOVERY, ConfigValueFactory.fromAnyRef(NodeOptions.OFF))
             .withValue(NodeOptions.SEEDS, ConfigValueFactory.fromIterable(List.of(address())));

@@ -83,6 +83,14 @@ class NodeOptionsTest {
   }
 
   @Test
+  void mixesNeitherTheDefaultSeedNorSystemPropertiesIntoTheFile() throws Exception {
+    String file = file("path = \"10.0.0.2\"\n" + SEEDS + " += ${path}\":2\"");
+
+    assertThat(load(Optional.empty(), "--config", file).getStringList(SEEDS))
+        .containsExactly("akka://mesh@10.0.0.2:2");
+  }
+
+  @Test
   void overridesTheFileWithOptions() throws Exception {
     String file =
         file(
