@@ -70,11 +70,13 @@ public final class UnfinishedWork implements Extension {
 
   /** Blocks until the return handlers have received their queued messages, or warns after 10 s. */
   public void awaitHandlers() {
+    Set<CompletableFuture<?>> awaited = Set.copyOf(runningHandlers);
     CompletableFuture<Boolean> haveEnded =
-        CompletableFuture.allOf(runningHandlers.toArray(CompletableFuture<?>[]::new))
+        CompletableFuture.allOf(awaited.toArray(CompletableFuture<?>[]::new))
             .handle((done, failure) -> true);
-    runningHandlers.clear();
+
     if (!Background.completeOnTimeout(haveEnded, false, HANDLER_TIMEOUT).join()) {
+      runningHandlers.removeAll(awaited);
       LOG.warn(
           "the mesh is closed, but a return handler is still running; it will miss messages if the JVM exits now");
     }
