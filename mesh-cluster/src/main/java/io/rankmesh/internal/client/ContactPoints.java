@@ -53,7 +53,7 @@ final class ContactPoints {
   private long askedAt;
   private boolean isSilent;
 
-  private sealed interface Command {}
+  sealed interface Command {}
 
   private record Forward(SystemMessage message) implements Command {}
 
