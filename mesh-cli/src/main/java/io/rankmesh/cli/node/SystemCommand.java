@@ -76,13 +76,17 @@ public final class SystemCommand extends NodeCommand {
     nodes.ifPresent(number -> options.put("mesh.control-plane-nodes", number));
 
     store.ifPresent(directory -> options.put(STORE, directory));
-    Map<String, Object> defaults = new HashMap<>(NodeOptions.defaults(Arguments.DEFAULT_PORT));
-    defaults.put(STORE, DEFAULT);
     return run(
         "system",
         NodeConfig.withRoles(MeshRoles.SYSTEM),
         ConfigFactory.parseMap(options).withFallback(http.settings()),
-        defaults);
+        defaults());
+  }
+
+  static Map<String, Object> defaults() {
+    Map<String, Object> defaults = new HashMap<>(NodeOptions.defaults(Arguments.DEFAULT_PORT));
+    defaults.put(STORE, DEFAULT);
+    return defaults;
   }
 
   @Override

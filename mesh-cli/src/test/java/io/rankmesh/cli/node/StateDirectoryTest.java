@@ -3,12 +3,18 @@ package io.rankmesh.cli.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.MeshRoles;
+import io.rankmesh.NodeConfig;
+import io.rankmesh.cli.options.NodeOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 class StateDirectoryTest {
   @TempDir private Path user;
@@ -24,6 +30,19 @@ class StateDirectoryTest {
         .isEqualTo(Path.of(state, "rankmesh/a.example_7"));
     assertThat(StateDirectory.of(Map.of("HOME", home, "XDG_STATE_HOME", "relative"), "a", 7))
         .isEqualTo(Path.of(home, ".local/state/rankmesh/a_7"));
+  }
+
+  @Test
+  void isTheDefaultStoreOfMeshSystem() {
+    Config defaults =
+        CommandLine.populateCommand(new NodeOptions())
+            .load(
+                NodeConfig.withRoles(MeshRoles.SYSTEM),
+                ConfigFactory.empty(),
+                SystemCommand.defaults());
+
+    assertThat(new SystemCommand().complete(defaults).getString("mesh.store.directory"))
+        .endsWith("/rankmesh/127.0.0.1_25520");
   }
 
   @Test

@@ -86,6 +86,7 @@ class GatherTest {
   @DisplayName(
       "SA-22: a member of a lost proc fails immediately, and the gather waits for the " + "others")
   void aMemberOfALostProcFailsAtOnce() {
+    lateReports = HOUR.multipliedBy(2);
     gather();
     lose(1);
     answer(0);

@@ -49,6 +49,12 @@ class NodeConfigTest {
     assertThat(config.getString("akka.cluster.downing-provider-class")).endsWith("MeshDowning");
   }
 
+  @Test
+  void aMessageHasRoomForOneGibibyteOfData() {
+    assertThat(NodeConfig.detached().load().getBytes("mesh.max-message-size"))
+        .isGreaterThan(1L << 30);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"", "mesh.tolerated-silence = 10m", STABLE_AFTER + " = 10m"})
   void aHandshakeOutlastsEachPauseThatIsTolerated(String settings) {
