@@ -10,10 +10,11 @@ import io.rankmesh.internal.concurrent.Callbacks;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +26,7 @@ public final class UnfinishedWork implements Extension {
   private static final Duration HANDLER_TIMEOUT = Duration.ofSeconds(10);
 
   private final Map<CompletionStage<?>, String> warnings = new ConcurrentHashMap<>();
-  private final Set<CompletableFuture<?>> runningHandlers = ConcurrentHashMap.newKeySet();
+  private final Queue<CompletableFuture<?>> runningHandlers = new ConcurrentLinkedQueue<>();
 
   private UnfinishedWork(ActorSystem<?> system) {
     CoordinatedShutdown.get(system)
@@ -64,19 +65,20 @@ public final class UnfinishedWork implements Extension {
         calls -> {
           CompletableFuture<Void> running = CompletableFuture.runAsync(calls, threads);
           runningHandlers.add(running);
-          running.whenComplete((done, failure) -> runningHandlers.remove(running));
+          running.whenComplete(
+              (done, failure) -> runningHandlers.removeIf(CompletableFuture::isDone));
         });
   }
 
   /** Blocks until the return handlers have received their queued messages, or warns after 10 s. */
   public void awaitHandlers() {
-    Set<CompletableFuture<?>> awaited = Set.copyOf(runningHandlers);
+
     CompletableFuture<Boolean> haveEnded =
-        CompletableFuture.allOf(awaited.toArray(CompletableFuture<?>[]::new))
+        CompletableFuture.allOf(runningHandlers.toArray(CompletableFuture<?>[]::new))
             .handle((done, failure) -> true);
 
     if (!Background.completeOnTimeout(haveEnded, false, HANDLER_TIMEOUT).join()) {
-      runningHandlers.removeAll(awaited);
+      runningHandlers.clear(); // so that another close does not wait again
       LOG.warn(
           "the mesh is closed, but a return handler is still running; it will miss messages if the JVM exits now");
     }
