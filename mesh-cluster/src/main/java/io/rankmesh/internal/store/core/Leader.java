@@ -307,7 +307,8 @@ public final class Leader {
             .max()
             .orElseThrow();
     boolean knowsEpochs = won.isPresent() || before.haveAllChanges(replies());
-    Epoch epoch = new Epoch(Math.max(newest + 1, knowsEpochs ? 0 : takeover.now().toEpochMilli()));
+    Epoch epoch =
+        replica.unusedEpoch(Math.max(newest + 1, knowsEpochs ? 0 : takeover.now().toEpochMilli()));
     List<Voter> voters = wanted(epoch).voters();
     boolean hasLostVoters = before.voters().isEmpty() || !before.missing(replies()).isEmpty();
     if (!knowsEpochs && hasLostVoters && !mesh.equals(takeover.newMesh())) {

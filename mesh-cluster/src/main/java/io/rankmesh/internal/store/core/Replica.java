@@ -50,6 +50,7 @@ public final class Replica {
   private Optional<Term> rejected = Optional.empty();
   private List<ClusterNode> members = List.of();
   private long lastStatus;
+  private long lastEpochUsed;
   private boolean isCaughtUp;
   private boolean isRefused;
 
@@ -378,5 +379,14 @@ public final class Replica {
 
   Buckets buckets() {
     return buckets;
+  }
+
+  /**
+   * Returns an epoch that no leader on this node has used. After late replies, a second leader
+   * could otherwise repeat the term of the first, and take the writes of that leader for its own.
+   */
+  Epoch unusedEpoch(long atLeast) {
+    lastEpochUsed = Math.max(lastEpochUsed + 1, atLeast);
+    return new Epoch(lastEpochUsed);
   }
 }
