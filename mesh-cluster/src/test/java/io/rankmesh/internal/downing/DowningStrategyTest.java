@@ -166,6 +166,7 @@ class DowningStrategyTest {
   @DisplayName("a node that waits for the control plane names the voters that it lacks")
   @CsvSource({
     "one of two is unreachable, 2, s1 s2 h1, s1 s2 h1, h1>s2, s2",
+    "half are too few for any majority, 1, s1 s2 h1, s1 s2 h1, h1>s2, s2",
     "one of two has left, 2, s1 s2 h1, s1 h1, '', s2",
     "the only one is unreachable, 1, s1 h1, s1 h1, h1>s1, s1",
     "the only one has left, 1, s1 h1, h1, '', s1"

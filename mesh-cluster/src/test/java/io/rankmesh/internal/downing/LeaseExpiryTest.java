@@ -4,6 +4,7 @@ import static io.rankmesh.internal.downing.Rosters.seconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -85,6 +86,36 @@ class LeaseExpiryTest {
     IntStream.range(100, 999).forEach(second -> confirmed(second, "h1 h2"));
 
     assertThat(lease.expiryNs()).isEqualTo(seconds(599 + 10));
+  }
+
+  @Test
+  @DisplayName(
+      "SY-3: a host asks the other hosts after two missed renewals, until its lease expires")
+  void asksTheHostsAfterTwoMissedRenewals() {
+    confirmed(0, "s1");
+
+    assertThat(IntStream.range(0, 12).filter(second -> lease.needsHosts(seconds(second))))
+        .containsExactly(3, 4, 5, 6, 7, 8, 9);
+  }
+
+  @Test
+  @DisplayName("SY-3: half of the hosts extend no lease, and half of the voters grant none")
+  void halfIsNotEnough() {
+    roster = Rosters.of("s1 s2 h1 h2");
+    confirmed(0, "s1 s2");
+
+    assertThat(confirmed(5, "s1 h1")).isEqualTo(10);
+  }
+
+  @Test
+  @DisplayName("SY-3: a voter that is joining or leaving does not count towards the majority")
+  void onlyVotersThatAreUpGrant() {
+    roster = Rosters.of("s1 +s2 -s3 h1");
+    for (String node : List.of("s1", "s2", "s3", "h1")) {
+      lease.confirmed(node, 0, Rosters.leases(2), roster, 0);
+    }
+
+    assertThat(lease.isHeld(0)).isFalse();
   }
 
   /** Returns the expiry in seconds. */

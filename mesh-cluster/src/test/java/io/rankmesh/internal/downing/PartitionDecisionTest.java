@@ -31,6 +31,8 @@ class PartitionDecisionTest {
     "a dead host that only another one watches, c>a, a",
     "two hosts have lost a node of the control plane, a>s1 b>s1, a b",
     "one node of the control plane can't reach the hosts, s1>a s1>b s1>c a>s1 b>s1, s1",
+    "the majority needs that node, s1>s3 s2>s3 s1>a s1>b s1>c, a b c s3",
+    "a link to a dead host does not count against a host, s1>a b>a b>c c>b, a c",
     "a host has lost several that do not watch it, d>a d>b d>c, d"
   })
   @DisplayName(
@@ -76,6 +78,14 @@ class PartitionDecisionTest {
                       && sides.together().contains(l.subject()));
       assertThat(sides.together().size() + sides.lost().size()).as("seed %d", seed).isEqualTo(10);
     }
+  }
+
+  @Test
+  @DisplayName("SY-3: among many voters, the one that the others have lost is left out")
+  void manyVoters() {
+    Set<String> voters = words("a b c d e f g h i j k");
+
+    assertThat(decide(voters, Set.of(), losses("b>a c>a")).lost()).containsExactly("a");
   }
 
   private static PartitionDecision decide(

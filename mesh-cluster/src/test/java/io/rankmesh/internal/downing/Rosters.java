@@ -73,7 +73,8 @@ final class Rosters {
   /** Returns the verdict of a node whose observation has not changed for this time. */
   static Verdict after(long seconds, String self, Observation seen) {
     DowningStrategy strategy = new DowningStrategy(self, STABLE, LEASES);
-    strategy.at(seen, 0);
-    return strategy.at(seen, seconds(seconds));
+    long start = seconds(-1000); // a monotonic clock begins anywhere
+    strategy.at(seen, start);
+    return strategy.at(seen, start + seconds(seconds));
   }
 }

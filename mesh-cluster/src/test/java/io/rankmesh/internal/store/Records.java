@@ -42,7 +42,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /** Sample records of worlds. */
-final class Records {
+public final class Records {
   private static final Instant NOW = Instant.parse("2026-02-03T04:05:06.789012345Z");
 
   /** The version of all records. */
@@ -51,7 +51,7 @@ final class Records {
   private Records() {}
 
   /** Returns the record of an unhealthy world, with a value for each field. */
-  static WorldRecord.Created world(String name, int hosts) {
+  public static WorldRecord.Created world(String name, int hosts) {
     return world(name, hosts, List.of());
   }
 

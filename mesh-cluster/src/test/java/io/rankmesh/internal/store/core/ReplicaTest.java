@@ -363,6 +363,8 @@ class ReplicaTest {
     embedded.settle(embedded.all.subList(0, 1), embedded.all);
 
     assertThat(save).isNotDone();
+    embedded.settle(embedded.all.subList(0, 2), embedded.all);
+    assertThat(save).isCompleted();
   }
 
   @Test
@@ -486,6 +488,31 @@ class ReplicaTest {
         .anyMatch(rival -> rival.state().isDone() && !rival.state().isCompletedExceptionally());
     assertThat(nodes.all.stream().flatMap(Node::buckets).map(StoredData.Bucket::mesh).distinct())
         .hasSize(1);
+  }
+
+  @Test
+  @DisplayName(
+      "SA-19: after a restart of all nodes, the mesh with most stores prevails without a leader")
+  void mostStoresPrevail() {
+    restart(a, a.disk);
+    restart(b, b.disk);
+    restart(c, nodes.otherMesh("other", LATER));
+    nodes.settle();
+
+    assertThat(nodes.all).filteredOn(node -> node.isRefused).containsExactly(c);
+    assertThat(a.warnings).singleElement().asString().contains("Keep the stores of one mesh");
+  }
+
+  @Test
+  @DisplayName("SA-19: a node that starts among the hosts of its own mesh takes over")
+  void itsOwnHostsAcceptANode() {
+    restart(a, a.disk);
+    List<String> meshes = List.of("other", first.executionId());
+    Leader next =
+        a.replica.lead(new Leader.Takeover("new", LATER, meshes, first.epoch(), Map.of()));
+    nodes.settle();
+
+    assertThat(next.state()).isCompleted();
   }
 
   private static Term promise(Node node) {

@@ -235,18 +235,23 @@ final class SimulatedNodes {
     }
     for (int tick = 0; tick < 20; tick++) {
       side.forEach(node -> node.replica.onTick());
-      side.forEach(Node::flush);
-      for (int hop = 0; !network.isEmpty(); hop++) {
-        if (hop == 100) {
-          throw new AssertionError("the nodes send messages without end: " + network);
-        }
-        List<Packet> packets = List.copyOf(network);
-        network.clear();
-        packets.stream()
-            .filter(packet -> side.stream().anyMatch(node -> node.address.equals(packet.to())))
-            .forEach(this::deliver);
-        side.forEach(Node::flush);
+      deliverAll(side);
+    }
+  }
+
+  /** Delivers the messages for these nodes, and drops all others. No time passes. */
+  void deliverAll(List<Node> side) {
+    side.forEach(Node::flush);
+    for (int hop = 0; !network.isEmpty(); hop++) {
+      if (hop == 100 || network.size() > 10_000) {
+        throw new AssertionError("the nodes send messages without end: " + network);
       }
+      List<Packet> packets = List.copyOf(network);
+      network.clear();
+      packets.stream()
+          .filter(packet -> side.stream().anyMatch(node -> node.address.equals(packet.to())))
+          .forEach(this::deliver);
+      side.forEach(Node::flush);
     }
   }
 }

@@ -1,0 +1,37 @@
+package io.rankmesh.internal.downing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class LeaseSettingsTest {
+  @ParameterizedTest
+  @CsvSource({"mesh-system, 1, 1", "mesh-system, 2, 2", "mesh-system, 5, 3", "mesh-host, 5, 1"})
+  @DisplayName(
+      "SY-3: a lease lasts as long as a node may be silent, and the voters set its majority")
+  void followsTheClusterSettings(String role, int nodes, int majority) {
+    String config =
+        """
+        akka.cluster.roles = [%s]
+        akka.cluster.failure-detector.acceptable-heartbeat-pause = 3s
+        akka.cluster.split-brain-resolver.stable-after = 7s
+        mesh.host.control-plane-grace = 600s
+        mesh.control-plane-nodes = %d
+        """
+            .formatted(role, nodes);
+
+    assertThat(LeaseSettings.from(ConfigFactory.parseString(config)))
+        .isEqualTo(Rosters.leases(majority));
+  }
+
+  @Test
+  @DisplayName("SY-3: a host of a former cluster may also hold its lease for the grace period")
+  void aFormerClusterMayExtendLeases() {
+    assertThat(Rosters.LEASES.afterLoss(true)).hasSeconds(11);
+    assertThat(Rosters.LEASES.afterLoss(false)).hasSeconds(611);
+  }
+}

@@ -1,0 +1,33 @@
+package io.rankmesh.internal.store.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.internal.store.Records;
+import io.rankmesh.topology.WorldId.WorldUid;
+import java.time.Instant;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+class RestorationTest {
+  private static final WorldRecord.Created WORLD = Records.world("train", 2);
+
+  @Test
+  @DisplayName("SA-19: a restored world differs only in its uid")
+  void continuesWithANewUid() {
+    WorldRecord.Created restored = Restoration.continued(WORLD, new WorldUid("new"));
+
+    assertThat(restored.request().uid()).isEqualTo(new WorldUid("new"));
+    assertThat(Restoration.continued(restored, WORLD.request().uid())).isEqualTo(WORLD);
+  }
+
+  @Test
+  @DisplayName(
+      "SA-19: a stopping world is left out, and its record keeps the hosts that may still run it")
+  void keepsTheHostsOfAWorldThatIsLeftOut() {
+    assertThat(Restoration.whyLeftOut(WORLD)).contains("it was stopping");
+    assertThat(Restoration.hosts(Restoration.leftOut(WORLD, Instant.EPOCH)))
+        .containsExactly(
+            WORLD.hosts().get(0).host().clusterNode(), WORLD.hosts().get(1).host().clusterNode());
+  }
+}
