@@ -183,21 +183,56 @@ class BackPressureTest {
     open();
     MessageEnvelope envelope =
         MessageEnvelope.of(TestLink.FROM, SLOW.port(), TestLink.body(TestLink.payload(1, 1)));
-    link.sender.post(new Outgoing(envelope, SLOW, new Awaiting()), link.now);
+    Awaiting listener = new Awaiting();
+    link.sender.post(new Outgoing(envelope, SLOW, listener), link.now);
     link.post(2, SLOW, 1);
     link.roundTrip();
     link.wakes = 0;
 
     box.inboxes.get(0).begin(link.now);
+    assertThat(link.wakes).isEqualTo(1);
     link.hear();
     box.inboxes.get(1).begin(link.now);
     link.hear();
 
     assertThat(link.wakes).isEqualTo(1);
     assertThat(link.sender.stats(0, 0).begun()).isEqualTo(1);
+    assertThat(listener.hasBegun).isTrue();
+  }
+
+  @Test
+  @DisplayName("RT-9: the credit of the receiver counts, not that in the sender's settings")
+  void followsTheCreditOfTheReceiver() {
+    link.open();
+    link.sender.onAck(
+        TestLink.ack(TestLink.RECEIVER, 1, link.now, link.now, 1, LinkAck.LeaseState.HELD),
+        link.now);
+    post(10);
+
+    assertThat(link.frames()).as("messages within a credit of 1000 bytes").hasSize(2);
+  }
+
+  @Test
+  @DisplayName("RT-5: a message does not overtake those of its lane that wait for the window")
+  void keepsTheOrderBehindAFullWindow() {
+    Box box = link.box(SLOW);
+    open();
+    post(100);
+    link.roundTrip();
+    link.post(100, SLOW, 1);
+    link.exchange();
+
+    assertThat(box.messages).hasSize(101).isSorted();
   }
 
   private static final class Awaiting implements Outgoing.Listener {
+    boolean hasBegun;
+
+    @Override
+    public void onBegun() {
+      hasBegun = true;
+    }
+
     @Override
     public void onReturned(ReturnedMessage message) {
       throw new AssertionError(message);

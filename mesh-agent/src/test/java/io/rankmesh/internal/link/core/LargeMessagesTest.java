@@ -192,6 +192,7 @@ class LargeMessagesTest {
       }
       link.pass(20);
       link.hear();
+      assertThat(link.now - start).isLessThan(100 * link.limits.delivery());
     }
 
     assertThat(link.returned).isEmpty();

@@ -56,4 +56,36 @@ class RepliesTest {
     assertThat(replies.messages).containsExactly(2);
     assertThat(link.returned).containsExactly(new Returned(1, new Unknown()));
   }
+
+  @Test
+  @DisplayName("a reply to a node that has exited is returned if no new process answers")
+  void timesOutOnAClosedLink() {
+    link.open();
+    link.sender.onPeerExited(TestLink.RECEIVER, link.now);
+    link.post(1, REPLIES, 1);
+    link.silence(10_000);
+
+    assertThat(link.returned).containsExactly(new Returned(1, new Unknown()));
+    assertThat(link.sender.stats(0, 0).state()).isEqualTo(State.CLOSED);
+  }
+
+  @Test
+  @DisplayName("a reply does not begin in a sealed epoch, although it needs no lease")
+  void aSealStopsAReply() {
+    link.post(1, REPLIES, 1);
+    link.transmit();
+    link.receiver.close();
+
+    assertThat(replies.inboxes.get(0).begin(link.now)).isFalse();
+  }
+
+  @Test
+  @DisplayName("a reply that a node has accepted is not sent again to its successor")
+  void anAcceptedReplyIsNotRepeated() {
+    link.post(1, REPLIES, 1);
+    link.exchange();
+    link.sender.onPeerExited(TestLink.RECEIVER, link.now);
+
+    assertThat(link.returned).containsExactly(new Returned(1, new Unknown()));
+  }
 }

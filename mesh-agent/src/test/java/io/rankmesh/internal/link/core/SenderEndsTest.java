@@ -271,6 +271,67 @@ class SenderEndsTest {
   }
 
   @Test
+  @DisplayName("PA-27: the final ack settles the messages that have begun since the previous ack")
+  void theFinalAckSettlesEachMessage() {
+    link.open();
+    link.post(1, 1);
+    link.post(2, 1);
+    link.transmit();
+    link.box(1).inboxes.get(0).begin(link.now);
+
+    link.receiver.exit(REMOVED, link.now);
+    link.hear();
+
+    assertThat(link.returned).containsExactly(new Returned(2, REMOVED));
+  }
+
+  @Test
+  @DisplayName("PA-27: a final ack closes a link even if it is the first ack")
+  void theFirstAckMayBeFinal() {
+    link.receiver.exit(REMOVED, link.now);
+    link.post(1, 1);
+    link.roundTrip();
+
+    assertThat(link.returned).containsExactly(new Returned(1, REMOVED));
+  }
+
+  @Test
+  @DisplayName(
+      "PA-27: the final ack of a receiver that has lost its state leaves the outcomes unknown")
+  void aFinalAckWithoutStateProvesNothing() {
+    fill();
+    link.replaceReceiver(TestLink.RECEIVER);
+    link.receiver.exit(REMOVED, link.now);
+    link.hear();
+
+    assertAllReturned(REMOVED);
+  }
+
+  @Test
+  @DisplayName(
+      "RT-5: a receiver that has forgotten the epoch leaves even the first frame's outcome unknown")
+  void aForgottenEpochClosesTheLink() {
+    link.open();
+    link.pass(1000);
+    link.post(1, 1);
+    link.sender.onAck(
+        LinkAck.forgotten(TestLink.RECEIVER, link.frames().get(0), link.now), link.now);
+
+    assertThat(link.returned).containsExactly(new Returned(1, new Unknown()));
+  }
+
+  @Test
+  @DisplayName("RT-5: the loss of a shared JVM is reported as the loss of each message's own proc")
+  void namesTheProcOfTheMessage() {
+    link.post(1, 1);
+    link.sender.onLost(OTHER, new ProcLost(ProcId.parse("w[0]"), "was killed"), link.now);
+    link.sender.onPeerExited(OTHER, link.now);
+
+    assertThat(link.returned)
+        .containsExactly(new Returned(1, new ProcLost(ProcId.parse("w[1]"), "was killed")));
+  }
+
+  @Test
   @DisplayName("RT-5: when this node terminates, all messages are returned")
   void returnsAllOnTermination() {
     fill();
@@ -349,6 +410,16 @@ class SenderEndsTest {
 
     assertThat(link.box(1).messages).containsExactly(8);
     assertThat(link.returned).hasSize(7);
+  }
+
+  @Test
+  @DisplayName("RT-5: the clock of a new process may be behind that of the previous one")
+  void forgetsTheClockOfThePreviousProcess() {
+    link.open();
+    link.sender.onPeerExited(TestLink.RECEIVER, link.now);
+    link.sender.onAck(TestLink.ack(OTHER, 2, -500, -500, 0, LeaseState.EXPIRED), link.now);
+
+    assertThat(link.frames()).map(Frame::echo).containsExactly(-500L);
   }
 
   @Test

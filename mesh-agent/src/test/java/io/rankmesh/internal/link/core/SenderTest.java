@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.actor.FailureCause.Overflow;
 import io.rankmesh.internal.link.core.TestLink.Returned;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -189,5 +190,33 @@ class SenderTest {
     }
     assertThat(returned())
         .isEqualTo(IntStream.range(0, queue).mapToObj(i -> (int) (byte) i).toList());
+  }
+
+  @Test
+  @DisplayName(
+      "the statistics count each message by its outcome, even one that never reached the link")
+  void countsOutcomes() {
+    link.open();
+    link.post(1, 2);
+    link.exchange();
+    link.sender.countRefused("Overflow", 3);
+
+    var stats = link.sender.stats(0, 0);
+    assertThat(stats.posted()).isEqualTo(5);
+    assertThat(stats.frames()).isEqualTo(2);
+    assertThat(stats.returned()).isEqualTo(Map.of("NoSuchName", 1L, "Overflow", 3L));
+  }
+
+  @Test
+  @DisplayName("RT-5: a message that is bound to an incarnation reaches only that one")
+  void reachesTheBoundIncarnation() {
+    TestLink.Box seventh = link.box(new Target(TestLink.target(1).port(), 7));
+    Outgoing message = TestLink.outgoing(TestLink.payload(1, 1));
+    message.bind(7);
+
+    link.sender.post(message, link.now);
+    link.exchange();
+
+    assertThat(seventh.messages).containsExactly(1);
   }
 }

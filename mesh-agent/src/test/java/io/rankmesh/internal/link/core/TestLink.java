@@ -134,6 +134,12 @@ final class TestLink implements Directory {
     return new Payload(1, "text", bytes);
   }
 
+  /** Returns a message whose outcome is ignored. */
+  static Outgoing outgoing(Payload payload) {
+    return new Outgoing(
+        MessageEnvelope.of(FROM, target(1).port(), body(payload)), target(1), back -> {});
+  }
+
   static MessageBody body(Payload payload) {
     return MessageBody.serialized(Payload.class, payload, same -> same);
   }
@@ -217,8 +223,32 @@ final class TestLink implements Directory {
     List<Frame> frames = new ArrayList<>();
     for (Frame f = sender.frame(now); f != null; f = sender.frame(now)) {
       frames.add(f);
+      if (frames.size() > 1000) {
+        throw new AssertionError("the sender sends frames without end");
+      }
     }
     return frames;
+  }
+
+  /** Has the first target handle a message. Afterwards both ends are idle, and the lease is new. */
+  void open() {
+    Box box = box(1);
+    post(0, 1);
+    roundTrip();
+    roundTrip();
+    box.inboxes.remove(0).begin(now);
+    box.messages.clear();
+    pass(20);
+    LinkAck ack = receiver.poll(now);
+    sender.onAck(ack, now);
+    receiver.onFrame(new Frame(SENDER, RECEIVER, 1, now, ack.number(), 2, 1, true, List.of()), now);
+    hear();
+    wakes = 0;
+  }
+
+  /** Delivers the frames that are due, without polling the receiver. */
+  void transmit() {
+    frames().forEach(frame -> receiver.onFrame(frame, now));
   }
 
   /** Delivers all frames and acks immediately, for ten round trips. */
