@@ -12,8 +12,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.compute.collective.Fault;
+import io.rankmesh.topology.RankSet;
 import java.io.EOFException;
 import java.util.List;
 import java.util.Optional;
@@ -236,5 +238,92 @@ class JobStateTest {
 
     assertThat(phase()).isEqualTo(FAILED);
     assertThat(job.isStuck()).isTrue();
+  }
+
+  @Test
+  @DisplayName("an attempt awaits one result of each member, until it is aborted")
+  void awaitsEachResultOnce() {
+    returns(0, 10);
+    assertThat(job.awaits(1, 0)).isFalse();
+    assertThat(job.awaits(1, 1)).isTrue();
+
+    fails(1, LINK_FAILED);
+    assertThat(job.awaits(1, 1)).isFalse();
+  }
+
+  @Test
+  @DisplayName("the next attempt keeps the checkpoint, but no result, exception or grace period")
+  void beginsAfresh() {
+    job.onCheckpoint(3);
+    returns(0, 10);
+    shows(1, KILLED);
+    answersAbort(0, THREW);
+    job.onGraceExpired(1);
+    assertThat(job.otherExceptions()).containsExactly(THREW);
+    resume();
+
+    assertThat(job.checkpoint()).contains(3L);
+    assertThat(job.results()).containsOnlyNulls();
+    assertThat(job.otherExceptions()).isEmpty();
+    shows(1, KILLED);
+    job.onGraceExpired(1);
+    assertThat(phase()).isEqualTo(ABORTING);
+  }
+
+  @Test
+  @DisplayName("a job does not resume in a world that has terminated")
+  void failsWithItsWorld() {
+    fails(0, LINK_FAILED);
+    job.observe(world.state().terminated(new TerminationCause.Forgotten(false)), RankSet.none());
+    answersAbort(0);
+    answersAbort(1);
+
+    assertThat(phase()).isEqualTo(FAILED);
+  }
+
+  @Test
+  @DisplayName(
+      "a request without a reply is a loss, and an unreadable result is a fault of the program")
+  void tellsALostReplyFromAnInvalidOne() {
+    job.onNoAnswer(1, new Reply.Failure<>(1, new FailureCause.Unknown(), "no reply"));
+    assertThat(job.cause()).contains(Fault.lost(PROCS.get(1), "no reply"));
+
+    job = start(true);
+    job.onNoAnswer(1, new Reply.Failure<>(1, new FailureCause.InvalidReply("bad"), "bad"));
+    assertThat(job.cause()).contains(Fault.of(PROCS.get(1), "has no result: bad"));
+  }
+
+  @Test
+  @DisplayName("a job ignores losses before its first attempt, and those of ranks outside it")
+  void ignoresOtherLosses() {
+    job = new JobState(PROCS.subList(0, 1), true);
+    shows(0, KILLED);
+    assertThat(job.cause()).isEmpty();
+
+    world.replace(0);
+    job.begin(world.state());
+    shows(1, KILLED);
+    assertThat(phase()).isEqualTo(RUNNING);
+  }
+
+  @Test
+  @DisplayName("a silence is no cause by itself, nor in a job that can't resume")
+  void aSilenceAloneIsNoCause() {
+    shows(1, new ProcHealth.Unreachable());
+    assertThat(job.cause()).isEmpty();
+
+    job = start(false);
+    shows(1, new ProcHealth.Unreachable());
+    fails(0, THREW);
+    assertThat(job.cause()).contains(THREW);
+  }
+
+  @Test
+  @DisplayName("CO-12: news of a healthy rank does not explain an exception")
+  void aHealthyRankIsNoCause() {
+    shows(1, new ProcHealth.Alive());
+    fails(0, THREW);
+
+    assertThat(job.cause()).contains(THREW);
   }
 }

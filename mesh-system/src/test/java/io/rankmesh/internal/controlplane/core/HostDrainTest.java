@@ -315,4 +315,76 @@ class HostDrainTest {
 
     assertThat(scene.spawned()).containsExactly("r: train[3]");
   }
+
+  @Test
+  @DisplayName(
+      "SA-26: a drain is refused if an earlier one needs the room, even before its ranks move")
+  void aWaitingDrainKeepsItsRoom() {
+    scene.poolHosts("r", "s", "t");
+    scene.create(respawning(EVAL, 3, 1));
+    scene.join(EVAL, 3);
+    scene.drain("r");
+    scene.drain("s");
+
+    assertThat(Scene.refusal(scene.drain("t"))).contains("no other host has room for eval[2]");
+  }
+
+  @Test
+  @DisplayName("SA-26: a rank that has failed for good does not hold up a drain")
+  void aFailedRankNeedsNoRoom() {
+    scene.poolHosts("r");
+    scene.create(spec(EVAL, 1, 1));
+    scene.exits(EVAL.proc(0), 1);
+
+    scene.drain("r");
+
+    assertThat(endedHosts()).containsExactly("r");
+  }
+
+  @Test
+  @DisplayName("SA-26: a drain that has lost its room continues when another host arrives")
+  void itContinuesWithANewHost() {
+    scene.poolHosts("r", "s");
+    scene.drain("p");
+    scene.drain("q");
+    scene.removed("s");
+    scene.endAndJoin(TRAIN, 0, 1);
+    scene.forgetEffects();
+
+    scene.poolHosts("t");
+
+    assertThat(scene.ended()).containsExactly("q: train[2] train[3]");
+  }
+
+  @Test
+  @DisplayName(
+      "SA-26: a forced drain waits for ranks that start elsewhere, but not for those without a host")
+  void byForceOnlyRunningMovesAreAwaited() {
+    scene.poolHosts("r");
+    scene.forceDrain("q");
+    scene.end(TRAIN, 2, 3);
+    assertThat(endedHosts()).isEmpty();
+
+    scene.removed("r");
+
+    assertThat(endedHosts()).containsExactly("q");
+  }
+
+  @Test
+  @DisplayName(
+      "SA-26: the drain of a world that restarts jointly is cancelled if any rank lacks a host")
+  void aJointWorldBlocksADrain() {
+    scene.poolHosts("r");
+    scene.create(
+        Given.with(spec(EVAL, 1, 1), new Recovery.Respawn(1, Duration.ofMinutes(1), true)));
+    scene.join(EVAL, 1);
+    ChangeReply drain = scene.drain("r");
+    scene.unreachable("p");
+    scene.unreachable("q");
+    scene.end(EVAL, 0);
+
+    scene.stalls(WorldId.SYSTEM);
+
+    assertThat(scene.failure(drain)).contains("world eval lacks a host");
+  }
 }

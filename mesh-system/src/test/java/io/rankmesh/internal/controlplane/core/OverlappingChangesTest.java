@@ -155,6 +155,37 @@ class OverlappingChangesTest {
   }
 
   @Test
+  @DisplayName("programs use neither the port of a lost host, nor a second port")
+  void programsUseOnePortOfALiveHost() {
+    scene.poolHosts(P, Q);
+    twoPrograms(new Recovery.Respawn(1, Duration.ofMinutes(1), false));
+    scene.removed(P);
+    scene.portIsFound(29_500);
+    assertThat(scene.all(Effect.FindPort.class)).allMatch(find -> find.host().node().equals(P));
+
+    scene.poolHosts(R);
+    scene.programsHaveEnded(TRAIN);
+    scene.portIsFound(29_501);
+    scene.portIsFound(29_502);
+
+    assertThat(scene.all(Effect.SpawnProcs.class))
+        .map(spawn -> spawn.group().orElseThrow().rendezvous().port())
+        .containsOnly(29_501);
+  }
+
+  @Test
+  @DisplayName("SA-26: a world whose programs have all exited can't restart")
+  void aCompletedWorldStaysCompleted() {
+    scene.poolHosts(P, Q);
+    twoPrograms(new Recovery.Evict());
+    scene.portIsFound(29_500);
+    join(0, 1);
+    scene.end(TRAIN, 0, 1);
+
+    assertThat(Scene.refusal(scene.restart(TRAIN, 0))).contains("its programs have exited");
+  }
+
+  @Test
   @DisplayName("programs get a port from another host if rank 0 is lost for good")
   void programsStartWithoutRankZero() {
     scene.poolHosts(P, Q);

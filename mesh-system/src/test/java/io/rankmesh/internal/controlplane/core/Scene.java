@@ -59,6 +59,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The core of one control plane with its clock and its effects, and short methods for each input.
@@ -294,6 +295,11 @@ final class Scene {
 
   ChangeReply move(WorldId world, int... ranks) {
     return apply(new Change.Move(ref(world), RankSet.of(Arrays.stream(ranks)), Optional.empty()));
+  }
+
+  ChangeReply moveTo(String node, ProcId proc) {
+    RankSet rank = RankSet.of(IntStream.of(proc.rank().value()));
+    return apply(new Change.Move(ref(proc.world()), rank, Optional.of(node)));
   }
 
   ChangeReply drain(String node) {

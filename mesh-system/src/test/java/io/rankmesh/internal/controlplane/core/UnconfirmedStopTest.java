@@ -177,6 +177,17 @@ class UnconfirmedStopTest {
     assertThat(scene.lists("p", old)).containsExactly(terminate(old));
   }
 
+  @Test
+  @DisplayName("SA-16: a listed proc is stopped if its rank has been given up")
+  void aProcThatWasGivenUpIsStopped() {
+    scene.create(EVAL, 1, 1);
+    scene.join(EVAL, 1);
+    ProcIncarnation lost = new ProcIncarnation(EVAL.proc(0), scene.incarnationOf(EVAL.proc(0)));
+    scene.removed(Given.ownNode(lost.proc()));
+
+    assertThat(scene.lists("q", lost)).hasAtLeastOneElementOfType(Effect.TerminateProcs.class);
+  }
+
   private void stopsDuringAPartition() {
     scene.unreachable("p");
     scene.stop(TRAIN);
