@@ -605,6 +605,51 @@
       </build>
     </profile>
     <profile>
+      <!-- Mutation testing with PIT. `.ci/nightly mutations` selects the classes, their tests and the threshold. -->
+      <id>mutations</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>1.30.2</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>1.2.3</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <parseSurefireArgLine>false</parseSurefireArgLine>
+              <excludedGroups>${mesh.test.excludedGroups}</excludedGroups>
+              <!-- These simulations take seconds for each mutant. -->
+              <excludedTestClasses>*HistoriesTest,*ExhaustiveSafetyTest</excludedTestClasses>
+              <!-- The modules that a core depends on have none of its classes. -->
+              <failWhenNoMutations>false</failWhenNoMutations>
+              <outputFormats>HTML,CSV</outputFormats>
+              <jvmArgs>
+                <arg>-Xmx512m</arg>
+                <arg>-XX:+UseSerialGC</arg>
+                <arg>-XX:TieredStopAtLevel=1</arg>
+                <!-- TestLog would wrap System.out again for each of the thousands of runs in a JVM. -->
+                <arg>-Djunit.platform.execution.listeners.deactivate=*</arg>
+              </jvmArgs>
+            </configuration>
+            <executions>
+              <execution>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Error Prone and NullAway check the main sources: `mvn compile -Panalysis`, on JDK 25. -->
       <id>analysis</id>
       <properties>
