@@ -200,11 +200,14 @@ public final class Leader {
         .toList();
   }
 
-  /** Returns the newest voters that this leader or any node knows. */
+  /**
+   * Returns the newest voters that this leader or any node knows. Includes the current promise of
+   * its own replica, because all replies may be outdated.
+   */
   private Quorum known() {
     List<Term> terms =
-        replies().stream()
-            .flatMap(reply -> reply.promised().stream())
+        Stream.concat(Stream.of(replica.promised()), replies().stream().map(Status::promised))
+            .flatMap(Optional::stream)
             .filter(promised -> meshes().contains(promised.mesh()))
             .toList();
     return Quorum.newestOf(

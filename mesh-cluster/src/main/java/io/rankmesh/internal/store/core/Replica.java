@@ -377,6 +377,10 @@ public final class Replica {
     return self;
   }
 
+  Optional<Term> promised() {
+    return promised;
+  }
+
   Buckets buckets() {
     return buckets;
   }

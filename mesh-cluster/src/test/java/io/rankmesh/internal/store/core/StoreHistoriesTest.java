@@ -253,6 +253,11 @@ class StoreHistoriesTest {
 
     /** The operator empties the stores of other meshes, and starts all nodes. */
     private void repair() {
+      if (mesh.isEmpty()) { // a mesh that is still forming must not be taken for another one
+        nodes.settle();
+        checks.forEach(Runnable::run);
+        checks.clear();
+      }
       for (Node node : nodes.all) {
         if (node.isRunning) {
           node.flush();

@@ -364,4 +364,23 @@ class TermsTest {
     assertThat(b.buckets().flatMap(bucket -> bucket.worlds().stream()))
         .containsExactly(world("w", 2));
   }
+
+  @Test
+  @DisplayName("SA-19: replies from before the first term do not make a takeover choose new voters")
+  void lateRepliesKeepTheVoters() {
+    SimulatedNodes fresh = new SimulatedNodes(3);
+    Node second = fresh.all.get(1);
+    fresh.settle();
+    fresh.all.forEach(node -> node.replica.onMessage(new Probe(second.id)));
+    fresh.all.forEach(Node::flush);
+    List<SimulatedNodes.Packet> late = List.copyOf(fresh.network);
+    fresh.all.get(0).lead();
+    fresh.settle();
+    Leader next = second.lead(LATER);
+
+    late.forEach(fresh::deliver);
+    fresh.settle(fresh.all.subList(1, 3));
+
+    assertThat(next.state()).isCompleted();
+  }
 }
