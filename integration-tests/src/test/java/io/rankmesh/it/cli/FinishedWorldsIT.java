@@ -50,6 +50,7 @@ class FinishedWorldsIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("a job that has failed fast keeps its cause, exits and output")
   void showsAFailedJob() {
     String script = "echo rank $RANK; [ $RANK = 0 ] && exec sleep 600; echo no data >&2; exit 3";

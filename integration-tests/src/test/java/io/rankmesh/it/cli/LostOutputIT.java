@@ -38,6 +38,7 @@ class LostOutputIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("a job that recovers from the loss of a host succeeds")
   void aJobSurvivesTheLossOfItsOutput() {
     String script = "[ $TORCHELASTIC_RESTART_COUNT != 0 ] || { echo up; sleep 600; }";

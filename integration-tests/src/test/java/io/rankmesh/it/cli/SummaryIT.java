@@ -34,6 +34,7 @@ class SummaryIT {
       """;
 
   @Test
+  @Tag("nightly")
   @DisplayName("--fail-fast and the finished world name the rank that has thrown")
   void aVictimIsNotBlamed(@TempDir Path directory) throws IOException {
     Path script = Files.writeString(directory.resolve("cascade.sh"), CASCADE);

@@ -132,6 +132,7 @@ class HangingJobIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("a JVM rank that has not entered is named, even when it is suspended")
   void namesAJvmRank() {
     World world = startJob(world("jvm").withJvmProcs());

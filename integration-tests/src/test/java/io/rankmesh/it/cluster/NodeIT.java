@@ -113,6 +113,7 @@ class NodeIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName(
       "SA-14: the ranks of a host that ends by SIGTERM are restarted on a spare host, once")
   void restartsTheRanksOfAHostThatEndsElsewhere() {
@@ -177,6 +178,7 @@ class NodeIT {
   }
 
   @Test
+  @Tag("nightly")
   void refusesNodesWithoutAKeyOfTheMesh(@TempDir Path directory) {
     String keys = directory.resolve("keys").toString();
     String others = directory.resolve("others").toString();

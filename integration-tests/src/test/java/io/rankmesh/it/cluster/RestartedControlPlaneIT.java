@@ -90,6 +90,7 @@ class RestartedControlPlaneIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName(
       "SA-19, SY-8: without surviving members, a node creates a cluster. It has its worlds after"
           + " kill -9, and none after a shutdown")

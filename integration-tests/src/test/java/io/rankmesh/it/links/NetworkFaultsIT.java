@@ -107,6 +107,7 @@ class NetworkFaultsIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("a large message arrives once and intact when its connection is reset halfway")
   void aResetDuringALargeMessage() {
     start();

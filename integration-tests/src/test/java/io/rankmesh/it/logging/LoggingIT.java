@@ -79,6 +79,7 @@ class LoggingIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("without the file, INFO events of the application are shown, and no others")
   void showsInfoByDefault() throws IOException {
     Path classes = directory.resolve("plain");
