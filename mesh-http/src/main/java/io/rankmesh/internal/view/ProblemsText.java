@@ -26,7 +26,7 @@ record ProblemsText(ZoneId zone) {
   /** Returns the failures, and what will happen to the world; empty if there are none. */
   String of(WorldSummary world) {
     if (world.problems().causes().isEmpty()) {
-      return world.problems().silentHosts().orElse("");
+      return world.problems().hostProblems().orElse("");
     }
     boolean hasRecovered = world.lastStatus().isUp();
     String outlook = hasRecovered ? "" : outlook(world);
@@ -124,7 +124,7 @@ record ProblemsText(ZoneId zone) {
     if (!problems.withoutHost().isEmpty()) {
       parts.add("waiting for a host: %s[%s]".formatted(world.name(), problems.withoutHost()));
     }
-    problems.silentHosts().ifPresent(parts::add);
+    problems.hostProblems().ifPresent(parts::add);
     String fate =
         world.lastStatus().isOver()
             ? "the result is kept until %s"

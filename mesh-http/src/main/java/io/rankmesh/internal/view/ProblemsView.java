@@ -4,6 +4,7 @@ import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.RankFailure.FailureGroup;
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
@@ -18,7 +19,7 @@ import java.util.Optional;
  *
  * @param omitted the number of failed ranks that are not listed
  * @param withoutHost the lost ranks whose host is gone, and that will restart on another host
- * @param silentHosts which hosts do not respond, how long the mesh waits, and how to end the wait
+ * @param hostProblems the hosts that do not respond or can't start processes, with the remedies
  * @param keptUntil when the world is evicted or removed
  */
 public record ProblemsView(
@@ -26,7 +27,7 @@ public record ProblemsView(
     int omitted,
     Optional<Restarts> restarts,
     RankSet withoutHost,
-    Optional<String> silentHosts,
+    Optional<String> hostProblems,
     Optional<Instant> keptUntil) {
 
   /** The restarts that a world has used in a period. */
@@ -106,8 +107,17 @@ public record ProblemsView(
                 restarts ->
                     new Restarts(restarts.used(), restarts.max(), restarts.window().toMillis())),
         withoutHost,
-        problems.silentHosts().map(Object::toString),
+        hostProblems(problems),
         problems.keptUntil());
+  }
+
+  private static Optional<String> hostProblems(WorldProblems problems) {
+    return problems.others().stream()
+        .filter(
+            cause ->
+                cause instanceof WorldCause.SilentHosts || cause instanceof WorldCause.BrokenHost)
+        .map(Object::toString)
+        .reduce((first, second) -> first + "; " + second);
   }
 
   private static RankSet withoutHost(WorldSnapshot world) {

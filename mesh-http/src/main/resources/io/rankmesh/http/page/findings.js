@@ -149,7 +149,7 @@ function failure(world, problem, heading) {
 }
 
 function recovery(world, at) {
-  const {restarts, withoutHost, silentHosts, keptUntil} = world.problems;
+  const {restarts, withoutHost, hostProblems, keptUntil} = world.problems;
   const until = keptUntil && `at ${time(keptUntil)} (in ${duration(Date.parse(keptUntil) - at)})`;
   if (world.status === 'FAILED') {
     return el('p', {}, 'All ranks have exited. ', until && `The result will be removed ${until}.`);
@@ -159,7 +159,7 @@ function recovery(world, at) {
     {},
     isFailing(world) && (restarts ? restartsUsed(world, restarts) : 'No rank has been restarted. '),
     withoutHost && `Waiting for a host: ${ranksText(withoutHost)}. Start another host. `,
-    silentHosts && `The ${silentHosts}. `,
+    hostProblems && `The ${hostProblems}. `,
     until && `The world will be evicted ${until} unless it recovers.`,
   );
 }

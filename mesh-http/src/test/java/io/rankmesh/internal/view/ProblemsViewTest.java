@@ -106,6 +106,16 @@ class ProblemsViewTest {
     }
   }
 
+  @Test
+  void namesAHostThatCanNotStartProcesses() {
+    var broken = new WorldProblems.WorldCause.BrokenHost("akka://mesh@h:1", "its Java is gone");
+    WorldSnapshot waiting =
+        world(new WorldStatus.Unhealthy(NOON)).with(WorldProblems.none().with(List.of(broken)));
+
+    assertThat(Rendered.problems(waiting, ZoneOffset.UTC).text())
+        .contains("host h:1", "its Java is gone");
+  }
+
   private static WorldSnapshot world(WorldStatus status) {
     List<RankFailure> failures = new ArrayList<>();
     for (int rank = 0; rank < 8; rank++) {

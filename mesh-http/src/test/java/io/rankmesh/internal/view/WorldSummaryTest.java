@@ -60,7 +60,7 @@ class WorldSummaryTest {
                 .concat("'lost':false,'ranks':'0-2','states':'■×▲'}],")
                 .concat("'pending':[{'first':'train[2]','last':'train[2]','count':1,")
                 .concat("'activity':'waiting for a host'}],'problems':{'causes':[],'omitted':0,")
-                .concat("'restarts':null,'withoutHost':'','silentHosts':null,'keptUntil':null},")
+                .concat("'restarts':null,'withoutHost':'','hostProblems':null,'keptUntil':null},")
                 .concat("'procs':[{'proc':'train[0]','rank':0,'health':'ALIVE','cause':null,")
                 .concat("'stderr':[],'pid':4711,'node':'" + Scenes.NODE + "',")
                 .concat("'labels':{'gpu':'h1'}},")
