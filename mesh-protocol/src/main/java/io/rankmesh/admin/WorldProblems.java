@@ -258,7 +258,7 @@ public record WorldProblems(
 
       @Override
       public String toString() {
-        return describe(MeshCommands.DEFAULTS);
+        return describe(MeshCommands.DEFAULTS) + " and your connection options, such as --seed";
       }
     }
 

@@ -167,7 +167,8 @@ public final class SeedDiagnosis {
                 Optional.of(
                     "which does not respond; a seed must be the address that its node prints at its"
                         + " start, and the node must be able to connect to "
-                        + system.address()));
+                        + system.address()
+                        + ". If both are true, the node may only be busy"));
   }
 
   /** Returns why this program can't exchange messages with a node; empty if it may be able to. */
