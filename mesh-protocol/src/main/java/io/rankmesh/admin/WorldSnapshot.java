@@ -30,7 +30,8 @@ import java.util.Optional;
  *     withRestartAll}
  * @param gracePeriod how long each rank may take to stop
  * @param inputs the digests of what the mesh gives its procs, by a description such as {@code file
- *     model.onnx}: shipped files and jars, environment variables and system properties
+ *     model.onnx}: shipped files and jars, environment variables and system properties. The digests
+ *     are not salted, so a weak value can be guessed from its digest.
  * @param isStopping whether it is being stopped or evicted. It keeps its status meanwhile.
  */
 @ApiMayChange
