@@ -21,6 +21,7 @@ class DemoFaultIT {
   @TempDir Path directory;
 
   @ParameterizedTest
+  @Tag("nightly")
   @CsvSource({
     "find this mesh, WordCount, mesh demo: .*WordCount, 137",
     "is live,  ProcMain,  .*wordcount\\[[01]\\], 1"
@@ -40,6 +41,7 @@ class DemoFaultIT {
   }
 
   @Test
+  @Tag("nightly")
   void endsAllProcessesWhenItIsTerminatedAsItStarts() throws Exception {
     try (Program demo = endless()) {
       demo.stderr().awaitLine("find this mesh");

@@ -104,6 +104,7 @@ class JobControlIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("Ctrl-C also ends the script that runs the command")
   void abortsAScript() {
     List<String> script = List.of("bash", "-c", "\"$@\"; echo next", "bash");
@@ -118,6 +119,7 @@ class JobControlIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName("input arrives completely from a non-blocking pipe that runs empty")
   void readsNonBlockingInput() {
     String nonBlocking =

@@ -118,6 +118,7 @@ class MisbehavingActorsIT {
   }
 
   @ParameterizedTest
+  @Tag("nightly")
   @DisplayName(
       "PA-23: 10,000 children, blocked children or a message loop leave the siblings running")
   @ValueSource(strings = {"local", "jvm"})

@@ -213,6 +213,7 @@ class NodeIT {
   }
 
   @Test
+  @Tag("nightly")
   void reportsThatAHostIsTheFirstProcessOfAContainer() {
     List<String> container = List.of("unshare", "--pid", "--fork", "--mount-proc");
     String[] nowhere = {"host", "--seed=akka://mesh@127.0.0.1:1"};
@@ -225,6 +226,7 @@ class NodeIT {
 
   /** As in a container without its name in {@code /etc/hosts}. */
   @Test
+  @Tag("nightly")
   void reportsASilentNodeOnAMachineThatDoesNotKnowItsOwnName() throws Exception {
     List<String> machine =
         List.of("unshare", "--uts", "sh", "-ec", "hostname unknown.invalid; exec \"$@\"", "sh");
