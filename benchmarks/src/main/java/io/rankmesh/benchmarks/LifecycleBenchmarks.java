@@ -47,7 +47,9 @@ final class LifecycleBenchmarks {
     return creation;
   }
 
-  /** The world has two hosts. A third one is spare. */
+  /**
+   * Measures the recovery from a killed proc, host and control plane, with two hosts and a spare.
+   */
   static void recovery(Results results, int jvms) throws Exception {
     try (MeshJvms nodes = new MeshJvms(CONTROL_PLANE_NODES, 3)) {
       Mesh mesh = nodes.mesh();
@@ -55,7 +57,7 @@ final class LifecycleBenchmarks {
       mesh.events(SnapshotFilter.all(), events::record).join();
       WorldSpec spec =
           WorldSpec.named("train").withShape("host=2,slot=" + (jvms + 1) / 2).withJvmProcs();
-      int restarts = 4 * FAULTS; // twice the planned ones, because a busy machine may cause more
+      int restarts = 4 * FAULTS; // twice the injected faults; a busy machine may cause more
       mesh.createWorld(spec.withRespawn(restarts, Duration.ofHours(1))).join();
       kill(results, events, "proc", () -> world(mesh).procs().get(0).pid());
       kill(results, events, "host", () -> hostPid(nodes));

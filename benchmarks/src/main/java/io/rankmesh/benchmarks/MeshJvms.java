@@ -138,13 +138,16 @@ final class MeshJvms implements AutoCloseable {
     return systems.stream().filter(node -> node.port() == port).findFirst().orElseThrow();
   }
 
-  /** The client repeats a pending request less often than this method is called. */
+  /**
+   * Requests a snapshot, and records when the reply arrives. The client's own retries are too rare
+   * to time a takeover.
+   */
   private void request(List<Long> replies) {
     mesh.snapshot(SnapshotFilter.all()).thenAccept(reply -> replies.add(System.nanoTime()));
     LockSupport.parkNanos(REQUEST_NS);
   }
 
-  /** The takeover is the longest gap between two replies. */
+  /** Returns when the takeover has ended: after the longest gap between two replies. */
   private static long endOfLongestGap(List<Long> replies) {
     return IntStream.range(1, replies.size())
         .boxed()

@@ -125,7 +125,9 @@ public final class ProcAgent {
   private final ProcStop stop;
   private final LocalProc handle;
   private Optional<ActorRef<?>> joining = Optional.empty();
-  private Epoch newestJoin = new Epoch(0); // of a join request or its reply
+
+  /** The newest epoch that this proc has joined, or has asked to join. */
+  private Epoch newestJoin = new Epoch(0);
 
   private ProcAgent(
       ActorContext<ProcAgentCommand> context,
@@ -374,7 +376,7 @@ public final class ProcAgent {
     if (reply instanceof JoinReply.Refused refused) {
       if (setup.pid() == ProcessHandle.current().pid()) {
         context.getLog().error("{}", refused.refusal());
-      } else { // the agent of a program, for which a newer incarnation is no error
+      } else { // a program's agent; its refusal in favour of a newer incarnation is no error
         context.getLog().info("{}", refused.refusal());
       }
       return stop.end(1);

@@ -105,7 +105,10 @@ public final class Main extends RootCommand {
     return configure(new CommandLine(new Main()));
   }
 
-  /** Omits the other subcommands if it can, because picocli takes half a second to inspect them. */
+  /**
+   * Returns the command with only the named subcommand if possible, because picocli takes half a
+   * second to inspect them all.
+   */
   private static CommandLine lineFor(String name) {
     for (Class<?> command : Main.class.getAnnotation(Command.class).subcommands()) {
       if (command.getAnnotation(Command.class).name().equals(name) && !NEED_OTHERS.contains(name)) {

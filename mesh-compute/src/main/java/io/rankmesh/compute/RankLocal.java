@@ -75,7 +75,7 @@ public final class RankLocal<T> implements Serializable {
    * initializes the field itself, so a deserialized copy would be the key of a second value.
    */
   private Object writeReplace() {
-    return owner == null // in a copy
+    return owner == null // null in a deserialized copy
         ? this
         : owner.<Object>flatMap(type -> StaticField.holding(this, type)).orElse(this);
   }

@@ -156,7 +156,10 @@ final class ApiHandlers {
         .thenCompose(log -> log);
   }
 
-  /** Hosts keep output for a limited time, and only for the newest world of a name. */
+  /**
+   * Returns the last lines of a rank from its host, or else its saved stderr. Hosts keep output for
+   * a limited time, and only for the newest world of a name.
+   */
   private CompletableFuture<RankLog.Lines> log(
       KnownWorld world, Optional<String> newestId, ProcId proc, int lines) {
     RankLog.Lines kept = RankLog.ofExited(proc, world.lastLines(proc), lines);

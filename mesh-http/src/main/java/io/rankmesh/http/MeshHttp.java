@@ -136,7 +136,10 @@ public final class MeshHttp implements AutoCloseable {
     return URI.create("http://" + Addresses.host(host) + ":" + port);
   }
 
-  /** Grants open requests no grace period, so that no client can delay the exit of a node. */
+  /**
+   * Stops the server without waiting for open requests, so that no client can delay the exit of a
+   * node.
+   */
   private CompletionStage<Done> terminate() {
     return Background.fromAkka(binding.terminate(Duration.ofMillis(1)))
         .thenApply(terminated -> Done.getInstance());

@@ -156,7 +156,7 @@ public final class MeshRoute implements AutoCloseable {
         .addHeaders(RequestGuard.RESPONSE_HEADERS);
   }
 
-  /** The links of the page are relative, so its URL must end with a slash. */
+  /** Serves the page. Redirects to a URL with a trailing slash, because its links are relative. */
   private Route index() {
     return redirectToTrailingSlashIfMissing(StatusCodes.FOUND, () -> file("index.html"));
   }

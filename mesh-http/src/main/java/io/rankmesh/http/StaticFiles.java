@@ -54,7 +54,7 @@ final class StaticFiles {
     return Map.copyOf(files);
   }
 
-  /** The paths in a WebJar contain its version. */
+  /** Returns the version of uPlot, which is part of the paths in its WebJar. */
   private static String uplotVersion() {
     Properties artifact = new Properties();
     try (InputStream file = open("/META-INF/maven/org.webjars.npm/uplot/pom.properties")) {
@@ -75,7 +75,10 @@ final class StaticFiles {
     }
   }
 
-  /** On the module path, only the class loader finds the resources of a WebJar. */
+  /**
+   * Opens a resource. Uses the class loader for an absolute name, because nothing else finds a
+   * WebJar on the module path.
+   */
   private static InputStream open(String name) {
     InputStream file =
         name.startsWith("/")

@@ -123,7 +123,7 @@ public final class MeshMetrics implements MeterBinder, AutoCloseable {
         .thenApply(all -> publish(state.join(), traffic.join(), worlds.join().orElse(List.of())));
   }
 
-  /** Waits for the subscription, so that no event after the first refresh goes uncounted. */
+  /** Requests a snapshot once events are subscribed to, so that no later event goes uncounted. */
   private CompletableFuture<SystemSnapshot> requestSnapshot() {
     return events.whenSubscribed().thenCompose(done -> mesh.snapshot(SnapshotFilter.all()));
   }

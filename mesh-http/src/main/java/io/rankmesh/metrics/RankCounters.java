@@ -58,7 +58,7 @@ final class RankCounters {
       }
     }
 
-    /** An exit that is reported after the removal of the rank's node was already counted. */
+    /** Counts the exit of a rank, unless it was already counted when its node was removed. */
     private void onExit(ProcId proc, String cause) {
       if (!NODE_REMOVED.equals(exited.put(proc, cause))) {
         counters.merge(exits(cause), 1.0, Double::sum);

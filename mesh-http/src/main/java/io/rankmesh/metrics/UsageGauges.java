@@ -64,7 +64,8 @@ final class UsageGauges {
       }
       WorldUsage usage = UsageView.running(byName.get(world.world()), world);
       if (!usage.ranks().isEmpty()) {
-        samples.putIfAbsent(Metric.WORLD_WAIT.with("world", tag), 0.0); // without collectives
+        // A world without collectives has no samples of this gauge.
+        samples.putIfAbsent(Metric.WORLD_WAIT.with("world", tag), 0.0);
         add(samples, tag, Aggregate.of(usage));
       }
     }

@@ -8,7 +8,9 @@ import java.util.List;
  * Running &lt; Stopping &lt; Stopped &lt; Failed &lt; Timeout. Unknown is outside that order.
  */
 public sealed interface Status {
-  /** Returns the position in the order of stages. Unknown is below all others. */
+  /**
+   * Returns the position of this status in the lifecycle, for comparisons. Unknown is the lowest.
+   */
   default int stage() {
     return List.of(
             NotExist.class,

@@ -54,7 +54,8 @@ public record RankFailure(
           proc, reported, health, Optional.empty(), Optional.empty(), ErrorOrigin.OWN, node, pid);
     }
     ProcExit exit = exited.exit();
-    boolean isOwn = health.lostHost().isEmpty(); // otherwise its output explains nothing
+    // The output of a proc that has ended with its host does not explain the failure.
+    boolean isOwn = health.lostHost().isEmpty();
     List<String> printed =
         exit.stderrTail().stream().filter(line -> isOwn && !line.isBlank()).toList();
     List<String> last =
@@ -135,7 +136,7 @@ public record RankFailure(
       return how();
     }
     if (health.notStarted().isPresent()) {
-      return withoutNumbers(health.notStarted().get().error()); // the same on every host
+      return withoutNumbers(health.notStarted().get().error()); // leaves out the host's name
     }
     String how =
         exitCode()

@@ -86,7 +86,7 @@ public sealed interface RankOutput {
     private final Executor later;
     private boolean checkIsPlanned;
     private boolean changedSinceCheck;
-    private int checks; // of the current line
+    private int checks; // how often the unfinished line has been checked
 
     /** Creates a decoder that holds back an unfinished line until {@link #end}. */
     public LineDecoder(Consumer<String> lines) {

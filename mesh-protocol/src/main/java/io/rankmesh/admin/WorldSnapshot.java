@@ -246,7 +246,7 @@ public record WorldSnapshot(
       Optional<ProcHealth> end,
       long lostIncarnation,
       long endedIncarnation) {
-    /** Creates ranks that have not ended, and were never lost. */
+    /** Creates an entry for pending ranks without an ended or lost incarnation. */
     public PendingRanks(ProcId first, int count, String activity) {
       this(first, count, activity, Optional.empty(), 0, 0);
     }

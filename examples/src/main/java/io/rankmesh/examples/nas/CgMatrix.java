@@ -47,7 +47,7 @@ final class CgMatrix {
   /** Generates the rows {@code from} (inclusive) to {@code to} (exclusive). */
   static CgMatrix generate(Problem problem, int from, int to) {
     NasRandom random = new NasRandom(SEED);
-    random.skip(1); // the published results are based on this
+    random.skip(1); // the published results assume that the first number is skipped
     List<List<Term>> terms = Stream.<List<Term>>generate(ArrayList::new).limit(to - from).toList();
     for (int i = 0; i < problem.order(); i++) {
       double weight = Math.pow(RECIPROCAL_CONDITION, (double) i / problem.order());
@@ -64,7 +64,10 @@ final class CgMatrix {
         IntStream.range(from, to).mapToObj(i -> row(problem, i, terms.get(i - from))).toList());
   }
 
-  /** Indices are drawn up to the next power of two; invalid and repeated ones are discarded. */
+  /**
+   * Returns a random sparse vector. Draws indices up to the next power of two, and discards invalid
+   * and repeated ones.
+   */
   private static Map<Integer, Double> randomVector(Problem problem, NasRandom random) {
     int range = 2 * Integer.highestOneBit(problem.order() - 1);
     Map<Integer, Double> vector = new HashMap<>();

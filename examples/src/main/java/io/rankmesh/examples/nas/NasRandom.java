@@ -28,7 +28,7 @@ final class NasRandom {
     }
   }
 
-  /** An overflow does not affect the low bits. */
+  /** Multiplies modulo 2^46. An overflow does not affect those low bits. */
   private static long multiply(long left, long right) {
     return (left * right) & (MODULUS - 1);
   }

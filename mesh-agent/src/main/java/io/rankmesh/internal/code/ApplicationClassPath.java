@@ -61,7 +61,8 @@ public final class ApplicationClassPath {
         files.addAll(0, ofJvm());
       } else if (!seesTheMesh(loader)) {
         break; // the JDK, or a filter that hides a launcher's own libraries, as in sbt
-      } else if (loader.getDefinedPackages().length > 0) { // otherwise it only delegates
+        // A loader that has defined no package only delegates, and needs no files.
+      } else if (loader.getDefinedPackages().length > 0) {
         throw unknown("its class loader " + loader.getClass().getName() + " lists no files");
       }
     }

@@ -169,7 +169,7 @@ public final class CodeAgent {
   }
 
   private void onKeep(CodeMessage.Keep keep) {
-    if (users.containsKey(keep.replyTo())) { // repeated while the jars are being loaded
+    if (users.containsKey(keep.replyTo())) { // a repeated request; its jars are still loading
       return;
     }
     ActorRef<CodeMessage> self = context.getSelf().unsafeUpcast();
@@ -292,7 +292,10 @@ public final class CodeAgent {
         .toList();
   }
 
-  /** Ignores out-of-order chunks, because they have been requested again. */
+  /**
+   * Writes the next chunk of a download. Ignores chunks that are out of order, which are requested
+   * again.
+   */
   private Behavior<Command> onPiece(Piece piece) {
     Download download = downloads.get(piece.jar().sha256());
     if (download == null || piece.offset() != download.received()) {

@@ -62,7 +62,7 @@ public record CodeSettings(Path cache, long cacheBytes, Duration transferTimeout
   private static boolean isLoopback(String host) {
     try {
       return InetAddress.getByName(host).isLoopbackAddress();
-    } catch (UnknownHostException e) { // also Akka's <getHostAddress>
+    } catch (UnknownHostException e) { // includes Akka's placeholder <getHostAddress>
       return false;
     }
   }

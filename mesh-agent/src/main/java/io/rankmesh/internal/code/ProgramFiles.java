@@ -119,7 +119,7 @@ public final class ProgramFiles {
   static void delete(Path path) {
     if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
       File[] inside = path.toFile().listFiles();
-      if (inside != null) { // the program may have made it unreadable
+      if (inside != null) { // null if the program has made the directory unreadable
         for (File file : inside) {
           delete(file.toPath());
         }

@@ -177,7 +177,10 @@ public final class ChildSupervisor {
     lifecycle.agentStarted(proc);
   }
 
-  /** Only this actor completes or cancels the admission, so the callback may access its state. */
+  /**
+   * Starts a LOCAL proc once the host holds its lease. The callback runs in the host's agent, and
+   * so may access its state.
+   */
   private void startLocalUnderLease(Launch launch) {
     ProcIncarnation proc = launch.proc();
     CompletableFuture<LeaseTerm> admission = leased.admit(proc);
@@ -299,7 +302,10 @@ public final class ChildSupervisor {
     ready.replyTo().tell(new Ack());
   }
 
-  /** The loss is reported when the proc has exited, because its rank may then start elsewhere. */
+  /**
+   * Stops a proc that has not joined in time. Its loss is reported only after its exit, because the
+   * rank may then start elsewhere.
+   */
   public void onJoinTimeout(JoinTimeout timeout) {
     ProcIncarnation proc = timeout.proc();
     Outcome outcome = new Outcome.NeverJoined(setup.settings().procStartTimeout());

@@ -162,7 +162,10 @@ public final class ControlPlaneBatcher {
     return Behaviors.same();
   }
 
-  /** Processes have different process IDs, so the reports of their starts cannot be combined. */
+  /**
+   * Batches the start report of a LOCAL proc. Forwards other reports, which differ in their process
+   * IDs.
+   */
   private Behavior<Command> onProcStarted(HostReport.ProcStarted started) {
     return started.pid() == setup.pid() ? collect(started) : forward(started);
   }
@@ -185,7 +188,7 @@ public final class ControlPlaneBatcher {
    */
   private Behavior<Command> onJoin(Join join) {
     if (join.pid() != setup.pid()) {
-      return forward(join); // of a program, which has a process of its own
+      return forward(join); // only the joins of LOCAL procs are batched
     }
     boolean isPending = join.equals(joining.put(join.proc(), join));
     return isPending && timers.isTimerActive(JoinsPending.class) ? Behaviors.same() : collect(join);

@@ -37,9 +37,8 @@ final class MessageBatch {
   static final int FEW = 16;
 
   /**
-   * Limits the time for which one host occupies the control plane. It also keeps each message
-   * within a frame, because it travels through the singleton proxy, which follows the control
-   * plane.
+   * The maximum size of a batch. It must fit into an Artery frame, and must not occupy the control
+   * plane for long.
    */
   private static final int CAPACITY_BYTES = 100_000;
 
@@ -167,7 +166,10 @@ final class MessageBatch {
     return new ProcsStopped(procs, setup.incarnation().nodeUid(), others, replies.narrow());
   }
 
-  /** Equal exits are reported with the time of the earliest one. */
+  /**
+   * Combines the reports of procs that have exited in the same way, with the time of the earliest
+   * exit.
+   */
   private List<SystemMessage> combineExits(List<ProcExited> exited) {
     Map<ProcExit, List<ProcExited>> alike =
         exited.stream()

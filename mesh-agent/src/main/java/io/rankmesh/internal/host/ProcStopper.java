@@ -48,7 +48,10 @@ public final class ProcStopper {
   private final Function<ProcIncarnation, RunningChild> children;
   private final Map<ProcIncarnation, Stop> stops = new HashMap<>();
 
-  /** Adds the cause to the exit of a proc that is stopped with its host, or after an exception. */
+  /**
+   * For each proc that is stopped with its host or after an exception, a function that adds this
+   * cause to its exit.
+   */
   private final Map<ProcIncarnation, UnaryOperator<ProcExit>> causes = new HashMap<>();
 
   /** Why a proc stops. */

@@ -28,7 +28,8 @@ public final class RendezvousPorts implements AutoCloseable {
   private final Map<ProcIncarnation, PortReservation> used = new HashMap<>();
 
   /**
-   * Ports are used in turn, so that the ranks of an earlier incarnation don't reach a new rank 0.
+   * The port that was reserved last. Ports are used in turn, so that old ranks don't reach a
+   * restarted rank 0.
    */
   private Optional<Integer> latest = Optional.empty();
 

@@ -50,7 +50,10 @@ public final class Link {
   private final Queue<List<Outgoing>> posted = new ConcurrentLinkedQueue<>();
   private final Queue<ObjLongConsumer<Sender>> nodeEvents = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean awake = new AtomicBoolean();
-  private final Map<String, AtomicLong> refused = new ConcurrentHashMap<>(); // since the last stats
+
+  /** The number of messages refused since the last statistics, by reason. */
+  private final Map<String, AtomicLong> refused = new ConcurrentHashMap<>();
+
   private final LongAdder received = new LongAdder();
   private final LongAdder duplicates = new LongAdder();
   private @Nullable ActorRef<LinkSender.Command> sender;

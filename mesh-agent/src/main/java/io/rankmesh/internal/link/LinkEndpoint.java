@@ -86,7 +86,7 @@ final class LinkEndpoint {
     private String address = "an unknown node";
     private boolean hasExited;
     private long heardAt = AwakeClock.nanos();
-    private long received; // as last counted
+    private long received; // messages already added to the link's statistics
     private long duplicates;
 
     Peer(long uid) {

@@ -80,7 +80,10 @@ public final class Links implements Extension {
   private final long uid;
   private final String self;
   private final Map<ProcId, LinkedProc> procs = new ConcurrentHashMap<>();
-  private final Map<ProcId, Long> handedOver = new ConcurrentHashMap<>(); // newest incarnation
+
+  /** The newest incarnation of each proc that was stopped for a planned change. */
+  private final Map<ProcId, Long> handedOver = new ConcurrentHashMap<>();
+
   private final Set<ProcId> finished = ConcurrentHashMap.newKeySet();
   private final Map<String, Link> links = new ConcurrentHashMap<>();
   private final AtomicLong lost = new AtomicLong();

@@ -36,7 +36,7 @@ public final class Cast {
   private final Router router;
   private final Receivers receivers;
   private final Map<Integer, Message> ofRank = new HashMap<>();
-  private @Nullable Message ofAll; // null if each receiver has its own
+  private @Nullable Message ofAll; // null if each receiver has its own message
   private long payloadBytes;
 
   /** The two bodies of a message: one for receivers on this node, and one for all others. */

@@ -55,7 +55,7 @@ public final class MailboxPort extends Port {
     } else if (arrival.begin()) {
       receiver.tell(arrival.message());
     }
-    if (isClosed && arrival.request != null) { // too late for close()
+    if (isClosed && arrival.request != null) { // a concurrent close() may have missed this request
       failRequests(Optional.empty());
     }
     return Optional.empty();

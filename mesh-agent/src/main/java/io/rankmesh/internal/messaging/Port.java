@@ -167,7 +167,7 @@ public abstract class Port implements InboundPort {
 
     @Override
     public boolean claim() {
-      return waiting.remove(this); // at or near the head, unless it is refused
+      return waiting.remove(this); // fast, because the envelope is usually near the head
     }
 
     @Override

@@ -44,7 +44,10 @@ public final class NamedPipes implements Closeable {
     process.redirectOutput(stdout).redirectError(stderr);
   }
 
-  /** Prefers memory, where a full or read-only disk does not matter. */
+  /**
+   * Creates the directory for the pipes, if possible in memory, where a full or read-only disk does
+   * not matter.
+   */
   private static Path privateDirectory() throws IOException {
     try {
       return Files.createTempDirectory(Path.of("/dev/shm"), DIRECTORY_PREFIX);
@@ -64,7 +67,8 @@ public final class NamedPipes implements Closeable {
   }
 
   private InputStream open(File pipe) throws IOException {
-    writers.add(new RandomAccessFile(pipe, "rw")); // or the reader would wait for a writer
+    // Opening a named pipe for reading blocks until it has a writer.
+    writers.add(new RandomAccessFile(pipe, "rw"));
     return new FileInputStream(pipe);
   }
 

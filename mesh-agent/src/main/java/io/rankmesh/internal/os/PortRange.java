@@ -11,7 +11,10 @@ import java.util.regex.Pattern;
  * The TCP ports from {@code first} to {@code last}, inclusive, at which ranks and clients listen.
  */
 public record PortRange(int first, int last) {
-  /** Below the kernel's ephemeral ports, so that no connection takes a port before it is opened. */
+  /**
+   * The default range. It lies below the kernel's ephemeral ports, so that no outgoing connection
+   * takes a reserved port.
+   */
   public static final PortRange DEFAULT = new PortRange(20_000, 31_999);
 
   private static final String SETTING = "mesh.port-range";

@@ -47,7 +47,8 @@ public final class PortReservation implements AutoCloseable {
   /** Returns whether a process can listen at this port. */
   public static boolean isFree(int port) {
     try (ServerSocket socket = new ServerSocket()) {
-      socket.setReuseAddress(Platform.IS_LINUX); // macOS would overlook a listener at one address
+      // With SO_REUSEADDR, macOS would bind even if another process listens at a specific address.
+      socket.setReuseAddress(Platform.IS_LINUX);
       socket.bind(new InetSocketAddress(port));
       return true;
     } catch (IOException inUse) {

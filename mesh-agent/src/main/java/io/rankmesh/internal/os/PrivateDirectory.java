@@ -53,7 +53,7 @@ public final class PrivateDirectory {
     private static Optional<Object> inode(Path file) {
       try {
         Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
-        return Optional.of(key == null ? file : key); // Windows has no keys
+        return Optional.of(key == null ? file : key); // fileKey() is null on Windows
       } catch (IOException deleted) {
         return Optional.empty();
       }
@@ -226,7 +226,10 @@ public final class PrivateDirectory {
     return Optional.empty();
   }
 
-  /** The owner of a symbolic link can point it elsewhere at any time. */
+  /**
+   * Returns whether the user owns a file, and the user or root owns a symbolic link to it. The
+   * owner of a link can redirect it at any time.
+   */
   private static boolean isTrusted(Path path) throws IOException {
     return (isOwn(path) || owner(path).equals(ROOT)) && isOwn(path.toRealPath());
   }

@@ -35,7 +35,7 @@ public final class ProcessTable {
 
   private final long pageBytes = pageBytes();
   private final long ownStart = read(ProcessHandle.current().pid()).map(Entry::start).orElse(0L);
-  private Map<Long, Long> starts = Map.of(); // of the previous scan, by pid
+  private Map<Long, Long> starts = Map.of(); // start times in the previous scan, by pid
 
   /**
    * A process. Times are in nanoseconds.

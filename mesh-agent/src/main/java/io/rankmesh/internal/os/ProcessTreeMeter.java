@@ -34,7 +34,7 @@ public final class ProcessTreeMeter {
    */
   public record TreeUsage(OptionalDouble cores, long residentBytes) {}
 
-  /** Process IDs are reused. */
+  /** Identifies a process, even if its ID is reused. */
   private record Identity(long pid, long start) {
     static Identity of(Entry process) {
       return new Identity(process.pid(), process.start());

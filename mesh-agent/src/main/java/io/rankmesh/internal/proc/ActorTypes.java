@@ -121,7 +121,10 @@ public final class ActorTypes {
     return name.substring(name.indexOf('#') + 1);
   }
 
-  /** Initializes the class only if it has a static field for an actor type. */
+  /**
+   * Finds an actor type in the static fields of a class. A class without such a field is not
+   * initialized.
+   */
   private static Optional<ActorType<?, ?>> definedBy(String className, String name)
       throws ReflectiveOperationException {
     ClassLoader loader = Thread.currentThread().getContextClassLoader();

@@ -134,7 +134,10 @@ final class ChildGuard implements AutoCloseable {
     Exits.of(next.process()).thenRun(() -> onExit(Duration.ofNanos(System.nanoTime() - began)));
   }
 
-  /** The watchdog of a killed guard enforces the last deadline until that guard is replaced. */
+  /**
+   * Switches to another guard. If the old one was killed, also kills its watchdog, which has
+   * enforced the deadline until now.
+   */
   private void replaceBy(Optional<GuardProcess> next) {
     expired = hasExpired();
     guard.ifPresent(

@@ -92,7 +92,10 @@ final class GuardProcess {
     }
   }
 
-  /** Reads the clock before the lease, so that a pause in between can only shorten the lease. */
+  /**
+   * Returns the end of the lease in the guard's ticks. Reads the clock first, so that a pause can
+   * only shorten the lease.
+   */
   private String currentDeadline() throws IOException {
     long nowTicks =
         HAS_UPTIME

@@ -20,7 +20,10 @@ import java.util.stream.Stream;
  * Thread-safe.
  */
 final class ProcessTree {
-  /** ProcessHandle.onExit polls too rarely for processes that are not children of this JVM. */
+  /**
+   * Delays the next poll for exits. ProcessHandle.onExit polls too rarely for processes that are
+   * not children of this JVM.
+   */
   private static final Executor LATER = Background.after(Duration.ofMillis(50));
 
   private final ProcessHandle root;
@@ -117,7 +120,10 @@ final class ProcessTree {
     return isPidReused() ? Stream.empty() : ProcessHandle.allProcesses().filter(this::isInGroup);
   }
 
-  /** The ID of the root is free for other processes once its whole group has exited. */
+  /**
+   * Returns whether another process has taken the root's ID, which is possible once its whole group
+   * has exited.
+   */
   private boolean isPidReused() {
     return ProcessHandle.of(root.pid()).filter(process -> !process.equals(root)).isPresent();
   }

@@ -78,7 +78,7 @@ public final class NativeText {
     while (rest.hasRemaining()) {
       boolean isInvalid = decoder.reset().decode(rest, valid.clear(), true).isError();
       for (int character : valid.flip().codePoints().toArray()) {
-        if (isEscape(character)) { // it must not be mistaken for one byte
+        if (isEscape(character)) { // looks like an escaped byte, so escape its own bytes
           for (byte part : Character.toString(character).getBytes(charset)) {
             text.appendCodePoint(escape(part));
           }

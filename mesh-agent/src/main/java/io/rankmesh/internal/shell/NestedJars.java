@@ -169,7 +169,7 @@ public final class NestedJars {
           files.filter(path -> path.toString().matches(".*\\.([jw]ar|part)")).toList()) {
         if (Files.getLastModifiedTime(file).toInstant().isBefore(oldest)) {
           Files.delete(file);
-          file.toFile().getParentFile().delete(); // if it is empty now
+          file.toFile().getParentFile().delete(); // fails unless the directory is now empty
         }
       }
     }

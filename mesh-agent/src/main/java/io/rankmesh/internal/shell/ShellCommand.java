@@ -77,7 +77,8 @@ public final class ShellCommand {
       builder.directory(new File(directory.get()));
       builder.environment().put("PWD", builder.directory().getAbsolutePath());
     }
-    if (NativeText.isPassedUnchanged(command.get(0))) { // otherwise the JDK can't look for it
+    // The JDK can't look for a program whose name it can't encode.
+    if (NativeText.isPassedUnchanged(command.get(0))) {
       requireProgram(command.get(0), builder);
     }
     List<String> words = Stream.concat(Tools.get().prefix.stream(), command.stream()).toList();
@@ -98,8 +99,9 @@ public final class ShellCommand {
   }
 
   /**
-   * No signal comes if the thread has ended before setpriv asks for it. The path of the next tool
-   * therefore leads through the thread's directory in /proc, which is gone by then.
+   * Returns a command prefix that kills the process when this thread ends. Its path leads through
+   * the thread's directory in /proc, so the start fails if the thread has ended before setpriv
+   * runs.
    */
   private static List<String> deathSignal() throws IOException {
     Path thread = Path.of("/proc/thread-self").toRealPath(); // /proc/PID/task/TID

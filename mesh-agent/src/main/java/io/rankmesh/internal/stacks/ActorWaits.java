@@ -31,13 +31,17 @@ import java.util.stream.Stream;
  * last one holds up both. A busy actor does not count as waiting, even if it has outstanding asks.
  */
 public final class ActorWaits {
-  /** Shorter waits are normal work. */
+  /** The duration from which a wait counts. Shorter waits are normal work. */
   static final Duration LONG = Duration.ofSeconds(1);
 
   private final WorldId world;
   private final PeerWaits peers;
-  private final Map<ActorId, Set<ActorId>> debtors = new HashMap<>(); // of replies and locks
-  private final Map<ActorId, Set<ActorId>> awaited = new HashMap<>(); // debtors and peers
+
+  /** The actors from which each actor awaits a reply or a lock. */
+  private final Map<ActorId, Set<ActorId>> debtors = new HashMap<>();
+
+  /** All actors that each actor waits for: its {@link #debtors} and its peers. */
+  private final Map<ActorId, Set<ActorId>> awaited = new HashMap<>();
 
   public static ActorWaits of(WorldStacks stacks) {
     return new ActorWaits(stacks);
@@ -85,7 +89,10 @@ public final class ActorWaits {
     awaited.remove(actor);
   }
 
-  /** An actor that waits for a lock cannot receive replies. The holder may be its own task. */
+  /**
+   * Records that an actor waits only for a lock's holder, since it can't receive replies meanwhile.
+   * Ignores a lock that its own task holds.
+   */
   private void waitForLock(ActorId actor, Optional<ActorId> holder) {
     clear(actor);
     holder
@@ -196,7 +203,7 @@ public final class ActorWaits {
     Set<ActorId> stuck = new HashSet<>(awaited.keySet());
     Map<Set<ActorId>, List<ActorId>> waits = byAwaited(stuck.stream(), awaited);
     List<Set<ActorId>> outside;
-    do { // removing actors that only wait for others outside the set leaves the cycles
+    do { // drop the actors that wait for no stuck actor, until only deadlocked ones remain
       outside = waits.keySet().stream().filter(ranks -> !overlap(ranks, stuck)).toList();
       outside.forEach(ranks -> requireNonNull(waits.remove(ranks)).forEach(stuck::remove));
     } while (!outside.isEmpty());

@@ -34,7 +34,10 @@ import java.util.stream.Stream;
 public final class PeerWaits {
   private static final Pattern NUMBER = Pattern.compile("\\d+");
 
-  /** If several groups wait for a rank, the smallest usually holds up the others. */
+  /**
+   * Orders collectives by size. If several wait for a rank, the smallest usually holds up the
+   * others.
+   */
   private static final Comparator<Collective> SMALLEST_GROUP =
       Comparator.comparingInt(collective -> collective.members().size());
 

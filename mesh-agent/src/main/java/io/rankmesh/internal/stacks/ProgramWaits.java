@@ -78,7 +78,7 @@ public final class ProgramWaits {
     return stack(one).orElseThrow().frames();
   }
 
-  /** Ranks with different roles in a collective wait at different lines of the same functions. */
+  /** Returns a stack without line numbers, which differ between the ranks of one collective. */
   private static List<String> functions(RankActivity one) {
     return frames(one).stream().map(frame -> frame.replaceFirst(":\\d+\\)$", "")).toList();
   }

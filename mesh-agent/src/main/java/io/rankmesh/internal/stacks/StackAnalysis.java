@@ -90,10 +90,7 @@ public final class StackAnalysis {
     return groups.values().stream().map(merge).toList();
   }
 
-  /**
-   * What most ranks are doing comes last, unless they block others. Ranks that wait for another one
-   * come after that.
-   */
+  /** Sorts activities by how likely they hold up other ranks, starting with deadlocks. */
   private static List<RankActivity> sorted(List<RankActivity> activities, ActorWaits waits) {
     int all = ranks(activities);
     List<ActorId> deadlock = waits.deadlock();
@@ -158,7 +155,10 @@ public final class StackAnalysis {
         .toList();
   }
 
-  /** Tasks are meant to run long. Their ranks differ in their frames even while all is well. */
+  /**
+   * Returns whether this is a blocking task, and most members of its actor mesh run one too. Such
+   * tasks are meant to run long.
+   */
   private static boolean isCommonTask(RankActivity one, WorldStacks stacks) {
     if (!(one.activity() instanceof Activity.Actor actor)
         || actor.task().filter(task -> !task.isCancelled()).isEmpty()) {

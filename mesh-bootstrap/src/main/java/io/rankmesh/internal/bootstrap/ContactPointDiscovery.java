@@ -46,7 +46,10 @@ public final class ContactPointDiscovery extends ServiceDiscovery {
     return new Resolved(lookup.serviceName(), CollectionConverters.asScala(targets).toList());
   }
 
-  /** Cluster Bootstrap finds itself in the list by its URI, whose host is in lower case. */
+  /**
+   * Returns the management address of a node. The host is in lower case, or Cluster Bootstrap would
+   * not recognize itself.
+   */
   private ResolvedTarget contactPoint(Address node) {
     String host = node.getHost().orElseThrow().toLowerCase(Locale.ROOT);
     int port = settings.managementPort(node.getPort().orElseThrow());

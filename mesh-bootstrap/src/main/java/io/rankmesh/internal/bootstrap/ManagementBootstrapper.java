@@ -68,7 +68,7 @@ public final class ManagementBootstrapper implements Bootstrapper {
     }
   }
 
-  /** A node on a random port can't be listed. */
+  /** Returns whether this is a control plane node with a fixed port, which discovery can list. */
   private static boolean isContactPoint(Config config) {
     return config.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM)
         && config.getInt(ARTERY_PORT) != 0;

@@ -65,7 +65,10 @@ abstract sealed class BuildTool permits Maven, Gradle {
     }
   }
 
-  /** Prefers the wrapper script, which may have lost its permissions in an archive. */
+  /**
+   * Returns the command that runs the tool. Prefers the project's wrapper script, even if that is
+   * not executable.
+   */
   private List<String> command(Path project) {
     Path root =
         Stream.iterate(project, Objects::nonNull, Path::getParent)

@@ -71,7 +71,10 @@ final class Gradle extends BuildTool {
         Optional.ofNullable(values.getProperty("mainClass")));
   }
 
-  /** Gradle also lists the directories that it had no reason to create, as for resources. */
+  /**
+   * Returns the entries of a class path that exist. Gradle also lists directories that it has not
+   * created.
+   */
   private static List<Path> existing(String classPath) {
     return Stream.of(classPath.split(File.pathSeparator))
         .filter(entry -> !entry.isEmpty())

@@ -94,7 +94,9 @@ final class MainClasses implements AutoCloseable {
     return found.stream().distinct().sorted().toList();
   }
 
-  /** Omits the variants of classes for other Java versions, which are under META-INF. */
+  /**
+   * Lists the class files in a jar or directory, without the multi-release variants under META-INF.
+   */
   private static List<String> classFilesIn(Path location) throws IOException {
     List<String> files;
     if (Files.isDirectory(location)) {

@@ -80,7 +80,10 @@ final class MeshLibraries {
             && Integer.parseInt(have.group(2)) > Integer.parseInt(want.group(2)));
   }
 
-  /** A jar may have been renamed, or merged from several. Maven's metadata survives both. */
+  /**
+   * Returns the libraries in a jar. Reads Maven's metadata, because the jar may have been renamed
+   * or merged from several.
+   */
   private static List<Library> librariesIn(Path file) throws IOException {
     if (Files.isDirectory(file)) {
       return List.of();
@@ -114,7 +117,7 @@ final class MeshLibraries {
         : Optional.empty();
   }
 
-  /** Libraries without a common class merely have the same name, or one has been relocated. */
+  /** Returns whether two libraries have a class in common, and not merely the same name. */
   private static boolean overlap(Library one, Library other) throws IOException {
     try (ZipFile first = new ZipFile(one.jar().toFile());
         ZipFile second = new ZipFile(other.jar().toFile())) {

@@ -25,7 +25,7 @@ final class DecodedOutput implements Consumer<RankOutput>, AutoCloseable {
   private final boolean isJson;
   private final Set<Stream> decoded = EnumSet.noneOf(Stream.class);
 
-  /** The key is the event that will end the stream. */
+  /** The decoder of each open stream, by the event that will end that stream. */
   private final Map<RankOutput.End, LineDecoder> decoders = new LinkedHashMap<>();
 
   DecodedOutput(Consumer<RankOutput> printer, boolean isJson) {

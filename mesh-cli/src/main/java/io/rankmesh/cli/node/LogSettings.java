@@ -89,7 +89,7 @@ public final class LogSettings extends ContextAwareBase implements Configurator 
     logback
         .getLogger("akka.io.TcpListener")
         .setLevel(Level.OFF); // the programs report a port in use
-    limit(logback, AKKA + ".management", AKKA_LEVEL, Level.OFF); // failed probes
+    limit(logback, AKKA + ".management", AKKA_LEVEL, Level.OFF); // it would log each failed probe
     limit(logback, AKKA, AKKA_LEVEL, Level.ERROR);
     MESH.forEach(name -> limit(logback, name, MESH_LEVEL, Level.WARN));
   }

@@ -68,7 +68,10 @@ public final class Arguments {
     return ProcId.parse(text);
   }
 
-  /** Reports print sets of ranks, such as {@code train[0-3, 5]}, which are not slices. */
+  /**
+   * Parses a rank or a slice. Refuses a set such as {@code train[0-3, 5]}, which users may copy
+   * from a report.
+   */
   private static SliceName ranks(String text) {
     String rule = "name one rank or a slice, such as 'train[3]' or 'train[slot=0..4]'";
     require(!text.matches("[\\w-]+\\[\\d+[-,].*"), rule, text);

@@ -73,7 +73,10 @@ public final class NodeOptions {
         converter = Arguments.Source.class)
     private Optional<String> source = Optional.empty();
 
-    /** Either option overrides both variables. */
+    /**
+     * Returns the seeds of the option. Falls back to {@code MESH_SEED} if no option names seeds or
+     * a discovery source.
+     */
     List<String> seeds() {
       return !seeds.isEmpty() || source.isPresent()
           ? seeds
@@ -168,7 +171,10 @@ public final class NodeOptions {
         .orElse(settings.hasPath(DISCOVERY) ? settings.getString(DISCOVERY) : OFF);
   }
 
-  /** The option for seeds overrides a source in the file. */
+  /**
+   * Sets how a node finds the others. The option for seeds overrides a discovery source in the
+   * file.
+   */
   private NodeConfig withOthers(NodeConfig node, Config settings) {
     List<String> seeds = others.seeds();
     String found = source(settings);

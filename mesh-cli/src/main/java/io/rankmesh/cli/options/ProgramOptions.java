@@ -121,7 +121,7 @@ public final class ProgramOptions {
         .orElse(exec);
   }
 
-  /** Prefers the shell's name for the directory, which keeps symbolic links. */
+  /** Returns the working directory, if possible as {@code $PWD}, which keeps symbolic links. */
   private static Path currentDirectory() {
     Path real = Path.of("").toAbsolutePath();
     try {

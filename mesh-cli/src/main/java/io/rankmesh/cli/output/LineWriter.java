@@ -83,7 +83,10 @@ final class LineWriter {
     }
   }
 
-  /** Any process that shares a descriptor can make it non-blocking, and Java can't poll it. */
+  /**
+   * Writes at least one byte, retrying with a backoff. Another process can make a shared descriptor
+   * non-blocking, and Java can't poll it.
+   */
   private void writeSome() throws IOException {
     long backoffNanos = MIN_BACKOFF_NANOS;
     while (channel.write(batch) == 0) {

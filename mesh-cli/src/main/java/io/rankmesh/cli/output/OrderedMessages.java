@@ -19,7 +19,9 @@ final class OrderedMessages {
   private final Consumer<String> print;
   private final Executor afterMaxDelay;
   private final Queue<Report> waiting = new ArrayDeque<>();
-  private final Set<ProcId> ended = new HashSet<>(); // without a report so far
+
+  /** The ranks whose output has ended, but whose exit has not been reported. */
+  private final Set<ProcId> ended = new HashSet<>();
 
   private static final class Report {
     private final String text;

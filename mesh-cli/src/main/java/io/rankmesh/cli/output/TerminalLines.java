@@ -144,7 +144,10 @@ final class TerminalLines implements Layout {
     return part;
   }
 
-  /** Delays the unfinished bytes of a source as one part, or folds them into an identical line. */
+  /**
+   * Queues a source's buffered bytes for printing. If an identical line is queued, only adds the
+   * rank to that line's prefix.
+   */
   private void cut(Source source) {
     Part part = takePart(source);
     Optional<Part> identical = identical(part);
@@ -182,7 +185,7 @@ final class TerminalLines implements Layout {
     Optional<Part> open = lastPrinted.filter(last -> writer.isLineOpen());
     boolean continuesRow = open.filter(last -> last.source().equals(part.source())).isPresent();
     if (!continuesRow && part.isContinuation() && part.bytes()[0] == '\n') {
-      return; // the interruption has ended the row
+      return; // other output has already ended this line
     }
     byte[] prefix = prefix(part);
     writer.reserve(prefix.length + part.bytes().length);

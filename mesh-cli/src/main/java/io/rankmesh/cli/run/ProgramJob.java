@@ -29,8 +29,10 @@ final class ProgramJob implements Workload {
   private static final int MAX_NAME_LENGTH = 64;
 
   private final WorldSpec spec;
-  private final SnapshotFilter
-      own; // by the label of the job, which a later world of the name lacks
+
+  /** Selects the job's world by label, and so no later world of its name. */
+  private final SnapshotFilter own;
+
   private final boolean failFast;
   private final Messages messages;
   private final RankFailures failures;

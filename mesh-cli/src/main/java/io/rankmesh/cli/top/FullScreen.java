@@ -131,7 +131,7 @@ final class FullScreen implements AutoCloseable {
     view.lines(rows, columns).forEach(line -> lines.add(line.columnSubSequence(0, columns)));
     resize(lines, rows);
     synchronized (this) {
-      if (isShown) { // the JVM may be exiting
+      if (isShown) { // a shutdown hook may have restored the terminal
         display.update(lines, 0);
       }
     }

@@ -32,7 +32,12 @@ final class OverviewPane {
   private Optional<WorldId> selected = Optional.empty();
   private Optional<Integer> rank = Optional.empty();
   private Measure order = Measure.CPU;
-  private boolean hasSelected; // until then, the world that most needs attention is selected
+
+  /**
+   * Whether the user has made a selection. Until then, the world that most needs attention is
+   * selected.
+   */
+  private boolean hasSelected;
 
   private record WorldLines(WorldOverview world, List<String> lines) {
     WorldId name() {

@@ -56,7 +56,13 @@ public final class Gather<R> implements WorldWatch.Listener {
   private final CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> settled;
   private final Queue<Cancellable> timers = new ConcurrentLinkedQueue<>();
   private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger unhandled = new AtomicInteger(1); // plus 1 until start() ends
+
+  /**
+   * The number of unhandled events. It starts at 1, so that none is handled before {@link #start}
+   * ends.
+   */
+  private final AtomicInteger unhandled = new AtomicInteger(1);
+
   private final Executor threads;
   private @Nullable Deadlines deadlines; // set before the first event is handled
   private boolean isAwaitingCauses;
@@ -115,7 +121,7 @@ public final class Gather<R> implements WorldWatch.Listener {
     Timing timing = new Timing(AwakeClock::nanos, world.settings().lateReportTimeout());
     ActorSystem<?> system = world.controlPlaneClient().system();
     Gather<R> gather = new Gather<>(system, timing, request, world.controlPlaneClient().pending());
-    if (!gather.settled.isDone()) { // otherwise the ActorSystem has terminated
+    if (!gather.settled.isDone()) { // already done if the ActorSystem has terminated
       gather.start(request, world.watch());
     }
     return gather.settled;

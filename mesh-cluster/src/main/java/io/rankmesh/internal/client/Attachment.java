@@ -86,13 +86,14 @@ public final class Attachment {
                     conflict ->
                         conflict.ifPresent(
                             why -> result.completeExceptionally(new MeshException(why))));
-    var unused = comparison.get(); // fails the result itself
+    var unused = comparison.get(); // fails result if the protocol versions conflict
     return client
         .ping(timeout)
         .thenCompose(reply -> comparison.get())
         .thenRun(
             () -> {
-              if (!result.isDone()) { // a client starts actors, which run as long as the system
+              // Create no second client, because its actors would never stop.
+              if (!result.isDone()) {
                 result.complete(attached.get());
               }
             });

@@ -45,10 +45,13 @@ final class ContactPoints {
   private final List<String> seeds;
   private final Optional<AddressSource> source;
   private final InstantSource clock;
-  private final Set<Object> hasReplied = new HashSet<>(); // addresses
+  private final Set<Object> hasReplied = new HashSet<>(); // the addresses of nodes that replied
   private List<String> nodes;
   private List<ClusterNode> hosts = List.of();
-  private Optional<String> askedForList = Optional.empty(); // empty once a list has arrived
+
+  /** The node that was asked for the {@link ContactList}, until a list arrives. */
+  private Optional<String> askedForList = Optional.empty();
+
   private volatile String current; // written by the actor
   private long askedAt;
   private boolean isSilent;
@@ -127,7 +130,8 @@ final class ContactPoints {
   private void onRefresh(ActorContext<Command> context) {
     if (askedForList.isPresent()) {
       search(context);
-      if (askedForList.get().equals(current)) { // it may respond, but be cut off from the others
+      // This node has sent no list. Even if it responds, it may be cut off from the cluster.
+      if (askedForList.get().equals(current)) {
         failOver(context);
       }
     }

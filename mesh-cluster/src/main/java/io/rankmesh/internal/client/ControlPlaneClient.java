@@ -293,7 +293,8 @@ public final class ControlPlaneClient {
         spec.stopsOnCreatorExit() ? Optional.of(system.ignoreRef()) : Optional.empty();
     WorldRequest world = worldRequest(spec, WorldUid.random(), anyOwner);
     if (world.oversize().isPresent()) {
-      return CompletableFuture.completedFuture(new WorldComparison.Absent()); // none was admitted
+      // The control plane accepts no request of this size, so no such world exists.
+      return CompletableFuture.completedFuture(new WorldComparison.Absent());
     }
     return request(
         new Request<>(

@@ -186,7 +186,8 @@ final class RetriedRequest<T> {
 
   private Behavior<Command> onTimedOut() {
     silence = silence.plus(request.timeout());
-    if (unavailable.isPresent()) { // the control plane responds, so other waits are not affected
+    // The control plane has replied Unavailable, so report no silence to the shared Outage.
+    if (unavailable.isPresent()) {
       if (request.outage().filter(outage -> outage.allows(silence)).isPresent()) {
         return startTimeout();
       }

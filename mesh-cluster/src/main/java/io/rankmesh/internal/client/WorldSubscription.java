@@ -48,7 +48,10 @@ public final class WorldSubscription {
   private final Listener listener;
   private final WorldCache cache = new WorldCache();
   private final NavigableMap<Long, CompletableFuture<Done>> syncs = new TreeMap<>();
-  private Optional<String> unavailable = Optional.empty(); // during the current silence
+
+  /** Why the control plane can't serve this subscription, if it has replied {@link Unavailable}. */
+  private Optional<String> unavailable = Optional.empty();
+
   private long requests;
 
   /** Receives what a subscription learns, on the actor's thread. Must not block. */

@@ -98,7 +98,7 @@ public final class WorldWatch implements WorldSubscription.Listener {
     return state;
   }
 
-  /** Adds a listener, and first tells it the current state of these ranks as a change. */
+  /** Adds a listener. The first change that it receives holds the current state of these ranks. */
   public synchronized void add(Listener listener, RankSet ranks) {
     listener.onChange(new WorldDiff(CachedWorld.unknown(ref), add(listener), ranks));
   }

@@ -42,7 +42,8 @@ public record HostLookup(ControlPlaneClient client, ProcId proc) {
   }
 
   /**
-   * While the rank is awaited, a proc that has exited is an earlier one, maybe of another world.
+   * Returns the proc's newest incarnation on these hosts. Ignores exited ones while the rank has
+   * yet to join, because they are from an earlier start or world.
    */
   private Optional<Found> at(WorldSnapshot world, Map<String, HostProcs> hosts) {
     boolean isAwaited = pending(world).stream().anyMatch(rank -> rank.end().isEmpty());

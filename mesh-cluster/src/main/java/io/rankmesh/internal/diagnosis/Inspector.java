@@ -57,8 +57,8 @@ public final class Inspector {
   static final int MAX_OUTSTANDING = 1000;
 
   /**
-   * A host waits for its procs before it replies, and a busy loop in one of its actors can make it
-   * slow.
+   * A host's timeout, as a multiple of a proc's. A host waits for its procs before it replies, and
+   * a busy actor can slow it down.
    */
   private static final int HOST_TO_PROC_TIMEOUT = 5;
 

@@ -96,7 +96,10 @@ public record DiscoverySettings(
     return config.getString(DOWNING).equals(MeshDowning.class.getName());
   }
 
-  /** The cluster of an application has another downing provider, or another name. */
+  /**
+   * Returns whether the node belongs to a standalone mesh. An application's cluster has another
+   * downing provider, or another system name.
+   */
   public static boolean isStandalone(Config config) {
     if (config.hasPath(DOWNING) && !config.getString(DOWNING).isEmpty()) {
       return hasOwnDowning(config);

@@ -120,7 +120,7 @@ final class Formation {
         ports.merge(
             node,
             new Port(probed, nowNs),
-            // A probe has no result while it connects again after a refusal.
+            // Keep REFUSED while the probe reconnects, during which it reports NONE.
             (last, next) ->
                 next.state == last.state
                         || (next.state == Result.NONE && last.state == Result.REFUSED)

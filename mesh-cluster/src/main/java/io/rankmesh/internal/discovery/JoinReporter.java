@@ -24,7 +24,7 @@ public final class JoinReporter {
   private static final Logger LOG = LoggerFactory.getLogger(JoinReporter.class);
   private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
 
-  /** A diagnosis opens connections, and many hosts may be waiting, so the interval grows. */
+  /** The first interval between diagnoses. It grows, because each diagnosis opens connections. */
   private static final Duration FIRST_DIAGNOSIS = Duration.ofSeconds(1);
 
   private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(20);
@@ -117,7 +117,10 @@ public final class JoinReporter {
         : SeedDiagnosis.of(system, others);
   }
 
-  /** Without an evident fault, a short wait is normal and not reported. */
+  /**
+   * Logs why the node waits, and schedules the next diagnosis. A short wait is logged only if a
+   * fault was found.
+   */
   private Behavior<Command> onDiagnosed(Diagnosed diagnosed) {
     Optional<String> current = diagnosed.fault().filter(fault -> !isMember());
     if (current.isEmpty() && interval.equals(LONGEST_INTERVAL)) {

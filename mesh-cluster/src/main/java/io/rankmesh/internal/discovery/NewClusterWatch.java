@@ -127,7 +127,10 @@ public final class NewClusterWatch {
     return Behaviors.stopped();
   }
 
-  /** A cluster that existed before has members that are up, or its own creator. */
+  /**
+   * Returns whether this node has created the cluster: all other members are still joining, and
+   * none is a control plane node.
+   */
   private boolean isCreator(List<Member> members) {
     return members.stream()
         .filter(member -> !member.address().equals(cluster.selfMember().address()))

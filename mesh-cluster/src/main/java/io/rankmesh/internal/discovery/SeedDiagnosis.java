@@ -54,7 +54,7 @@ public final class SeedDiagnosis {
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  /** The first TLS handshake of a JVM is slow. */
+  /** The timeout of a TLS handshake. The first one in a JVM is slow. */
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
 
   /** The start of each connection between Akka's nodes: a magic word, and the control stream. */
@@ -139,8 +139,8 @@ public final class SeedDiagnosis {
   }
 
   /**
-   * Asks Akka only if the machine accepts connections. Akka keeps trying to connect to each address
-   * that does not respond.
+   * Returns why a seed does not respond. Tries a plain connection first, because Akka would keep
+   * retrying a dead address.
    */
   private CompletableFuture<Optional<String>> reason(Address seed) {
     return CompletableFuture.supplyAsync(() -> connectionProblem(seed), blocking)
@@ -239,7 +239,7 @@ public final class SeedDiagnosis {
     } catch (SocketException e) {
       return Optional.of(CLOSED);
     } catch (SocketTimeoutException e) {
-      return Optional.empty(); // a silent node is diagnosed next
+      return Optional.empty(); // addressProblem diagnoses a silent node
     } catch (FileSystemException e) {
       return Optional.of(
           "but the keys of this program can't be read (%s); restore them".formatted(e));

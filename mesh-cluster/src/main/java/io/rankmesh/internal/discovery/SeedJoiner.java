@@ -45,7 +45,10 @@ public final class SeedJoiner {
   private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
   private static final Duration PROBE_INTERVAL = Duration.ofMillis(200);
 
-  /** Akka does not ask a node again once it has replied, but it may have joined a cluster since. */
+  /**
+   * The interval at which joining starts over. Akka does not ask a node twice, but that node may
+   * have joined a cluster since.
+   */
   private static final Duration ROUND = Duration.ofSeconds(5);
 
   private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(1);

@@ -164,7 +164,7 @@ final class DowningActor extends AbstractActorWithTimers {
       waitsFor = verdict.waitsFor();
       getTimers().startTimerWithFixedDelay(Tick.CALL, Tick.CALL, CALLS);
       if (waitsFor == Wait.NOTHING) {
-        onWaiting(); // logs the end at once, so that a wait that follows soon is logged too
+        onWaiting(); // log the end of the wait now, so that the next wait is logged as a new one
       }
     }
   }

@@ -80,7 +80,7 @@ final class DowningStrategy {
     running.removeAll(seen.exited());
     Set<String> reached = new TreeSet<>(running);
     reached.removeAll(seen.silent());
-    // Voters that are too few to grant a lease take no precedence over the hosts.
+    // Prefer the side with the control plane nodes, unless too few of them run to grant a lease.
     Set<String> voters = roster.voters();
     voters.retainAll(running);
     Set<String> preferred = voters.size() < seen.majority() ? Set.of() : voters;
@@ -135,7 +135,7 @@ final class DowningStrategy {
       if (quorumSince.filter(since -> nowNs - since >= stableAfterNs).isPresent()) {
         down.addAll(olderThan(stableAfterNs, lostSince, nowNs));
       } else if (seen.roster().hasMostVoters(side) && hasControlPlane(seen, side)) {
-        // Safe without a quorum: hosts can extend their leases for at most the grace period.
+        // Even without a quorum, down the nodes that were silent for longer than any lease lasts.
         down.addAll(olderThan(leases.grace().plus(leases.expiry()).toNanos(), silentSince, nowNs));
       }
     }

@@ -281,8 +281,8 @@ final class LeaseAgent {
   }
 
   /**
-   * Returns whether a node has missed too many replies: more than {@link #MISSED} if Akka reports
-   * it as unreachable, and otherwise those of a whole lease.
+   * Returns whether a node has not replied for the duration of a lease. If Akka reports it as
+   * unreachable, more than {@link #MISSED} missed replies suffice.
    */
   private boolean isLost(String node) {
     long tolerated =

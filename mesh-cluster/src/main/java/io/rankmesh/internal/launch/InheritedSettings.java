@@ -59,7 +59,8 @@ final class InheritedSettings {
 
   /** Returns the complete configuration of a proc. It uses the transport of its host. */
   static Config of(NodeConfig proc, Config host) {
-    NodeConfig keyless = proc.withoutTls(); // its own keys may be missing, and must not be created
+    // The proc uses its host's TLS keys, so don't let NodeConfig create any.
+    NodeConfig keyless = proc.withoutTls();
     Config own = keyless.over(ConfigFactory.empty());
     Config inherited = ProcConfig.transport(host).withFallback(keyless.over(host)).resolve();
     Config all = inherited;

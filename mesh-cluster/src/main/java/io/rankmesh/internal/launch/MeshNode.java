@@ -87,7 +87,7 @@ public final class MeshNode implements Extension {
         controlPlaneNode.map(ControlPlaneNode::whenElected).orElseGet(Behaviors::empty);
     this.controlPlane = ControlPlaneNode.find(system, whenElected);
     DowningCheck.warn(system);
-    if (!self.hasRole(MeshRoles.PROC)) { // its host has already warned
+    if (!self.hasRole(MeshRoles.PROC)) { // a proc's host has already logged these warnings
       UnknownSettings.warn(system);
     }
     if (self.hasRole(MeshRoles.SYSTEM) || self.hasRole(MeshRoles.HOST)) {

@@ -70,10 +70,9 @@ public final class ProcMain {
     ParentWatch.listen(
         new FileInputStream(FileDescriptor.in),
         () -> requireNonNull(sendHeartbeat.get()).run(),
-        () ->
-            Runtime.getRuntime().halt(FAILED)); // silently, because only the host reads its output
+        () -> Runtime.getRuntime().halt(FAILED)); // no message, because the host is gone
     System.setIn(InputStream.nullInputStream()); // actors must not read the host's messages
-    Signals.handle("USR1", () -> {}); // until user code installs its own handlers
+    Signals.handle("USR1", () -> {}); // ignore the signal until user code installs a handler
     Signals.handle("USR2", () -> {});
     ApplicationClassPath.keepOpen();
     try {

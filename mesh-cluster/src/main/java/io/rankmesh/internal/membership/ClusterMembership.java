@@ -59,7 +59,10 @@ public record ClusterMembership(ActorSystem<?> system, Cluster cluster) implemen
     return new CreatorProbe(system, creator);
   }
 
-  /** Akka downs nodes by address. The filter protects a newer node at the same address. */
+  /**
+   * Downs a node only if it is still a member. Akka downs by address, which a newer node may have
+   * taken.
+   */
   @Override
   public void down(ClusterNode node) {
     Iterable<Member> members = cluster.state().getMembers();

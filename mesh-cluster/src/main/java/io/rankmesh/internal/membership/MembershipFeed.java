@@ -136,14 +136,16 @@ final class MembershipFeed {
     }
     if (isHost
         && (status.equals(MemberStatus.joining()) || status.equals(MemberStatus.weaklyUp()))) {
-      report(new MembershipEvent.HostJoining(node)); // first: a shutdown may end with the old host
+      // Report the new host first, because the loss of the old one may complete a shutdown.
+      report(new MembershipEvent.HostJoining(node));
     }
-    stopped(old -> old.address().equals(node.address())); // one process per address
+    // A new member proves that the earlier process at its address has exited.
+    stopped(old -> old.address().equals(node.address()));
     if (isHost && status.equals(MemberStatus.up())) {
       ProcAddress agent = new ProcAddress(member.address() + "/system/" + NodeActors.HOST_AGENT);
       report(new MembershipEvent.HostUp(node, agent, member.appVersion().version()));
     } else if (isHost && status.equals(MemberStatus.leaving())) {
-      report(new NodeUnreachable(node)); // so that it gets no new procs
+      report(new NodeUnreachable(node)); // a leaving host must get no new procs
     }
     return Behaviors.same();
   }
@@ -159,7 +161,8 @@ final class MembershipFeed {
   }
 
   /**
-   * Only the removal shows that all members have seen the host down, and no longer renew its lease.
+   * Reports a downed or removed host as unreachable until its ranks must have stopped. {@code
+   * leaseLeft} is empty before the removal, because members may still renew its lease.
    */
   private Behavior<Command> lose(ClusterNode host, Optional<Duration> leaseLeft) {
     lost.computeIfAbsent(

@@ -15,8 +15,8 @@ import scala.jdk.javaapi.CollectionConverters;
  */
 public final class ProtocolCheck extends JoinConfigCompatChecker {
   /**
-   * A joining node sends only the settings that its checks require, and a node with Cluster
-   * Sharding refuses it if this one is missing.
+   * A setting that a joining node must send, or nodes with Cluster Sharding refuse it. Akka sends
+   * only the settings that a check requires.
    */
   private static final String SHARDING = "akka.cluster.sharding.state-store-mode";
 

@@ -22,14 +22,19 @@ import java.util.TreeSet;
  * retries instead of time, so that a client that was paused does not blame the host.
  */
 final class HostPoll {
-  /** Number of retries for which a host is always waited for. One that works is silent for 1. */
+  /** The fewest unanswered retries before a host is given up. A healthy host may miss one. */
   static final int MIN_SILENCE = 3;
 
   private final String node;
   private final long subscription;
   private final Set<ProcIncarnation> open = new LinkedHashSet<>();
-  private final Set<ProcId> expected = new TreeSet<>(); // placed here since the last reply
-  private final Map<ProcId, Long> ended = new HashMap<>(); // the latest start that has ended
+
+  /** The ranks that were placed on this host since its last reply. */
+  private final Set<ProcId> expected = new TreeSet<>();
+
+  /** The latest incarnation of each rank whose output has ended. */
+  private final Map<ProcId, Long> ended = new HashMap<>();
+
   private final Set<ProcId> inHost = new HashSet<>();
   private Optional<Long> session = Optional.empty();
   private State state = State.READING;

@@ -70,7 +70,10 @@ public final class OutputFeed {
         client, state -> scope(client, where, lastLines, follow, state), consumer);
   }
 
-  /** Hosts keep the output of a finished world for a while, even if the history does not. */
+  /**
+   * Resolves a slice against the existing or finished world. An unknown world is no error, because
+   * hosts may still have its output.
+   */
   private static CompletableFuture<OutputScope> scope(
       ControlPlaneClient client,
       SliceName where,

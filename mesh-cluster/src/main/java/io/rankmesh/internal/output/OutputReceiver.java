@@ -56,7 +56,7 @@ final class OutputReceiver {
   private final CompletableFuture<Boolean> ended;
   private final ActorRef<OutputBatch> replyTo;
   private final Duration retryInterval;
-  private final long patience; // in retries
+  private final long patience; // the number of retries to wait for a silent host
   private final Map<String, HostPoll> hosts = new HashMap<>();
   private final Map<Long, HostPoll> subscriptions = new HashMap<>();
   private final Set<String> silentHosts = new TreeSet<>();
@@ -262,7 +262,7 @@ final class OutputReceiver {
           .warn("host {} does not reply; if it has output, that is missing", host.node());
     }
     deliver(host.giveUp());
-    if (host.health() == Health.REMOVED) { // a new host may use its address
+    if (host.health() == Health.REMOVED) { // forget the host, because a new one may use its address
       hosts.remove(host.node());
       subscriptions.remove(host.subscription());
     } else {
@@ -306,12 +306,15 @@ final class OutputReceiver {
       }
     }
     for (WorldSnapshot world : scope.worlds(state)) {
-      mustSearch |= !world.pending().isEmpty(); // they may print before they join
+      mustSearch |= !world.pending().isEmpty(); // ranks may print before they join
       expectRanks(world);
     }
   }
 
-  /** Even a host that has just replied may turn silent before it mentions its new ranks. */
+  /**
+   * Records which ranks each host runs, so that their output is reported as lost if the host falls
+   * silent.
+   */
   private void expectRanks(WorldSnapshot world) {
     Map<ProcId, Long> starts = new HashMap<>();
     world.procs().forEach(joined -> starts.put(joined.proc(), joined.incarnation().number()));
@@ -358,7 +361,10 @@ final class OutputReceiver {
         .forEach(host -> host.health(health));
   }
 
-  /** A JVM proc has an address of its own, so its host is only known from a search. */
+  /**
+   * Expects output from a proc that has joined at a host's address. A JVM proc has its own address,
+   * so a search must find its host.
+   */
   private void onJoined(WorldEvent.ProcJoined joined) {
     if (hosts.containsKey(joined.node())) {
       expect(hosts.get(joined.node()), joined.proc());
@@ -392,7 +398,7 @@ final class OutputReceiver {
     if (isDraining && !isSearching && backlog == 0 && unfinishedHosts().isEmpty()) {
       return complete();
     }
-    // A reader misses nothing, however late it contacts a host.
+    // An output reader need not wait for the hosts' replies, because they keep its output.
     if (!established.isDone()
         && (scope.world().isEmpty()
             || hosts.values().stream().allMatch(host -> host.hasReplied() || host.silence() > 0))) {

@@ -93,7 +93,8 @@ record OutputScope(OutputSelection selection, Optional<FinishedWorld> finished) 
           String why = "its output is missing, because host " + host + " " + cause;
           procs.filter(this::includes).forEach(proc -> lost.put(proc, new Lost(proc, why)));
         };
-    for (FailureGroup group : world.problems().groups()) { // a world forgets its lost hosts
+    // Lost hosts appear only in the world's problems, not in its list of hosts.
+    for (FailureGroup group : world.problems().groups()) {
       Stream<ProcId> procs = group.ranks().stream().mapToObj(world.world()::proc);
       group.first().health().lostHost().ifPresent(host -> add.accept(host, procs));
     }

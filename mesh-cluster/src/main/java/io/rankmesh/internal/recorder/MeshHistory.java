@@ -96,7 +96,10 @@ final class MeshHistory {
     limitMemory(at);
   }
 
-  /** Existing worlds have priority, but a quarter of the memory is reserved for finished ones. */
+  /**
+   * Shrinks the history to its memory limit. Existing worlds have priority, but a quarter is
+   * reserved for finished ones.
+   */
   private void limitMemory(Instant at) {
     long used = existing.values().stream().mapToLong(world -> world.history().bytes()).sum();
     archive.limitBytes(Math.max(maxBytes - used, maxBytes / 4));

@@ -199,8 +199,8 @@ public final class Recorder {
   }
 
   /**
-   * The maximum age lets recorders share a host's sample, but gives each round a new one. A host is
-   * polled until it reports no ranks, because only then does it stop measuring.
+   * Asks the hosts for their usage. A host may reuse a sample that it took for another recorder,
+   * but not the one of the previous round.
    */
   private Behavior<Command> onSample(Duration interval) {
     Duration maxAge = interval.multipliedBy(3).dividedBy(4);

@@ -34,7 +34,7 @@ final class Recording {
   private Labels labels = Labels.none();
   private List<HostInfo> hosts = List.of();
   private WorldStatus status = new WorldStatus.AwaitingCreation();
-  private WorldProblems causes = WorldProblems.none(); // since it was last up
+  private WorldProblems causes = WorldProblems.none(); // the failures since the world was last up
   private Optional<Instant> overAt = Optional.empty();
   private WorldProblems jobFailure = WorldProblems.none();
   private Optional<LastState> last = Optional.empty();
@@ -94,7 +94,10 @@ final class Recording {
     overAt = next.isOver() ? overAt.or(() -> Optional.of(at)) : Optional.empty();
   }
 
-  /** A success clears the failure. A failure replaces an earlier one only if it names a rank. */
+  /**
+   * Records the result of a job. A success clears an earlier failure; a failure replaces it only if
+   * it names a rank.
+   */
   void jobEnded(Instant at, WorldProblems failure) {
     if (failure.isEmpty() || jobFailure.isEmpty() || failure.first().isPresent()) {
       jobFailure = failure;

@@ -129,7 +129,7 @@ final class RecordCopier {
       if (copy.copy().content().size() <= frameBytes) {
         agent.tell(keep);
       } else {
-        transport.send(agent, keep); // later commands may overtake it
+        transport.send(agent, keep); // too large for a frame; later commands may overtake this copy
       }
     }
   }

@@ -105,7 +105,10 @@ public record MemberSpawner(
     return renewal(slice.baseRanks().toArray());
   }
 
-  /** Renewals reach the agents in any incarnation of their procs. */
+  /**
+   * Returns a function that renews the members' leases on these ranks, even after a proc has
+   * restarted.
+   */
   private Consumer<Duration> renewal(int[] ranks) {
     Supplier<Receivers> agents =
         world.group(locations -> locations.group(ProcMessage.AGENT_NAME, IntStream.of(ranks)));
@@ -118,7 +121,7 @@ public record MemberSpawner(
     };
   }
 
-  /** First stops whatever is left of the predecessor. */
+  /** Stops the previous member on this proc, and spawns a new one. */
   @Override
   public CompletableFuture<MeshMember> restart(ProcId proc, long incarnation) {
     int rank = proc.rank().value();
@@ -149,7 +152,10 @@ public record MemberSpawner(
     return ownership.lease().orElse(world.controlPlaneClient().actorLease(world.ref()));
   }
 
-  /** The supervisor begins its renewals only after the last actor has started. */
+  /**
+   * Returns the lease at the spawn. It includes the spawn timeout, because the supervisor renews it
+   * only after all members have started.
+   */
   private Duration firstLease() {
     return lease().plus(world.settings().spawnTimeout());
   }

@@ -38,7 +38,10 @@ final class MeshSupervision {
   private final Map<ProcId, List<Death>> deaths = new HashMap<>();
   private final List<MemberFailure> failures = new ArrayList<>();
   private Optional<ProcId> givenUp = Optional.empty();
-  private Optional<TerminationCause> unreported = Optional.empty(); // as no member was running
+
+  /** Why the world has terminated, if no member was running to fail with that cause. */
+  private Optional<TerminationCause> unreported = Optional.empty();
+
   private Stage stage = Stage.RUNNING;
   private CachedWorld world;
 
@@ -94,8 +97,8 @@ final class MeshSupervision {
   }
 
   /**
-   * Applies an input to the member of a proc, if any, then the state of its rank. Counts the
-   * failures, except losses to silence.
+   * Updates the member of a proc, and returns its new failures. They count toward the restart
+   * limit, unless the proc was only silent.
    */
   List<MemberFailure> update(ProcId proc, Function<SupervisedRank, List<MemberFailure>> input) {
     SupervisedRank rank = ranks.get(proc);
@@ -170,7 +173,10 @@ final class MeshSupervision {
                 rank -> rank.failure().isEmpty() && rank.stage() != SupervisedRank.Stage.WAITING);
   }
 
-  /** Unless the world was stopped on request, the remaining members have failed with it. */
+  /**
+   * Returns the failures of the members that have ended with their world; none if it was stopped on
+   * request.
+   */
   List<MemberFailure> worldTerminated(TerminationCause cause) {
     List<MemberFailure> news = new ArrayList<>();
     if (stage == Stage.RUNNING && cause instanceof TerminationCause.Stopped) {

@@ -229,7 +229,10 @@ public final class MeshSupervisor {
     return then(next);
   }
 
-  /** A member that was started while the mesh was stopping is stopped by {@link #await}. */
+  /**
+   * Records and announces a restarted member. If the actor mesh is stopping, {@link #await} stops
+   * the member instead.
+   */
   private Behavior<Command> onRestarted(MeshMember successor) {
     restarts.onStarted(successor.proc());
     if (!mesh.isKeptAlive()) {
@@ -265,7 +268,7 @@ public final class MeshSupervisor {
     listener.ifPresent(consumer -> callbacks.execute(() -> callNow(consumer, event)));
   }
 
-  /** An exception from a listener does not affect the mesh. */
+  /** Calls a listener, and only logs its exception. */
   private <T> void callNow(Consumer<T> listener, T event) {
     try {
       listener.accept(event);
@@ -329,7 +332,10 @@ public final class MeshSupervisor {
     return then(mesh.afterStop());
   }
 
-  /** If the actor mesh has not stopped, the ActorSystem is terminating. */
+  /**
+   * Completes the owner's futures. A supervisor that stops before its actor mesh reports that the
+   * ActorSystem has terminated.
+   */
   private Behavior<Command> onPostStop() {
     settings.world().remove(listener);
     callbacks.execute(() -> terminated.complete(Done.getInstance()));

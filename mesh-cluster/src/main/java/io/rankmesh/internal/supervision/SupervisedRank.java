@@ -28,9 +28,9 @@ final class SupervisedRank {
   private MeshMember latest;
   private Stage stage = Stage.RUNNING;
   private long incarnation; // newest known incarnation of the proc
-  private Optional<MemberFailure> failure = Optional.empty(); // since the latest start
-  private Instant actorFailedAt = Instant.MIN; // tells its last failure from a new one
-  private Optional<String> startError = Optional.empty(); // while it is backing off
+  private Optional<MemberFailure> failure = Optional.empty();
+  private Instant actorFailedAt = Instant.MIN; // keeps one failure from counting twice
+  private Optional<String> startError = Optional.empty(); // why the last restart has failed
 
   enum Stage {
     RUNNING,
@@ -74,9 +74,8 @@ final class SupervisedRank {
   }
 
   /**
-   * Compares the member with the state of its rank. Repeating this changes nothing. While a
-   * successor is starting it does nothing either, because the outcome of the start decides what
-   * counts.
+   * Returns the member's new failures according to the state of its rank. Does nothing during a
+   * restart, whose outcome must be known first.
    */
   List<MemberFailure> observe(CachedRank rank) {
     List<MemberFailure> news = new ArrayList<>();
@@ -134,7 +133,7 @@ final class SupervisedRank {
     stage = Stage.STARTING;
   }
 
-  /** Records a successor. */
+  /** Records that the member is running again after a restart. */
   void restarted(MeshMember successor) {
     latest = successor;
     failure = Optional.empty();

@@ -120,7 +120,7 @@ public record EventView(
       long shown =
           event instanceof WorldEvent.CausesChanged
               ? 1
-              : causes.size(); // one event per failed rank
+              : causes.size(); // CausesChanged comes for each failed rank, so keep it short
       return description(
           new Causes(causes), causes.stream().limit(shown).collect(Collectors.joining("\n  ")));
     }

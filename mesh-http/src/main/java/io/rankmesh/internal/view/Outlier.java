@@ -46,7 +46,10 @@ public record Outlier(
         .toList();
   }
 
-  /** Combines the findings about the same ranks. Those from usage come first: they persist. */
+  /**
+   * Merges outliers with the same ranks. Those in resource usage come first, because they last
+   * longer than those in stacks.
+   */
   static List<Outlier> merge(List<UsageOutlier> usage, List<Outlier> stacks) {
     Map<RankSet, Outlier> byRanks = new LinkedHashMap<>();
     Stream.concat(usage.stream().map(Outlier::of), stacks.stream())

@@ -72,7 +72,7 @@ public record Overview(
     }
     state.stacks().values().stream()
         .flatMap(stacks -> StacksView.notes(stacks).stream())
-        .min(String::compareTo) // there is room for only one
+        .min(String::compareTo) // the overview has room for only one such note
         .map(Words::printable)
         .ifPresent(notes::add);
     return notes;

@@ -39,7 +39,10 @@ public enum RankCondition {
         : state;
   }
 
-  /** Ranks that have ended never join the control plane that takes over. */
+  /**
+   * Returns the state of ranks that have not joined. After a takeover, these include ranks that had
+   * ended.
+   */
   static RankCondition of(PendingRanks ranks) {
     return ranks.end().map(RankCondition::of).orElse(PENDING);
   }

@@ -44,7 +44,7 @@ public enum Severity {
       return ACTORS_FAILED;
     }
     if (!status.isUp() && world.problems().first().isPresent()) {
-      return RANKS_LOST; // their replacements have not joined
+      return RANKS_LOST; // failed ranks are restarting, and have not joined yet
     }
     if (world.problems().groups().stream().anyMatch(failures -> isRecent(failures, now))) {
       return RECENT_FAILURE;

@@ -34,7 +34,10 @@ record StacksReading(
   static final Duration INTERVAL = Duration.ofSeconds(30);
   static final Duration SOON = Duration.ofSeconds(5);
 
-  /** Covers {@link #INTERVAL} and a read that waits for a silent host. */
+  /**
+   * The age up to which stacks are shown. It covers {@link #INTERVAL} and a read that waits for a
+   * silent host.
+   */
   static final Duration MAX_AGE = Duration.ofSeconds(60);
 
   /** Returns the first reading of a world, whose snapshot was taken before the stacks. */

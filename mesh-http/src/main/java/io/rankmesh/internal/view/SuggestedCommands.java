@@ -77,7 +77,10 @@ public record SuggestedCommands(
     return world + "[{rank}]";
   }
 
-  /** Worlds share hosts, so any host that this world does not use has room for its ranks. */
+  /**
+   * Returns whether the world's ranks could move: some host is neither draining nor used by this
+   * world.
+   */
   private boolean hasSpareHost(WorldSnapshot world) {
     Set<String> unusable = new HashSet<>(system.drainingHosts());
     world.hosts().forEach(host -> unusable.add(host.node()));

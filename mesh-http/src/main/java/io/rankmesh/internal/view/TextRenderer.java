@@ -130,7 +130,10 @@ public final class TextRenderer {
     return ranks.count() == 1 ? ranks.first().toString() : ranks.first() + " to " + ranks.last();
   }
 
-  /** Omits the procs that have failed because of another one, whose output explains more. */
+  /**
+   * Renders the last stderr lines of failed ranks, except those that have failed because of another
+   * rank.
+   */
   private static String stderr(WorldDetails details) {
     List<ProcId> causes =
         details.world().problems().causes().stream().map(ProblemsView.Failure::proc).toList();

@@ -117,7 +117,7 @@ public record WorldSummary(
     world
         .pending()
         .forEach(ranks -> counts.merge(RankCondition.of(ranks), ranks.count(), Integer::sum));
-    if (world.procs().isEmpty()) { // the summary of a finished world has only their exits
+    if (world.procs().isEmpty()) { // a finished world's summary lists exits instead of procs
       for (FinishedWorld.Exit exit : finished.map(FinishedWorld::exits).orElse(List.of())) {
         counts.merge(RankCondition.of(exit.health()), exit.ranks().size(), Integer::sum);
       }

@@ -180,7 +180,8 @@ public final class WorldCache {
       ended.remove(world.id());
       ended.put(world.id(), world.summary().uid());
     }
-    if (ended.size() > 2 * EndedWorld.MAX_KEPT) { // leaves room for the forgotten ones
+    // Remember more ended worlds than the control plane, which may not know all of them.
+    if (ended.size() > 2 * EndedWorld.MAX_KEPT) {
       ended.remove(ended.keySet().iterator().next());
     }
     return diff;

@@ -29,7 +29,7 @@ public record RankGoal(
     return cause != Cause.RECOVERY;
   }
 
-  /** Returns the goal that one restart reaches together with this one. */
+  /** Merges another restart into this goal, so that the rank restarts only once. */
   public RankGoal raisedTo(long incarnation, Cause other) {
     Cause both = Collections.max(List.of(cause, other));
     return new RankGoal(

@@ -66,14 +66,14 @@ public final class UnknownSettings {
     return true;
   }
 
-  /** Labels are empty by default, and a dispatcher accepts all of Akka's dispatcher settings. */
+  /** Returns whether a section accepts any key: an empty one, such as labels, or a dispatcher. */
   private static boolean hasFreeKeys(ConfigObject section) {
     return section.isEmpty() || section.containsKey("executor");
   }
 
   /**
-   * An unknown section may belong to a module that is not on the class path, and the launcher uses
-   * system properties such as {@code mesh.log} that are not settings.
+   * Returns whether an unknown path may be valid elsewhere: in a module that is not on the class
+   * path, or as a launcher's system property such as {@code mesh.log}.
    */
   private boolean isForeign(String path) {
     List<String> keys = ConfigUtil.splitPath(path);

@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
  * to the next. A thread that finds the tick overdue, because it has resumed first, ticks itself.
  */
 public final class AwakeClock {
-  /** How much of a pause counts. */
+  /** The most that this clock advances during one pause of the JVM. */
   static final Duration LONGEST_STEP = Duration.ofMillis(500);
 
   private static final long LONGEST_STEP_NANOS = LONGEST_STEP.toNanos();

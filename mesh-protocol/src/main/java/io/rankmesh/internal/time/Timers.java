@@ -75,7 +75,10 @@ public final class Timers<T> {
                 System::nanoTime, pausesOf(context.getSystem(), AwakeClock::pausedNanos), factory));
   }
 
-  /** Pauses do not advance a scheduler with a time of its own, such as that of the test kit. */
+  /**
+   * Returns the pauses to add to timers: those of the JVM, or none for a scheduler with its own
+   * time, such as the test kit's.
+   */
   static LongSupplier pausesOf(ActorSystem<?> system, LongSupplier ofJvm) {
     return system.classicSystem().scheduler() instanceof LightArrayRevolverScheduler
         ? ofJvm
@@ -126,7 +129,7 @@ public final class Timers<T> {
     return active.containsKey(key);
   }
 
-  /** The actor does not receive the message, even if the timer has already fired. */
+  /** Cancels a timer. The actor does not receive its message, even if it has already fired. */
   public void cancel(Object key) {
     Optional.ofNullable(active.remove(key)).ifPresent(timer -> timer.task.cancel());
   }

@@ -74,7 +74,10 @@ final class AllowedTypes {
     return isBound(type) || isStandard(type);
   }
 
-  /** Ignores bindings of standard types: Akka's own don't copy a byte[], and lack a Double. */
+  /**
+   * Returns the serializer that is bound to a class; empty for a standard type. Akka's serializers
+   * for those don't copy a byte[], and lack a Double.
+   */
   private Optional<Serializer> serializer(Class<?> type) {
     return serializers.computeIfAbsent(
         type, key -> isStandard(key) ? Optional.empty() : registry.boundTo(key));

@@ -24,10 +24,13 @@ import java.util.function.Supplier;
  * large and the output is a {@link PayloadOutput} that takes attachments.
  */
 final class Attachments {
-  /** In bytes. Copying less than this costs less than a separate buffer does. */
+  /** The size of the smallest attachment, in bytes. Smaller data is cheaper to copy inline. */
   static final int SMALLEST = 64 * 1024;
 
-  /** In bytes. The envelopes of a cast to many nodes share a nested payload of this size. */
+  /**
+   * The size in bytes from which a nested payload is attached, so that the envelopes of a cast
+   * share it.
+   */
   private static final int SMALLEST_NESTED = 1024;
 
   /**

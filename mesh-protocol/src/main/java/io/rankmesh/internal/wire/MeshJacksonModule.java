@@ -12,7 +12,7 @@ import io.rankmesh.protocol.routing.Payload;
 public final class MeshJacksonModule extends SimpleModule {
   private static final long serialVersionUID = 1L;
 
-  /** Earlier Jackson versions do not find the creators of some records. */
+  /** The oldest supported minor version of Jackson 2. Earlier ones can't create some records. */
   private static final int FIRST_MINOR = 18;
 
   public MeshJacksonModule() {

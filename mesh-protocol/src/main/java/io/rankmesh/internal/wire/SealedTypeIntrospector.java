@@ -89,7 +89,10 @@ final class SealedTypeIntrospector extends NopAnnotationIntrospector {
     return JsonSetter.Value.construct(Nulls.FAIL, Nulls.FAIL);
   }
 
-  /** An interface with Jackson's annotations for its form is left to Jackson. */
+  /**
+   * Returns whether the mesh writes a type as one of its sealed variants. Types with Jackson's own
+   * annotations are left to Jackson.
+   */
   private static boolean isUnion(Annotated annotated) {
     Class<?> type = annotated.getRawType();
     return type.isInterface()

@@ -30,7 +30,9 @@ import java.util.Set;
 final class ValueModule extends SimpleModule {
   private static final long serialVersionUID = 1L;
 
-  /** Jackson reads these without an error, but as a class of its own choice. */
+  /**
+   * The declared types for which Jackson silently picks a class of its own when it reads a value.
+   */
   private static final Set<Class<?>> GUESSED =
       Set.of(
           Object.class,
@@ -58,7 +60,10 @@ final class ValueModule extends SimpleModule {
     mapper.setTypeFactory(mapper.getTypeFactory().withClassLoader(new AllowedClasses()));
   }
 
-  /** A PolymorphicTypeValidator would miss fields of type Class, and the arguments of a type. */
+  /**
+   * Lets Jackson load only allowed classes. A PolymorphicTypeValidator would miss fields of type
+   * Class, and type arguments.
+   */
   private final class AllowedClasses extends ClassLoader {
     @Override
     protected Class<?> loadClass(String name, boolean resolve) {
@@ -112,8 +117,8 @@ final class ValueModule extends SimpleModule {
     }
 
     /**
-     * Without an annotation, Jackson writes a key with {@code toString}, and passes that text to
-     * any constructor that takes a string. Only the classes of the JDK can be trusted to match.
+     * Refuses a map key of an application's class that Jackson would write with {@code toString}
+     * and read with a constructor. The two may not match.
      */
     @Override
     public JsonSerializer<?> modifyKeySerializer(
@@ -138,7 +143,10 @@ final class ValueModule extends SimpleModule {
                   reason));
     }
 
-    /** Scala compiles a List[Int] to a list of Object, so its containers can't be judged. */
+    /**
+     * Returns whether a type is or contains a {@link #GUESSED} one. Skips Scala's containers,
+     * because List[Int] compiles to a list of Object.
+     */
     private static boolean isGuessed(JavaType type) {
       return type != null
           && !type.getRawClass().getName().startsWith("scala.")

@@ -24,7 +24,7 @@ import java.util.function.Function;
  * <p>Akka's restart would not do: the new epoch would receive the outcomes of the old one's writes.
  */
 public final class Failover {
-  /** Bounds the memory for messages whose senders have given up. */
+  /** The most messages that are remembered as having caused an exception. */
   private static final int MAX_POISONED = 100;
 
   private static final int MAX_FAILURES = 2;
@@ -42,7 +42,10 @@ public final class Failover {
 
   private record Received(SystemMessage message) implements Command {}
 
-  /** A message has caused an exception. Its repetitions must not end every epoch. */
+  /**
+   * Reports that a message has crashed the control plane, so that its repetitions don't crash every
+   * later epoch.
+   */
   public record Poisoned(SystemMessage message, RuntimeException cause) implements Command {}
 
   private record Begin() implements Command {}
@@ -81,8 +84,9 @@ public final class Failover {
   }
 
   /**
-   * Messages between two epochs are lost, as in any failover. A call that has failed is refused.
-   * Any other message gets a second epoch, because its sender can't handle a refusal.
+   * Forwards a message to the current epoch, or drops it if there is none. Refuses a call that has
+   * caused an exception. Other messages get a second try, because their senders can't handle a
+   * refusal.
    */
   private Behavior<Command> onMessage(SystemMessage message) {
     List<RuntimeException> causes =

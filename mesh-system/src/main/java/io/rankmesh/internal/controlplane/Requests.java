@@ -207,7 +207,8 @@ public final class Requests {
   private Runnable onSubscribe(SystemMessage.Subscribe request) {
     subscriptions.renew(request.subscriber());
     if (subscriptions.contains(request)) {
-      replies.confirmIfInTransit(request.subscriber()); // the bookmark may wait behind the state
+      // The reply may have to wait behind a large state that is still in transit.
+      replies.confirmIfInTransit(request.subscriber());
       return () -> subscriptions.confirm(request);
     }
     if (isAhead(request)) {

@@ -87,7 +87,10 @@ public record SystemSettings(
     return Collections.max(List.of(times));
   }
 
-  /** Outlasts a host's wait for a proc, so that the error contains the cause that it reports. */
+  /**
+   * Returns the default timeout of a change. It outlasts a host's wait for a proc, so that the
+   * error has the cause that the host reports.
+   */
   private static Duration derivedChangeTimeout(Config root) {
     Duration start = ProcStartTimeout.from(root);
     return Duration.ofSeconds(Math.max(55, start.toSeconds() + 10));

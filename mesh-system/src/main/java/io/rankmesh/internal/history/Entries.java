@@ -26,7 +26,7 @@ final class Entries {
   private Optional<Entry> firstFailure = Optional.empty();
   private int omitted;
 
-  /** An entry into which later ones of its topic can be merged. It keeps the latest text. */
+  /** A timeline entry that absorbs later entries with the same topic, and keeps the latest text. */
   static final class Entry {
     private final Kind kind;
     private final String topic;

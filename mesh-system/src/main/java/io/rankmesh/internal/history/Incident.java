@@ -25,7 +25,10 @@ final class Incident {
 
   private final FailureHistory failures = new FailureHistory();
   private final BitSet ranks = new BitSet();
-  private final Set<String> consequences = new HashSet<>(); // kinds of failures
+
+  /** The kinds of failures that another failure has caused. */
+  private final Set<String> consequences = new HashSet<>();
+
   private final long from;
   private long to;
 
@@ -96,7 +99,10 @@ final class Incident {
     return entries;
   }
 
-  /** Failure times come from the hosts' clocks, so only their differences are used. */
+  /**
+   * Converts a failure's time to the timeline's clock. Uses only its distance from {@code began},
+   * because it comes from a host's clock.
+   */
   private long time(Instant began, Instant at) {
     return Math.min(to, from + Math.max(0, Duration.between(began, at).toMillis()));
   }

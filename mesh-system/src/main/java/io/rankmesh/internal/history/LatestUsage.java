@@ -98,7 +98,10 @@ final class LatestUsage {
     private Usage usage;
     private long at;
 
-    /** The memory of a healthy JVM grows until it has touched its whole heap. */
+    /**
+     * The measure that is checked for leaks. For a JVM that is the heap, because even a healthy
+     * JVM's resident memory grows.
+     */
     private Measure watched = Measure.MEMORY;
 
     private LeakDetector leaks = new LeakDetector();
@@ -107,7 +110,10 @@ final class LatestUsage {
       usage = first;
     }
 
-    /** The sample of an exiting process lacks the sizes. They are kept to explain the exit. */
+    /**
+     * Records a sample. Keeps the previous sizes if it has none, as from an exiting process,
+     * because they may explain the exit.
+     */
     void add(long now, Usage sample) {
       Map<Measure, Double> values = new HashMap<>(sizes().values());
       values.putAll(sample.values());

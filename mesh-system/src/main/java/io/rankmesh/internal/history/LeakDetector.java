@@ -67,7 +67,7 @@ final class LeakDetector {
     return (long) SCALE_BYTES * scales.size();
   }
 
-  /** Applies the rule to windows of one length. */
+  /** Looks for steady growth in windows of one length. */
   private static final class Scale {
     private final long windowSamples;
 

@@ -160,7 +160,7 @@ public final class WorldHistory {
     return !usage.ranks().isEmpty() && usage.values().values().stream().allMatch(Double::isFinite);
   }
 
-  /** An exiting process reports zero memory, which is not a real sample. */
+  /** Drops a memory value of zero, which an exiting process reports. */
   private static Usage withoutZeroMemory(Usage usage) {
     if (usage.values().getOrDefault(Measure.MEMORY, 1.0) > 0) {
       return usage;

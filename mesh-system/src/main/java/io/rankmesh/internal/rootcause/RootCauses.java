@@ -42,7 +42,7 @@ public final class RootCauses {
   /** How much sooner than the failure detector a peer may notice that a host is gone. */
   private static final Duration HOST_DETECTION = Duration.ofMinutes(1);
 
-  /** A failed actor does not crash its proc, so it does not explain procs that exit much later. */
+  /** How long after an actor's failure the exit of a proc may count as its consequence. */
   private static final Duration ACTOR_EFFECT = Duration.ofMinutes(1);
 
   /** Minimum ratio at which the more frequent of two kinds of errors may follow from the other. */
@@ -114,7 +114,7 @@ public final class RootCauses {
     return at;
   }
 
-  /** Returns the groups whose errors are frequent, if another error at that time is not. */
+  /** Returns the failures that coincide with a much rarer one, which has probably caused them. */
   private static List<FailureGroup> crowds(Collection<FailureGroup> causes) {
     List<FailureGroup> left = new ArrayList<>(causes);
     List<FailureGroup> crowds = new ArrayList<>();
@@ -132,13 +132,13 @@ public final class RootCauses {
                           .anyMatch(other -> isAtSameTime(other, group)))
               .toList();
       crowds.addAll(found);
-    } while (left.removeAll(found)); // then the types of the others can be rarer
+    } while (left.removeAll(found)); // removing groups changes the counts by type
     return crowds;
   }
 
   /**
-   * Errors of one type can differ in their details, so counts are summed per type only when the
-   * types differ.
+   * Returns whether one failure has hit far fewer ranks than another. If their exception types
+   * differ, compares the totals of those types.
    */
   private static boolean isFarRarer(
       FailureGroup rare, FailureGroup frequent, Map<String, Integer> byType) {

@@ -119,8 +119,8 @@ public final class ChildTable {
     WorldId world = launch.proc().proc().world();
     Map<WorldUid, MemoryShare> granted = history(world).memory;
     MemoryShare known = granted.get(launch.uid());
-    if (known
-        != null) { // ranks that begin apart can't share a JVM, so there may be more than planned
+    if (known != null) {
+      // Ranks that start separately need more JVMs than planned.
       int jvms =
           Math.max(
               known.jvms(),
@@ -135,7 +135,7 @@ public final class ChildTable {
         chosenHeapBytes
             .map(heap -> new MemoryShare(jvms, heap, Optional.empty()))
             .orElseGet(() -> MemoryShare.of(jvms, totalBytes, memoryShares()));
-    granted.clear(); // of an earlier world with this name
+    granted.clear(); // drops the share of an earlier world of this name
     if (share.shortage().isEmpty()) {
       granted.put(launch.uid(), share);
     }

@@ -84,7 +84,10 @@ public final class HostLifecycle {
     return isExiting && table.isEmpty() && agents.isEmpty();
   }
 
-  /** An abandoned actor may still be running, so the lease must then expire instead. */
+  /**
+   * Returns whether all procs have certainly stopped. An abandoned actor may still run, so the
+   * host's lease must then expire instead.
+   */
   public boolean mayReleaseLease() {
     return isShutDown() && abandoned.isEmpty();
   }

@@ -63,7 +63,7 @@ final class BatchBuilder {
     return events;
   }
 
-  /** A batch contains only one start of each rank, and reports each gap. */
+  /** Returns whether two events are bytes of the same stream of a rank, and so can be joined. */
   private static boolean isContinued(RankOutput event, RankOutput next) {
     return event instanceof Bytes some
         && next instanceof Bytes more

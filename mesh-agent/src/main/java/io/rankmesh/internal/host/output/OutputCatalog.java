@@ -22,15 +22,22 @@ import java.util.function.Predicate;
  */
 final class OutputCatalog {
   private final Map<ProcIncarnation, StoredOutput> outputs = new LinkedHashMap<>();
-  private final Set<WorldId> worlds = new HashSet<>(); // until they are removed
-  private final Set<WorldId> stopped =
-      new HashSet<>(); // the next incarnation belongs to a new world
-  private final Map<ProcId, ProcIncarnation> forgotten = new HashMap<>(); // of these worlds
+  private final Set<WorldId> worlds = new HashSet<>();
+
+  /** A proc that starts under one of these names belongs to a new world. */
+  private final Set<WorldId> stopped = new HashSet<>();
+
+  /**
+   * The latest incarnation of each rank that the host has forgotten, but whose output is still
+   * listed.
+   */
+  private final Map<ProcId, ProcIncarnation> forgotten = new HashMap<>();
 
   void add(StoredOutput output) {
     WorldId world = output.proc().proc().world();
     boolean wasStopped = stopped.remove(world);
-    if (worlds.add(world) || wasStopped) { // hides an earlier world of this name
+    // Hide the output of an earlier world of this name.
+    if (worlds.add(world) || wasStopped) {
       matching(old -> old.proc().proc().world().equals(world) && old.isClosed())
           .forEach(old -> unlist(old.proc()));
     }
@@ -50,7 +57,7 @@ final class OutputCatalog {
     return all().stream().filter(condition).toList();
   }
 
-  /** Records that output is no longer owed to its reader. */
+  /** Records that output need no longer be kept for its reader. */
   void settle(StoredOutput output) {
     output.settle();
     deleteUnlessNeeded(output);

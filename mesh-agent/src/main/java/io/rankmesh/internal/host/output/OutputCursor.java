@@ -78,7 +78,7 @@ final class OutputCursor {
     position = chunk.next();
   }
 
-  /** A cursor that is ready and finds no chunk is at the end of a closed spool. */
+  /** Adds the end of both streams to a batch, after reporting any lost output. */
   private void end(BatchBuilder batch) {
     reportGap(spool().size(), LAST_PLACE, batch);
     spool().whyCut().ifPresent(why -> batch.add(LAST_PLACE, new RankOutput.Lost(proc, why)));

@@ -180,7 +180,10 @@ final class OutputServer {
     return Behaviors.same();
   }
 
-  /** Begins to listen before it looks at the spools, so that it misses no change. */
+  /**
+   * Replies to the waiting clients that have new output. Listens for changes first, so that it
+   * misses none.
+   */
   private Behavior<Command> onFlush() {
     List<ReadSession> waiting = sessions.values().stream().filter(ReadSession::isWaiting).toList();
     isListening.set(!waiting.isEmpty());
@@ -197,7 +200,8 @@ final class OutputServer {
   }
 
   private Behavior<Command> onBegun(StoredOutput output) {
-    timers.cancel(new WorldExpired(output.proc().proc().world())); // an earlier one of this name
+    // The expiry of an earlier world of this name must not remove the new output.
+    timers.cancel(new WorldExpired(output.proc().proc().world()));
     catalog.add(output);
     sessions.values().forEach(session -> session.onBegun(output));
     output.owedTo().ifPresent(this::expectReader);
@@ -240,7 +244,10 @@ final class OutputServer {
     }
   }
 
-  /** The reader need not be the creator, and loses nothing while it keeps contacting the host. */
+  /**
+   * Handles the loss of a world's creator. The output is kept while its reader, which may be
+   * another client, still contacts the host.
+   */
   private Behavior<Command> onAbandoned(Abandoned abandoned) {
     String reader = abandoned.reader();
     catalog.owedTo(reader).stream()
@@ -272,7 +279,10 @@ final class OutputServer {
     return Behaviors.same();
   }
 
-  /** Gives up the output of exited procs. Running ones keep waiting, as they would for a pipe. */
+  /**
+   * Discards the output of exited procs whose reader has been gone for too long. Running procs keep
+   * waiting for the reader.
+   */
   private Behavior<Command> onReaderExpired(ReaderExpired expired) {
     String reader = expired.reader();
     List<StoredOutput> owed = catalog.owedTo(reader);

@@ -53,7 +53,10 @@ final class ReadSession {
     newestFirst.forEach(output -> cursors.add(0, cursor(output, beginning(output, linesLeft))));
   }
 
-  /** The last lines of a rank may belong to several of its incarnations. */
+  /**
+   * Returns where a client starts to read. The last lines of a rank may span several incarnations,
+   * which share {@code linesLeft}.
+   */
   private Position beginning(StoredOutput output, Map<ProcId, Integer> linesLeft) {
     if (!(selection instanceof OfRanks some)) {
       return output.acknowledged();
@@ -168,8 +171,9 @@ final class ReadSession {
   }
 
   /**
-   * The ranks of a reader get equal shares of the bytes (start-time fair queuing), so that a quiet
-   * rank never waits for the backlog of another. Other clients read the oldest output first.
+   * Returns a cursor's place in the queue. An output reader gets equal shares of all ranks
+   * (start-time fair queuing), so that a quiet rank never waits. Other clients get the oldest
+   * output first.
    */
   private Turn turn(OutputCursor cursor) {
     return selection instanceof OfReader
@@ -177,7 +181,7 @@ final class ReadSession {
         : new Turn(cursor.nextPlace(), cursor);
   }
 
-  /** A start of a rank is read only after its earlier incarnations. */
+  /** Returns the cursors that can advance, considering only the oldest incarnation of each rank. */
   private List<OutputCursor> ready() {
     Set<ProcId> ranks = new HashSet<>();
     List<OutputCursor> ready = new ArrayList<>();

@@ -66,13 +66,13 @@ final class StoredOutput {
     spool.ifPresent(held -> held.release(position));
   }
 
-  /** Records that the output is no longer owed to its reader. */
+  /** Records that the output need no longer be kept for its reader. */
   void settle() {
     owedTo = Optional.empty();
     spool.ifPresent(Spool::stopHolding);
   }
 
-  /** Records that the creator of its world is gone. */
+  /** Records that the client which created this output's world is gone. */
   void abandon() {
     isAbandoned = true;
   }

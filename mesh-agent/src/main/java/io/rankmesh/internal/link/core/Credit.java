@@ -10,7 +10,10 @@ import io.rankmesh.internal.link.core.Destinations.Destination;
 final class Credit {
   private static final int SHARES = 64;
 
-  /** Bounds the mailboxes of a node too, because the envelopes of a cast cost few bytes. */
+  /**
+   * The most envelopes that may be sent and not yet handled. The limit in bytes is not enough,
+   * because a cast's envelopes share one payload.
+   */
   private static final int MAX_ENVELOPES = 1 << 19;
 
   private static final int SHARE_OF_ENVELOPES = 256;
@@ -32,8 +35,8 @@ final class Credit {
   }
 
   /**
-   * Returns true if an envelope may join one of its cast that is admitted. Its destination may be a
-   * share behind, because even equally fast receivers are acknowledged at different times.
+   * Returns whether an envelope may travel with the others of its cast. Its destination gets twice
+   * the usual share, because equally fast receivers acknowledge at different times.
    */
   boolean admitsWithOthers(Outgoing message) {
     return fits(

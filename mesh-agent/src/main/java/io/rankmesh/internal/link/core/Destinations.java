@@ -79,12 +79,13 @@ final class Destinations {
   static final class Destination {
     final Target target;
     final int number;
-    final Map<Long, Outgoing> waiting = new LinkedHashMap<>(2); // accepted, by message number
-    Lanes.@Nullable Transfer latest; // a head names a destination at most once
+    // The messages that the other node has accepted but not begun to handle, by number.
+    final Map<Long, Outgoing> waiting = new LinkedHashMap<>(2);
+    Lanes.@Nullable Transfer latest; // keeps a transfer from naming this destination twice
     boolean isNamed; // whether the other node was told what the number stands for
     int open; // posted messages without an outcome
     long settled; // messages that were delivered to its port, and have an outcome
-    int sent; // this and the next are charged to the credit
+    int sent; // sent and sentBytes count the messages that use credit
     long sentBytes;
 
     Destination(Target target, int number) {

@@ -52,7 +52,7 @@ final class Lanes {
   /** The envelopes that one head describes. */
   static final class Transfer {
     private final List<Outgoing> envelopes = new ArrayList<>(1);
-    private int named; // the destinations of this many envelopes have their names
+    private int named; // index of the first envelope whose destination may lack a name
     long number; // 0 until the head is sent
     int charged; // envelopes that hold credit
 
@@ -327,7 +327,8 @@ final class Lanes {
             isNewType ? Optional.of(type) : Optional.empty(),
             unlessEqual(envelope.sender(), lastSender),
             unlessEqual(envelope.headers(), lastHeaders),
-            message.isLarge(limits) || message.isAwaited()); // a large one holds much credit
+            // A prompt ack frees a large one's credit.
+            message.isLarge(limits) || message.isAwaited());
     lastSender = envelope.sender();
     lastHeaders = envelope.headers();
     return head;

@@ -4,7 +4,8 @@ import io.rankmesh.internal.settings.Settings;
 import java.time.Duration;
 
 /**
- * The settings in the section {@code mesh.link}, in messages, bytes and nanoseconds.
+ * The settings in the section {@code mesh.link}, in messages, bytes and nanoseconds. A message has
+ * <em>begun</em> once its actor starts to handle it.
  *
  * @param delivery time without progress after which the messages of a link are returned
  * @param lease how long after an echoed ack was sent handling may begin

@@ -23,7 +23,7 @@ public final class Outgoing {
   private final Listener listener;
   private Target target;
   final Content content;
-  SendMemory.@Nullable Account account; // from the admission to the outcome
+  SendMemory.@Nullable Account account; // where the message is counted until its outcome
 
   // The state in the current epoch of a link, which only the sender's thread uses.
   Lanes.@Nullable Lane lane; // until the other node has accepted all of the message
@@ -31,7 +31,7 @@ public final class Outgoing {
   Lanes.@Nullable Transfer transfer; // null until it has credit
   long position; // in the order of posting
   boolean sent; // whether the other node may have all of the message
-  int restarts; // of its transfer, after a seal
+  int restarts; // how often a new epoch has restarted the transfer
 
   /** Receives the one outcome of a message, on any thread. Must not block or throw. */
   public interface Listener {
@@ -125,7 +125,10 @@ public final class Outgoing {
     listener.onReturned(new ReturnedMessage(envelope, forDestination(why)));
   }
 
-  /** A link to a shared JVM is closed with the loss of any of its procs, which stands for all. */
+  /**
+   * Returns the cause with this message's destination as the lost proc. A link to a shared JVM is
+   * closed with the loss of just one of its procs.
+   */
   private FailureCause forDestination(FailureCause why) {
     if (why instanceof FailureCause.Unknown unknown) {
       return new FailureCause.Unknown(

@@ -2,7 +2,7 @@ package io.rankmesh.internal.link.core;
 
 /** Decides when a sender without progress probes the other node, with exponential backoff. */
 final class ProbeTimer {
-  private static final long LONGEST = 5; // multiple of the initial pause
+  private static final long LONGEST = 5; // the longest pause, as a multiple of the first
 
   private final long first;
   private long pause;

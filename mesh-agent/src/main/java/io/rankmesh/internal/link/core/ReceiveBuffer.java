@@ -44,7 +44,7 @@ final class ReceiveBuffer {
   private final Map<String, Deque<Incoming>> lanes = new HashMap<>();
   private long messages;
   private long envelopes;
-  private @Nullable ActorId sender; // of the last head, as are the headers
+  private @Nullable ActorId sender; // a head omits sender and headers if they equal these
   private @Nullable Headers headers;
   private boolean hasNewGrant;
 
@@ -56,11 +56,11 @@ final class ReceiveBuffer {
     private final @Nullable ActorId from = sender;
     private final @Nullable Headers itsHeaders = headers;
     private final Inbox first;
-    private int delivered; // number of envelopes
-    private @Nullable Payload payload; // until it is read
+    private int delivered; // the number of envelopes passed to their ports
+    private @Nullable Payload payload; // null after deserialization
     private @Nullable CompletableFuture<Read> reading;
 
-    // Of a large message.
+    // Used only if the message arrives in fragments.
     private long size;
     private @Nullable Reservation memory;
     private @Nullable Reassembly reassembly;

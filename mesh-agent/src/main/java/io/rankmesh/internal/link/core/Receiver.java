@@ -34,7 +34,7 @@ public final class Receiver {
   private Optional<FailureCause> exit = Optional.empty();
   private boolean awaitsFin;
   private long frameAt;
-  private long receivedBefore; // in earlier epochs
+  private long receivedBefore; // envelopes received in earlier epochs
   private long duplicates;
 
   private long ackNumber; // of the last ack
@@ -228,7 +228,8 @@ public final class Receiver {
    * @param why the reason with which the unhandled messages are returned
    */
   public void exit(FailureCause why, long now) {
-    awaitsFin = now - frameAt < 2 * limits.lease(); // a sender that waits renews the lease
+    // A sender that waits for outcomes keeps renewing the lease, so a silent one needs no ack.
+    awaitsFin = now - frameAt < 2 * limits.lease();
     exit = Optional.of(why);
     close();
 

@@ -110,7 +110,8 @@ final class SendBuffer {
     window.onAck(ack, this::onAccepted, now);
     boolean awaitedGrant = lanes.onGrants(ack.grants());
     int before = waiting;
-    ack.rejects().forEach(this::onReject); // first, because progress counts only the others
+    // Apply the rejects first, because the progress does not count rejected messages.
+    ack.rejects().forEach(this::onReject);
     ack.progress().forEach(this::onProgress);
     return accepts || awaitedGrant || waiting < before;
   }

@@ -66,7 +66,10 @@ public final class SendMemory {
                 + "; wait for the outcomes of earlier messages"));
   }
 
-  /** The shares of many receivers of small messages must not add up to a multiple of the limit. */
+  /**
+   * Returns whether there is room for a message. Beyond the node's limit, each receiver still gets
+   * a share; for small messages, the shares together get half the limit.
+   */
   private boolean fits(Outgoing message, Account account) {
     boolean isLarge = isLarge(message);
     long limit = limits.queueBytes();
@@ -86,7 +89,10 @@ public final class SendMemory {
     return message.size() > limits.frameBytes();
   }
 
-  /** An account that is removed while it gets a message still counts that message. */
+  /**
+   * Returns the account of a receiver, and drops idle accounts when there are many. A message that
+   * races with this is still counted.
+   */
   private Account accountOf(Object receiver) {
     Account known = accounts.get(receiver);
     if (known != null) {
@@ -140,7 +146,10 @@ public final class SendMemory {
       return usesAfter == (sign > 0 ? 1 : 0);
     }
 
-    /** Omits what is already counted for other receivers of the same content. */
+    /**
+     * Returns the bytes in use, without those that this content already occupies for other
+     * receivers.
+     */
     long bytesBesides(Outgoing.Content content) {
       long own = 0;
       if (content.admitted.get() > 0) {

@@ -61,14 +61,14 @@ public final class Sender {
   private State state = State.IDLE;
   private @Nullable FailureCause down;
   private SendBuffer buffer;
-  private boolean isAcknowledged; // in this epoch
+  private boolean isAcknowledged; // whether an ack has arrived in this epoch
   private boolean mayBeLeased; // whether a frame of this epoch may have given a lease
   private boolean isEchoDue;
   private long finTo; // the node to which a FIN is due, or 0
   private long lastPeer; // the node for which the link was last closed for good
   private long lastAckAt;
   private long movedAt; // when a message last made progress or got its outcome
-  private long healthyAt; // as movedAt, or when the link last waited only for the receiving actors
+  private long healthyAt; // when a message last progressed, or waited only for its actor
   private long probedUntil;
 
   /**
@@ -153,12 +153,13 @@ public final class Sender {
       return;
     }
     if (ack.epoch() != epoch || formerPeers.contains(ack.from())) {
-      isEchoDue |= down != null && ack.from() == peer; // alive, but in an older epoch
+      // Even an ack of an older epoch shows that the peer is alive, so answer it.
+      isEchoDue |= down != null && ack.from() == peer;
       return;
     }
     boolean isOther = peer != 0 && ack.from() != peer;
     if (ack.number() == LinkAck.NOT_ME) {
-      if (isOther) { // proven only by an ack of a frame for the known process
+      if (isOther) { // another process has replied at the address, so the peer has exited
         closeForGood(now);
       }
     } else if (!isOther && echo.onAck(ack, now)) {

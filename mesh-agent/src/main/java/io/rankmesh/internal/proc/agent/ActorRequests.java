@@ -147,7 +147,7 @@ public record ActorRequests(
       start(name.value(), origin, spec.actorType(), spec.params(), Slice.all(spec.shape()))
           .whenComplete(
               (reference, failure) -> {
-                if (failure != null) { // otherwise, the ledger contains the actor
+                if (failure != null) { // a successful start is already in the ledger
                   ledger.refused(name.value(), origin, Throwables.message(failure), setup.now());
                 }
               });
@@ -196,7 +196,9 @@ public record ActorRequests(
         });
   }
 
-  /** Runs on the thread of the new actor, because parameters may be large. */
+  /**
+   * Deserializes an actor's parameters. Runs on the new actor's thread, because they may be large.
+   */
   private Object decode(Payload params, ActorType<?, ?> type) {
     try {
       return codec.decode(params, type.params());

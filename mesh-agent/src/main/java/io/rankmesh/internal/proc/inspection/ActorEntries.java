@@ -49,7 +49,10 @@ final class ActorEntries {
     return actor(entry).state() == State.WAITING || isFree(entry);
   }
 
-  /** The time of the entry becomes that of the wait, because a task may have run for hours. */
+  /**
+   * Marks an actor's entry as waiting. Shows the age of the wait, because its task may have run for
+   * hours.
+   */
   private static RankActivity waiting(RankActivity entry, Duration age) {
     Activity.Actor actor = actor(entry);
     return new RankActivity(

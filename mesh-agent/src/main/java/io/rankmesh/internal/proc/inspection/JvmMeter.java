@@ -21,7 +21,9 @@ public final class JvmMeter {
           .filter(pool -> pool.getType() == MemoryType.HEAP)
           .toList();
 
-  /** ZGC and Shenandoah report their concurrent work as "Cycles". */
+  /**
+   * The collectors that report pauses. ZGC and Shenandoah also report concurrent work, as "Cycles".
+   */
   private final List<GarbageCollectorMXBean> pauses =
       ManagementFactory.getGarbageCollectorMXBeans().stream()
           .filter(collector -> !collector.getName().endsWith("Cycles"))
@@ -56,7 +58,10 @@ public final class JvmMeter {
         (previous.sentBytes() - before.sentBytes()) / seconds);
   }
 
-  /** A young collection adds to the old generation, but does not update its collection usage. */
+  /**
+   * Returns a pool's usage after the last collection. Reads the old generation's current usage,
+   * because a young collection adds to it without updating its collection usage.
+   */
   private static MemoryUsage afterCollection(MemoryPoolMXBean pool) {
     boolean isOld = pool.getName().contains("Old") || pool.getName().contains("Tenured");
     return isOld ? pool.getUsage() : pool.getCollectionUsage();

@@ -28,7 +28,7 @@ public final class ProcMeter implements Extension {
   private final ActorSystem<?> system;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(LocalSampler::newThread);
-  private @Nullable LocalSampler shared; // from the first sample of several procs on
+  private @Nullable LocalSampler shared; // null until several procs are sampled
 
   private ProcMeter(ActorSystem<?> system) {
     this.system = system;

@@ -52,22 +52,30 @@ public final class StackReader {
   /** Main class of the mesh's own programs. */
   private static final String MAIN = "io.rankmesh.cli.Main";
 
-  /** The messages and asks of these packages are internal, so only its tasks are shown. */
+  /**
+   * The package prefix of the actors of jobs. Their messages are internal, so only their tasks are
+   * shown.
+   */
   private static final String COMPUTE = "io.rankmesh.internal.compute.";
 
   private final WorldId world;
   private final Set<String> computeActors = new HashSet<>();
   private final List<Seen> actors = new ArrayList<>(); // of the requested ranks
   private final Map<ActorId, List<SeenTask>> tasks = new HashMap<>(); // of the requested ranks
-  private final RankSet ranks; // those in this JVM
+  private final RankSet ranks; // the requested ranks that run in this JVM
   private final List<AskProgress> asks;
   private final Map<Long, Observation> actorOn = new HashMap<>(); // by thread, of all worlds
   private final ThreadDump dump;
-  private final Map<ActorThread, List<String>> sampled; // of actors with long mailboxes
+
+  /** The sampled stacks of actors with long mailboxes. */
+  private final Map<ActorThread, List<String>> sampled;
+
   private final List<RankActivity> ranksWithoutActors = new ArrayList<>();
   private final ActorClasses classes = new ActorClasses();
   private final ActorClasses classesOfOthers = new ActorClasses(); // of other worlds
-  private boolean othersHaveBusyChildren; // actors outside the requested ranks
+
+  /** Whether actors outside the requested ranks have busy children. */
+  private boolean othersHaveBusyChildren;
 
   private final long now;
 
@@ -129,7 +137,10 @@ public final class StackReader {
                 .toList());
   }
 
-  /** The actor that keeps the state of jobs matters only while it closes a value. */
+  /**
+   * Returns whether to list an actor. The internal one that holds RankLocal values is listed only
+   * while it is busy.
+   */
   private static boolean isShown(GuardedActor actor) {
     return !actor.messages().getPackageName().equals(COMPUTE + "code")
         || actor.guard().thread().observe().isBusy();
@@ -173,7 +184,8 @@ public final class StackReader {
       List<SeenTask> list = Objects.requireNonNullElse(tasks.remove(id), List.of());
       all.addAll(ActorEntries.of(handlers(seen), list.stream().map(this::task).toList(), reports));
     }
-    tasks.values().stream().flatMap(List::stream).map(this::task).forEach(all::add); // no actor
+    // The remaining tasks have outlived their actors.
+    tasks.values().stream().flatMap(List::stream).map(this::task).forEach(all::add);
     all.addAll(ranksWithoutActors);
     all.addAll(userThreads());
     return StackAnalysis.withLatestAsks(

@@ -94,7 +94,8 @@ final class ThreadDump {
     String name =
         actor == null ? "thread " + holder.getThreadName() : actor.source().actor().toString();
     Optional<String> place = StackTrace.userFrame(holder.getStackTrace());
-    boolean isMonitor = thread.getThreadState() == Thread.State.BLOCKED; // released on return
+    // Unlike an explicit lock, a monitor can't be left over from an earlier message.
+    boolean isMonitor = thread.getThreadState() == Thread.State.BLOCKED;
     boolean mayBeOlder = place.isEmpty() || (actor != null && isYoungerThanWaiters(holder, actor));
     String earlier = isMonitor || !mayBeOlder ? "" : ranOn.apply(holder);
     String why;
@@ -125,7 +126,8 @@ final class ThreadDump {
   }
 
   /**
-   * If so, a lock may be left over from an earlier message on the thread, perhaps of another actor.
+   * Returns whether a lock's holder began its current message well after others began to wait. An
+   * earlier message on that thread may then have left the lock held.
    */
   private boolean isYoungerThanWaiters(ThreadInfo holder, Observation actor) {
     Long waiting = holders.get(holder.getThreadId());

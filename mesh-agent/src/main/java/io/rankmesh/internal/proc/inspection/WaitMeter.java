@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class WaitMeter {
   private static final Logger LOG = LoggerFactory.getLogger(WaitMeter.class);
 
-  /** Constant, because it only delays the sample in which a report blocks. */
+  /** How long a sample waits for a progress report that blocks. */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final Executor reader =

@@ -182,7 +182,7 @@ public final class ActorLifecycle {
     return begun;
   }
 
-  /** Thread-safe. */
+  /** Reports a committed checkpoint to the control plane. Thread-safe. */
   private void sendCheckpoint(String checkpoint) {
     if (setup.mode() == ProcMode.JOINING) {
       setup.controlPlane().tell(new ReportCheckpoint(setup.id(), checkpoint));
@@ -218,7 +218,7 @@ public final class ActorLifecycle {
         });
   }
 
-  /** Has no effect if the actor has terminated or its start has timed out. */
+  /** Completes the start of an actor, unless it has terminated or its start has timed out. */
   public void onBegan(ProcAgentCommand.ActorBegan began) {
     ActorId actor = began.actor();
     Child child = children.get(actor);
@@ -262,7 +262,8 @@ public final class ActorLifecycle {
     if (ledger.isRunning(actor, stop.spawnId())) {
       Child child = beginStop(stop);
       long arrivedAt = AwakeClock.nanos() - IN_AGENTS_MAILBOX.toNanos();
-      // Skipped messages come again, behind the marker. The timeout then stops the actor.
+      // Stop the actor when it reaches this marker. If it skips messages that a link will resend,
+      // the marker is ignored, and the timeout stops it.
       ProcAgentCommand drained = new ProcAgentCommand.MailboxDrained(child.ref());
       child.ref().tell(new MailboxMarker(context.getSelf(), drained, OptionalLong.of(arrivedAt)));
     } else {
@@ -389,7 +390,8 @@ public final class ActorLifecycle {
         !hasBegun || supervise.test(new ActorSupervisionEvent(actor, cause, setup.now()));
     ledger.terminated(actor, cause instanceof Cause.Failed, why, setup.now());
     leases.release(actor);
-    child.begun().completeExceptionally(new IllegalStateException(why)); // unless it had started
+    // This has no effect if the actor had started.
+    child.begun().completeExceptionally(new IllegalStateException(why));
     for (StopRequest request : child.stops()) {
       timers.cancel(request);
       ActorRef<StopActorResult> caller = request.stop().replyTo();

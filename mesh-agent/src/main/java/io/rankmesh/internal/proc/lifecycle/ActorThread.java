@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * time enters and leaves; all other methods may be called on any thread.
  */
 public final class ActorThread {
-  /** Shorter activities are not reported. Constant, because it affects only what people read. */
+  /** How long a handler must run before it is reported. */
   private static final long LONG_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final Thread INTERRUPTING = new Thread();

@@ -18,7 +18,10 @@ import java.util.function.Supplier;
  * and its proc.
  */
 public final class BlockingTasks {
-  /** That of a main thread on Linux. The default of a proc is too small for recursive programs. */
+  /**
+   * The stack size of a task, as for a main thread on Linux. A proc's default is too small for
+   * recursive programs.
+   */
   private static final long STACK_BYTES = 8L << 20;
 
   private final String threadPrefix;

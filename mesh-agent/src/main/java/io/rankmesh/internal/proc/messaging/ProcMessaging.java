@@ -71,8 +71,13 @@ public final class ProcMessaging implements LinkedProc {
   private final Map<PortId, MailboxPort> ports = new ConcurrentHashMap<>();
   private final Map<ActorId, ActorRef<Undeliverable>> listeners = new ConcurrentHashMap<>();
   private final Map<ActorId, Rendezvous> members = new ConcurrentHashMap<>();
-  private final Set<ActorId> owners = ConcurrentHashMap.newKeySet(); // may open ports
-  private final Set<ActorId> terminated = ConcurrentHashMap.newKeySet(); // while awaitsSpawns
+
+  /** The actors and clients that may open ports. */
+  private final Set<ActorId> owners = ConcurrentHashMap.newKeySet();
+
+  /** The actors that have terminated while {@code awaitsSpawns} was set. */
+  private final Set<ActorId> terminated = ConcurrentHashMap.newKeySet();
+
   private final AtomicInteger events = new AtomicInteger();
   private final Router router;
   private final AddressBook addresses;
@@ -300,8 +305,8 @@ public final class ProcMessaging implements LinkedProc {
   }
 
   private void returned(ReturnedMessage message) {
-    if (links.local(id())
-        != this) { // the proc is gone, and a later one of its name must not get it
+    if (links.local(id()) != this) {
+      // This proc is gone, and its successor must not get the message.
       links.lost(message);
       return;
     }

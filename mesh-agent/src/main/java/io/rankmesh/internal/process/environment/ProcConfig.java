@@ -41,7 +41,10 @@ public final class ProcConfig implements AutoCloseable {
 
   /** A file in a directory of its own, which is locked as long as the host runs. */
   private record SettingsFile(Path path, Closeable lock) {
-    /** After the system has deleted the directory, another user can create one with its name. */
+    /**
+     * Returns whether the file exists in a private directory. Another user may have recreated a
+     * deleted directory.
+     */
     boolean exists() throws IOException {
       return PrivateDirectory.isPrivate(requireNonNull(path.getParent())) && Files.exists(path);
     }
@@ -132,7 +135,10 @@ public final class ProcConfig implements AutoCloseable {
         .withFallback(withoutDefaults(host.root(), ConfigFactory.defaultReference().root()));
   }
 
-  /** Keeps a value that was set to its default, because a proc has other defaults than its host. */
+  /**
+   * Removes the values that come from a reference.conf. Keeps those that were set to their default,
+   * because a proc has other defaults than its host.
+   */
   private static ConfigObject withoutDefaults(ConfigObject section, ConfigObject defaults) {
     ConfigObject rest = section;
     for (String key : defaults.keySet()) {

@@ -17,7 +17,7 @@ public final class RankFrames {
   /** The rank of bytes outside a frame. */
   static final int UNKNOWN = -1;
 
-  /** No text in UTF-8 has its first byte. */
+  /** The start of a frame. Its first byte never occurs in UTF-8. */
   private static final byte[] MARKER = {-1, 'r', 'a', 'n', 'k', 0, -2, 27};
 
   private static final int HEADER_BYTES = MARKER.length + Integer.BYTES + Character.BYTES;

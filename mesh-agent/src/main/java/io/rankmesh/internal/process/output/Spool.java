@@ -41,7 +41,7 @@ public final class Spool {
   private Optional<String> failure = Optional.empty();
   private long firstBlock;
   private long newestBlock;
-  private long released; // an address
+  private long released; // the address up to which bytes may be overwritten
 
   private boolean isHeld;
   private boolean isReserveOpen;

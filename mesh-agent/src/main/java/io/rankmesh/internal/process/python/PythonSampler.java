@@ -43,7 +43,10 @@ public final class PythonSampler {
   private static final int MAX_PROCESSES = 32;
   private static final int MAX_FAILURES = 3;
 
-  /** Its queue is bounded by time: a task ends at once after the deadline of its request. */
+  /**
+   * Runs the dumps. Its queue needs no limit, because a task ends at once after its request's
+   * deadline.
+   */
   private static final Executor DUMPS = pool();
 
   private final Deque<Long> unread;
@@ -154,7 +157,8 @@ public final class PythonSampler {
       onFailure(e);
     }
     if (unread.isEmpty() && main.isEmpty() && !launchers.isEmpty()) {
-      add(launchers.remove(0), true); // the program is an installed package
+      // No process runs the user's own code, so the program is an installed package.
+      add(launchers.remove(0), true);
     }
     if (main.isPresent()) {
       launchers.forEach(other -> add(other, false));
@@ -165,7 +169,10 @@ public final class PythonSampler {
     schedule(Math.max(0, dueMs - NANOSECONDS.toMillis(System.nanoTime() - startNanos)));
   }
 
-  /** Limits the time of a dump, so that one that hangs does not starve the other ranks. */
+  /**
+   * Dumps the threads of a process. The time is limited, so that a hanging dump does not starve
+   * other ranks.
+   */
   private Dump dump(long pid) throws Unavailable {
     Duration limit = Collections.min(List.of(timeout.dividedBy(2), remaining()));
     List<PythonThread> threads = PySpy.find(pid).dump(pid, limit);

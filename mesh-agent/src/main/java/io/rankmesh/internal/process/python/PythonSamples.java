@@ -107,7 +107,10 @@ final class PythonSamples {
     return thread.isActive() || thread.usersFrame().isPresent();
   }
 
-  /** Masks the numbers in the name, so that the threads of a pool become one entry. */
+  /**
+   * Describes a thread without the numbers in its name, so that the threads of a pool become one
+   * entry.
+   */
   private static Activity describe(PythonThread thread, String suffix) {
     return new Activity.UserThread(
         thread.name().replaceAll("\\d+", "*") + suffix,

@@ -343,7 +343,8 @@ final class CheckpointDirectory {
     byte[] bytes = new byte[size];
     try (InputStream in = Files.newInputStream(file)) {
       for (int done = 0; done < size; done += CHUNK_BYTES) {
-        in.readNBytes(bytes, done, Math.min(CHUNK_BYTES, size - done)); // the checksum finds a gap
+        // A short read is left to the checksum to detect.
+        in.readNBytes(bytes, done, Math.min(CHUNK_BYTES, size - done));
       }
     }
     return bytes;

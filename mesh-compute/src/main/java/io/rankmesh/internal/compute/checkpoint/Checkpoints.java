@@ -27,7 +27,10 @@ public final class Checkpoints {
   private final ProvenanceFile provenance;
   private final Driver driver;
   private final String staging;
-  private long number; // of the last committed checkpoint, or 0
+
+  /** The number of the last committed checkpoint, or 0. */
+  private long number;
+
   private Optional<Part> own;
 
   /**

@@ -44,8 +44,8 @@ public final class StoredResults {
   private final CheckpointLocation location;
   private final ProvenanceFile provenance;
   private final List<Closeable> opened = new ArrayList<>();
-  private @Nullable List<Reader> readers; // from the first item on
-  private @Nullable Writer writer; // from the first new result on
+  private @Nullable List<Reader> readers; // null until the first lookup
+  private @Nullable Writer writer; // null until the first result is added
   private boolean isClosed;
 
   private record Found(long digest, Supplier<byte[]> result) {}
@@ -234,7 +234,7 @@ public final class StoredResults {
         .putLong(digest)
         .putLong(watermark)
         .putInt(result.length)
-        .putInt(~result.length) // a damaged length must show before it is allocated
+        .putInt(~result.length) // lets a reader detect a damaged length before it allocates
         .array();
   }
 

@@ -195,7 +195,7 @@ final class ClassDigests {
         }
       }.accept(writer, ClassReader.SKIP_DEBUG);
       return writer.toByteArray();
-    } catch (RuntimeException unreadable) { // the JVM may never load it
+    } catch (RuntimeException unreadable) { // no error: the JVM may never load this class
       return classFile;
     }
   }

@@ -114,7 +114,7 @@ final class ClassPathDigests {
 
           @Override
           public FileVisitResult visitFileFailed(Path file, IOException unreadable) {
-            return FileVisitResult.CONTINUE; // the program can't load it either
+            return FileVisitResult.CONTINUE; // the program can't read this file either
           }
         });
   }

@@ -50,14 +50,19 @@ public final class CodeServer implements Extension {
   private final ActorRef<Command> actor;
   private final SessionLeases leases;
   private final Map<ClassLoader, String> sources = new ConcurrentHashMap<>();
-  private final Set<String> owners = ConcurrentHashMap.newKeySet(); // the classes with functions
+
+  /** The names of the classes that define the functions sent so far. */
+  private final Set<String> owners = ConcurrentHashMap.newKeySet();
+
   private final Map<Class<?>, ProgramCode> classPaths = new ConcurrentHashMap<>(); // by owner
   private final Map<String, Initializer> initializers = new ConcurrentHashMap<>(); // by key
 
   @SuppressWarnings("UndefinedEquals") // futures are compared by identity
   private final Map<CompletableFuture<?>, Prepared> running = new ConcurrentHashMap<>();
 
-  private final Set<String> discarded = ConcurrentHashMap.newKeySet(); // in this version
+  /** The RankLocals whose discarding has been logged since the last edit in JShell. */
+  private final Set<String> discarded = ConcurrentHashMap.newKeySet();
+
   private int version;
 
   /** A message from a rank. */
@@ -151,7 +156,8 @@ public final class CodeServer implements Extension {
    * @throws IllegalStateException if its node does not accept code
    */
   public static CodeServer get(ActorSystem<?> system) {
-    GraphCodec.of(system); // Akka would wrap the refusal, and remember it
+    // Check first that the node accepts code. Akka would wrap and cache an extension's exception.
+    GraphCodec.of(system);
     return ID.apply(system);
   }
 
@@ -198,7 +204,7 @@ public final class CodeServer implements Extension {
     Class<?> owner = key.initializer.getClass().getNestHost();
     ShellVariables variables = new ShellVariables(owner.getClassLoader());
     byte[] bytes = serialize(key.initializer, variables, nested);
-    nested.remove(key); // it would keep itself reachable
+    nested.remove(key); // a key that lists itself could never be garbage collected
     long shellCode =
         ShellClasses.isOfShell(owner.getName())
             ? fingerprint(owner.getClassLoader(), owner.getName(), false)

@@ -43,7 +43,8 @@ final class Provenance {
     Map<String, Long> digests = new HashMap<>();
     digests.put("the captured values", digest(contents(function)));
     digests.put("the function", Digests.of(functions.toString().getBytes(UTF_8)));
-    for (Object value : List.copyOf(captured)) { // only to tell the user which one has changed
+    // Also digest each value alone, to tell the user which one has changed.
+    for (Object value : List.copyOf(captured)) {
       digests.merge("a captured " + ShellClasses.kindOf(value), digest(value), Long::sum);
     }
     ClassDigests code = new ClassDigests(loader);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class RankScope implements TaskContext, AutoCloseable {
   private final Site site;
   private final ReceivedVariables variables;
-  private volatile @Nullable RankStore store; // from the first use of a RankLocal
+  private volatile @Nullable RankStore store; // null until a RankLocal is used
   private boolean isClosed;
 
   /** A {@link TaskContext} that wraps a RankScope. */
@@ -53,7 +53,7 @@ public final class RankScope implements TaskContext, AutoCloseable {
     private final DriverClassLoader driver;
     private final ClassLoader loader;
     private final GraphCodec codec;
-    private volatile @Nullable CompletableFuture<byte[]> bytes; // of the function
+    private volatile @Nullable CompletableFuture<byte[]> bytes; // the serialized function
 
     /**
      * Creates a site without blocking.
@@ -187,7 +187,7 @@ public final class RankScope implements TaskContext, AutoCloseable {
     Map<Field, Object> ofFunction = initializer.variables().assign();
     try {
       return new RankValue(key, (RankLocal.Initializer<?>) initializer.code(), this);
-    } finally { // the function may have newer values of the same variables
+    } finally { // restore the function's own values of these JShell variables
       initializer.variables().release(ofFunction);
     }
   }

@@ -35,7 +35,9 @@ final class ShellVariables {
   private final Queue<Variable> unsent = new ArrayDeque<>();
 
   private final Map<String, Object> written = new HashMap<>();
-  private Optional<String> holderOfKey = Optional.empty(); // the variable that is being written
+
+  /** The name of the variable that is being serialized, if it holds a RankLocal. */
+  private Optional<String> holderOfKey = Optional.empty();
 
   private record Variable(String snippet, String name) {}
 

@@ -16,7 +16,7 @@ public final class StateKey implements Serializable {
           .filter(frame -> !ShellClasses.isOfShell(frame.getClassName()))
           .map(frame -> " from " + frame.getFileName() + ":" + frame.getLineNumber())
           .orElse("");
-  final transient RankLocal.Initializer<?> initializer; // null in a copy
+  final transient RankLocal.Initializer<?> initializer; // null after deserialization
 
   public StateKey(RankLocal.Initializer<?> initializer) {
     this.initializer = initializer;

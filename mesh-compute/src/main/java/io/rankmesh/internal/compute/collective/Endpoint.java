@@ -89,7 +89,10 @@ public final class Endpoint {
   private final Matching matching;
   private final WaitTime waitTime = new WaitTime();
   private volatile boolean isClosing;
-  private final Map<String, Long> entered = new HashMap<>(); // collectives, by group
+
+  /** The number of collectives that this rank has entered, by group. */
+  private final Map<String, Long> entered = new HashMap<>();
+
   private final Peers peers;
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
   private long backlogBytes;
@@ -191,7 +194,8 @@ public final class Endpoint {
       Packet packet = Packet.of(stream, admitted.number(), isChecked ? call.text() : "", body);
       peers.send(rank, packet, loss -> onOutcome(admitted.cost(), loss));
     } catch (RuntimeException | Error e) {
-      fail(Fault.threw(self, e)); // the packet is counted, and the peer may wait for it
+      // The packet already has a sequence number, so the peer may be waiting for it.
+      fail(Fault.threw(self, e));
       throw e;
     }
   }
@@ -244,7 +248,8 @@ public final class Endpoint {
       return;
     }
     Wait wait = matching.begin(call, ranks, isReceive, isOver, System.nanoTime());
-    boolean isHeldUp = isSingleThreaded || call.isCollective(); // actors work during a receive
+    // An actor keeps working during a receive, so that does not count as waiting time.
+    boolean isHeldUp = isSingleThreaded || call.isCollective();
     if (isHeldUp) {
       waitTime.begin(wait.sinceNanos());
     }

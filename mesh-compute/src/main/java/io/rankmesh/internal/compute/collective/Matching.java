@@ -51,7 +51,10 @@ final class Matching {
   private final ReceiveBudget budget;
   private final Map<Integer, Peer> peers = new LinkedHashMap<>();
   private final List<Wait> waits = new ArrayList<>();
-  private final Set<Stream> overdrawn = new HashSet<>(); // until the message has arrived
+
+  /** The streams whose next message may exceed the receive budget. */
+  private final Set<Stream> overdrawn = new HashSet<>();
+
   private Optional<Fault> fault = Optional.empty();
   private boolean hasLeft;
   private long lastWaitId;
@@ -79,10 +82,10 @@ final class Matching {
     private final Map<Sequence, Integer> expected = new HashMap<>();
     private long sent; // packets that can end a wait: data, credit and requests for credit
     private long received;
-    private long reservedBytes; // the total size of the messages to it
+    private long reservedBytes; // the total size of the messages to this peer
     private long limitBytes;
     private boolean hasLeft;
-    private boolean isProbed; // a probe has no outcome yet
+    private boolean isProbed; // whether a probe to this peer is in flight
     private Optional<Loss> loss = Optional.empty();
   }
 

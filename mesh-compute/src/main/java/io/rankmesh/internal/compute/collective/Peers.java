@@ -189,7 +189,10 @@ final class Peers implements Connections.Receiver {
     private final int rank;
     private final ProcId proc;
     private final AtomicLong peerId = new AtomicLong(); // 0 until it is known
-    private volatile @Nullable Fault disconnection; // of a peer that is still running
+
+    /** Why the connection to the peer has failed, if the peer itself is still running. */
+    private volatile @Nullable Fault disconnection;
+
     private volatile Optional<Loss> loss = Optional.empty();
 
     // Guarded by "this".
@@ -277,7 +280,8 @@ final class Peers implements Connections.Receiver {
      *     always retried, because it may have gone to the rank's previous address.
      */
     private void lookUp(Duration retry, long sinceNanos, boolean wasReturned) {
-      boolean hasSent = peerId.get() != 0; // so an endpoint that is not open is its successor's
+      // If the peer has sent packets but has no open endpoint now, it was restarted.
+      boolean hasSent = peerId.get() != 0;
       find()
           .whenComplete(
               (state, failure) -> {

@@ -33,7 +33,7 @@ final class ReceiveBudget {
   private final class Account {
     private long limit = initialLimit();
     private long received;
-    private boolean wasBlocked; // a sender of a few small messages needs no new limit
+    private boolean wasBlocked; // only a sender that has been blocked gets its share refilled
   }
 
   /**

@@ -36,7 +36,7 @@ final class Ring {
   private final Primitive type;
   private final Object array;
   private final int[] bounds;
-  private final int segment; // elements
+  private final int segment; // the length of a segment, in elements
 
   /**
    * Creates a ring in which block i covers the elements from {@code bounds[i]} to {@code bounds[i +

@@ -96,7 +96,9 @@ public final class Digests {
     private final GraphCodec codec;
     private final Function<Class<?>, String> names;
     private final UnaryOperator<Object> substitutes;
-    private final boolean sorts; // false for a key, which may refer to its own map
+
+    /** Whether to sort hashed collections. False within a key, which may refer to its own map. */
+    private final boolean sorts;
 
     private Canonical(
         OutputStream out,

@@ -32,7 +32,7 @@ final class GraphInput extends ObjectInputStream {
     try {
       type = load(written);
     } catch (ClassNotFoundException e) {
-      return written; // resolveClass reports it with its cause
+      return written; // resolveClass reports the missing class, with the cause
     }
     ObjectStreamClass own = ObjectStreamClass.lookupAny(type);
     boolean hasChanged = own.getSerialVersionUID() != written.getSerialVersionUID();
@@ -69,7 +69,7 @@ final class GraphInput extends ObjectInputStream {
     try {
       return super.resolveClass(written); // such as int.class
     } catch (ClassNotFoundException e) {
-      throw failures.get(0); // only the loader of a driver explains why
+      throw failures.get(0); // the first loader may be the driver's, whose error has the cause
     }
   }
 

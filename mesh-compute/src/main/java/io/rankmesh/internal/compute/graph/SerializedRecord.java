@@ -50,7 +50,7 @@ final class SerializedRecord implements Serializable {
 
   private final Class<?> type;
 
-  private final String[] components; // their types and names, as the writer has them
+  private final String[] components; // the type and name of each component when it was written
   private final Object[] values;
 
   private SerializedRecord(Class<?> type, String[] components, Object[] values) {
@@ -87,7 +87,8 @@ final class SerializedRecord implements Serializable {
     Class<?> type = record.getClass();
     List<Field> fields = FIELDS.get(type);
     if (!standsFor(record)) {
-      fields = fields.stream().sorted(Comparator.comparing(Field::getName)).toList(); // as the JDK
+      // The JDK serializes fields in the order of their names.
+      fields = fields.stream().sorted(Comparator.comparing(Field::getName)).toList();
     }
     Object[] values = new Object[fields.size()];
     try {

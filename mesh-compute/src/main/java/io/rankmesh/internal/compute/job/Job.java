@@ -95,10 +95,10 @@ public final class Job {
   private final JobState state;
   private final FailedStarts failedStarts;
   private final CompletableFuture<List<byte[]>> result;
-  private Optional<JobLaunch> launch = Optional.empty(); // while it is in progress
+  private Optional<JobLaunch> launch = Optional.empty(); // the launch in progress
   private volatile Optional<OwnedActorMesh<JobMember.Command>> members = Optional.empty();
   private LocationTable table = LocationTable.of(List.of());
-  private String lastName = "job"; // of the members
+  private String lastName = "job"; // the actor name of the latest attempt's members
   private int loggedAttempt;
   private boolean hasWarned;
 
@@ -472,7 +472,7 @@ public final class Job {
       StackTrace thrown = StackTrace.of(rank.getCause());
       return WorldProblems.of(
           RankFailure.ofActor(
-              member, thrown, Instant.EPOCH, "", 0)); // the control plane adds the rest
+              member, thrown, Instant.EPOCH, "", 0)); // the control plane adds time, node and pid
     }
     return WorldProblems.of(new WorldCause.JobFailed(Throwables.message(failure)));
   }

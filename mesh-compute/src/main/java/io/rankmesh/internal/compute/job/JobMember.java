@@ -180,9 +180,12 @@ public final class JobMember {
   private boolean isPrepared;
   private Optional<Run> run = Optional.empty();
   private Optional<Outcome> outcome = Optional.empty();
-  private Optional<AwaitCheckpoint> checkpointRequest = Optional.empty(); // until it is answered
+
+  /** The job's request for the next checkpoint, until this member replies. */
+  private Optional<AwaitCheckpoint> checkpointRequest = Optional.empty();
+
   private Optional<Confirm> unconfirmed = Optional.empty();
-  private Optional<Abort> abort = Optional.empty(); // until it is answered
+  private Optional<Abort> abort = Optional.empty(); // the request that awaits a reply
 
   private JobMember(
       ActorContext<Command> context, Timers<Command> timers, SpawnContext spawn, Params params) {

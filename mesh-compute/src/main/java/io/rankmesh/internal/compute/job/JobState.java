@@ -75,7 +75,7 @@ public final class JobState {
   private final boolean recovers;
   private Phase phase = Phase.STARTING;
   private int attempt;
-  private int attemptsWithoutCheckpoint; // in a row, before this one
+  private int attemptsWithoutCheckpoint; // consecutive ones, excluding the latest attempt
   private Optional<Long> checkpoint = Optional.empty();
   private boolean isWorldEnding;
 

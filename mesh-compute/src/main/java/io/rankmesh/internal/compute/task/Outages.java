@@ -23,7 +23,9 @@ final class Outages {
   private final List<ProcId> procs;
   private final Duration patience;
   private final Map<ProcId, FailedStarts> down = new HashMap<>();
-  private final Set<Integer> due = new TreeSet<>(); // down, and neither starting nor backing off
+
+  /** The workers that are down, and whose backoff has elapsed. */
+  private final Set<Integer> due = new TreeSet<>();
 
   /**
    * Creates the state of workers that have not failed.

@@ -23,7 +23,7 @@ final class SpillFile {
   private static final Logger LOG = LoggerFactory.getLogger(SpillFile.class);
   private static final long MAX_BYTES = 1L << 30;
 
-  private @Nullable FileChannel file; // from the first result on
+  private @Nullable FileChannel file; // null until the first result is added
   private long end;
   private int unread;
 

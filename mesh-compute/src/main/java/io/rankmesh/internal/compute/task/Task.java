@@ -9,10 +9,10 @@ final class Task {
   private static final byte[] NONE = new byte[0];
 
   final long index;
-  final long digest; // of the item, if the map stores its results
-  byte[] item; // until it has a result
+  final long digest; // the item's digest, if the map stores its results
+  byte[] item; // the serialized item; dropped once the task has a result
   @Nullable TaskResult<byte[]> result; // null until it is finished
-  boolean isStored; // by an earlier run
+  boolean isStored; // whether an earlier run has stored the result
   private @Nullable Supplier<byte[]> onDisk;
 
   /** Whether this task carries the failure of the whole map. No task follows it. */

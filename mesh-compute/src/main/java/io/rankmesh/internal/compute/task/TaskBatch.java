@@ -27,7 +27,7 @@ final class TaskBatch {
   // Guarded by "this".
   private final List<Outcome> unreported = new ArrayList<>();
   private int finished;
-  private int end; // the items from here on are handed back
+  private int end; // items from this index on do not run, and return to the TaskFarm
   private long resultBytes;
   private Optional<Fault> fatal = Optional.empty();
 

@@ -106,7 +106,10 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
     private final TaskScheduler scheduler = new TaskScheduler(procs, map.isOrdered(), run::store);
     private final AsyncCallback<Runnable> onStage = createAsyncCallback(this::continueWith);
     private final WorldWatch.Listener listener = diff -> onStage.invoke(() -> onChanged(diff));
-    private Optional<Task> last = Optional.empty(); // the failure that follows the window
+
+    /** The failure of the whole map, which is emitted after the remaining results. */
+    private Optional<Task> last = Optional.empty();
+
     private TaskProgress reported = scheduler.progress(total);
     private boolean hasSpawned;
     private long requests;
@@ -221,7 +224,8 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
 
     private CompletableFuture<Void> spawn(WorldSlice on) {
       var params = new TaskWorker.Params(closure, ranks.slice().baseRanks().toArray());
-      Ownership ownership = // failed asks report the same failures
+      // Only log the failures of workers, because the requests to them fail too.
+      Ownership ownership =
           Ownership.continueOnFailure().withFailureListener(failure -> LOG.debug("{}", failure));
       return on.spawn(name, TaskWorker.TYPE, params, ownership)
           .thenAccept(spawned -> ended.thenRun(spawned::stop));

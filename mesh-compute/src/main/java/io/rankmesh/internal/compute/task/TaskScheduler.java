@@ -65,7 +65,7 @@ final class TaskScheduler {
 
   private enum State {
     IDLE,
-    /** The worker is running a task, or may have been lost. It gets a request without items. */
+    /** The worker is busy or may be lost. It must answer an empty request before it gets items. */
     UNCONFIRMED,
     ASKED,
     DOWN
@@ -150,7 +150,7 @@ final class TaskScheduler {
     return held == 0;
   }
 
-  /** Fails the unfinished items. Only {@link #poll} may follow. */
+  /** Fails the unfinished items. Afterwards, only {@link #poll} may be called. */
   void abort(RuntimeException cause) {
     workers.forEach(worker -> queue.addAll(worker.items));
     workers.forEach(worker -> worker.items.clear());
@@ -159,7 +159,10 @@ final class TaskScheduler {
     }
   }
 
-  /** Keeps only the results that can be taken now. Only {@link #poll} may follow. */
+  /**
+   * Drops the first unfinished item and all later ones. Afterwards, only {@link #poll} may be
+   * called.
+   */
   void discardUnfinished() {
     List<Task> ready = output.stream().takeWhile(task -> task.result != null).toList();
     output.clear();

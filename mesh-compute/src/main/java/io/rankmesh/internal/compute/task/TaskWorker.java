@@ -30,7 +30,7 @@ final class TaskWorker {
   static final ActorType<Command, Params> TYPE =
       ActorType.of("compute-map", Command.class, Params.class, TaskWorker::create);
 
-  /** Time after which the items of a batch that have not started are handed back. */
+  /** Time after which a worker returns the unstarted items of its batch to the {@link TaskFarm}. */
   static final Duration TIME_SLICE = Duration.ofMillis(100);
 
   /**
@@ -60,7 +60,7 @@ final class TaskWorker {
    * The reply to {@link Run}, with the outcomes of the items that have finished since the last
    * report.
    *
-   * @param isBusy whether the next item is running. All others are handed back.
+   * @param isBusy whether an item is still running. The farm requeues those that have not started.
    * @param elapsed time since the start of the batch
    * @param fatal why no task can succeed on this rank. That ends the map, unless it is a loss.
    */
@@ -85,10 +85,10 @@ final class TaskWorker {
   private final Timers<Command> timers;
   private final SpawnContext spawn;
   private final RankScope.Site site;
-  private volatile RankScope.@Nullable Received function; // from the first task on
+  private volatile RankScope.@Nullable Received function; // null until the first task
   private TaskBatch batch = new TaskBatch(List.of());
   private Optional<Run> request = Optional.empty();
-  private Optional<Report> reply = Optional.empty(); // to that request
+  private Optional<Report> reply = Optional.empty(); // kept in case the latest Run is repeated
 
   private TaskWorker(
       ActorContext<Command> context, Timers<Command> timers, SpawnContext spawn, Params params) {
@@ -173,7 +173,7 @@ final class TaskWorker {
       throw e;
     } catch (Throwable e) {
       Fault fault = Fault.threw(spawn.proc(), e);
-      if (fault.isLoss()) { // the item has not arrived
+      if (fault.isLoss()) { // the item could not be fetched from the driver
         throw (TransferException) e;
       }
       return new JobMember.Failed(fault);

@@ -74,7 +74,8 @@ public final class Connections implements Extension {
    * @throws IllegalStateException if it does not accept code
    */
   public static Connections get(ActorSystem<?> system) {
-    GraphCodec.of(system); // Akka would wrap the refusal, and remember it
+    // Check first that the node accepts code. Akka would wrap and cache an extension's exception.
+    GraphCodec.of(system);
     return ID.apply(system);
   }
 
@@ -118,7 +119,7 @@ public final class Connections implements Extension {
       }
       address = listener.address().text();
     } else if (address.isEmpty()) {
-      address = UUID.randomUUID().toString(); // without remoting, only this node uses it
+      address = UUID.randomUUID().toString(); // without remoting, any unique address will do
     }
     return address;
   }

@@ -70,7 +70,7 @@ final class Outbound {
   // Guarded by "this".
   private final Queue<Sent> unacknowledged = new ArrayDeque<>();
   private @Nullable TransferException failure;
-  private @Nullable Wire idle; // while the writer has nothing to do
+  private @Nullable Wire idle; // the connection while the writer thread is idle, else null
   private long bytesInFlight;
   private long sentAtNanos;
   private boolean isPingLast;
@@ -133,7 +133,8 @@ final class Outbound {
     int attempts = 0;
     boolean hasWarned = false;
     while (true) {
-      Socket socket = new Socket(Proxy.NO_PROXY); // unlike a channel, it ignores interrupts
+      // Not a SocketChannel, which an interrupt would close.
+      Socket socket = new Socket(Proxy.NO_PROXY);
       Wire wire = null;
       try {
         wire = node.watch(socket);

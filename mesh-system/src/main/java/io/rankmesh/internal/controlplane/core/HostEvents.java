@@ -142,7 +142,10 @@ public record HostEvents(
     }
   }
 
-  /** The host ignores duplicate requests, and reports the state of its procs again. */
+  /**
+   * Resends the requests to a host that is back, and restarts the deadlines of its worlds. The host
+   * ignores duplicates, and reports its procs again.
+   */
   private void returned(HostNode host) {
     for (WorldState world : state.worldsOn(host)) {
       if (world.isConverging()) {
@@ -159,7 +162,7 @@ public record HostEvents(
     shutdowns.hostReplied(request, result);
     Optional<HostNode> drained = state.hosts().on(result.node()).filter(state.hosts()::isDraining);
     if (drained.isPresent() && request instanceof Effect.StopHost && result.ignored().isEmpty()) {
-      gone(drained.get(), false, now); // its node may have other roles
+      gone(drained.get(), false, now); // don't wait for the node to leave; it may have other roles
     }
   }
 

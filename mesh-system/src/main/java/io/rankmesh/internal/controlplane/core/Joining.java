@@ -65,7 +65,7 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
       world.ranks().adopt(request);
     } else if (slot.get().state() instanceof Stopping) {
       world.ranks().transition(slot.get(), new Stopping(Optional.of(request)));
-      return; // it has joined only to hand over its state
+      return; // a stopping proc does not count as running, even if it joins
     } else {
       world.ranks().transition(slot.get(), new Running(request));
     }

@@ -103,7 +103,7 @@ public record Supervision(
         .ifPresent(slot -> worldOf(slot).ranks().transition(slot, Starting.as(pid, hostNode)));
   }
 
-  /** A proc counts as unreachable while its process is unresponsive or its host is unreachable. */
+  /** Records whether a proc responds to its host. It stays unreachable while the host itself is. */
   public void responsiveness(ProcId proc, long incarnation, boolean isResponsive, Instant now) {
     Optional<JoinRequest> joined = slot(proc, incarnation).flatMap(ProcSlot::joined);
     if (joined.isPresent()) {
@@ -145,7 +145,7 @@ public record Supervision(
             .filter(slot -> slot.state().isActive() && !worldOf(slot).isStopping())
             .filter(slot -> !isProgram || exit.at().isEmpty())
             .flatMap(ProcSlot::host)
-            .filter(shutdowns::isShuttingDown) // by a forced drain
+            .filter(shutdowns::isShuttingDown) // a forced drain has stopped the proc
             .map(host -> exit.withHostShutDown(host.node(), now))
             .orElse(exit);
     ProcHealth health =
@@ -218,7 +218,10 @@ public record Supervision(
     return state.world(slot.proc().world()).orElseThrow();
   }
 
-  /** Only a lease stops a proc whose host is gone. */
+  /**
+   * Returns whether a proc has certainly stopped. If its host is gone, that holds only for a
+   * restartable rank, whose lease has expired.
+   */
   private static boolean isStopped(WorldState world, ProcHealth health) {
     return world.respawns() || !(health instanceof ProcHealth.Expired);
   }
@@ -276,7 +279,7 @@ public record Supervision(
     boolean hadJoined =
         slot.joined().isPresent()
             || slot.state() instanceof Unknown
-            || (world.runsPrograms() && health.hasExited()); // a program joins by running
+            || (world.runsPrograms() && health.hasExited()); // a program that ran counts as joined
     ProcHealth end = isCausedByStop ? new ProcHealth.Stopped() : health;
     RankState next =
         isCompleted ? new Completed(slot.joined()) : new Lost(end, slot.joined(), hadJoined);
@@ -345,7 +348,7 @@ public record Supervision(
         world
             .slot(report.proc())
             .map(slot -> slot.failure(event))
-            .filter(failure -> !failure.isAboutPeer()) // which the stop may have caused
+            .filter(failure -> !failure.isAboutPeer()) // the stop itself causes such errors
             .ifPresent(world.failures()::add);
       } else {
         world.slot(report.proc()).ifPresent(slot -> world.failures().add(slot.failure(event)));

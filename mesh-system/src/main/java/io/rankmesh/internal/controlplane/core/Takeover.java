@@ -102,7 +102,10 @@ final class Takeover {
     everything.ifPresent(ending -> shutdowns.restore(WorldId.SYSTEM, ending));
   }
 
-  /** Records are stored one by one, so only some may say that everything is being stopped. */
+  /**
+   * Returns the stop in progress that a record names. Records are stored one by one, so only some
+   * may show a shutdown of the mesh.
+   */
   private static Optional<WorldRecord.Ending> ending(WorldRecord record) {
     if (record instanceof WorldRecord.SystemEnding system) {
       return Optional.of(system.ending());
@@ -111,9 +114,9 @@ final class Takeover {
   }
 
   /**
-   * The deadline carries over until all ranks have rejoined. At least half of the timeout remains,
-   * because lost ranks could not be replaced while there was no control plane. At most the whole
-   * timeout remains, because the wall clock may have been set back.
+   * Continues a stored eviction deadline. At least half of the timeout remains, because no rank
+   * could restart without a control plane. At most all of it remains, because the wall clock may
+   * have been set back.
    */
   private void resumeEviction(WorldRecord.Created record, Instant now) {
     if (record.evictionAt().isEmpty()) {
@@ -149,7 +152,10 @@ final class Takeover {
     return isOver;
   }
 
-  /** Procs that are stopping might not rejoin, but their hosts report them. */
+  /**
+   * Returns whether the takeover waits for procs of this world to rejoin. Those of a stopping world
+   * need not, because their hosts report them.
+   */
   private boolean awaitsProcs(WorldState world) {
     boolean hostsReport = world.isStopping() && !world.hosts().byRank().isEmpty();
     return !hostsReport && !hasTerminated(world) && world.ranks().count(Unknown.class) > 0;

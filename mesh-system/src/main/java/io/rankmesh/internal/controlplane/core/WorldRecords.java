@@ -174,7 +174,9 @@ record WorldRecords(MeshState state) {
                 proc, hostRank, stored.incarnation(), host, stored.lostIncarnation(), observed));
   }
 
-  /** Joins are not stored, but the status implies those of the ranks that no change concerns. */
+  /**
+   * Infers from a world's stored status whether a rank had joined, because joins are not stored.
+   */
   private static boolean hadJoined(WorldState world, int rank) {
     boolean isChanging = world.goal().of(rank).isPresent();
     return world.status() instanceof WorldStatus.Live || (world.status().isUp() && !isChanging);

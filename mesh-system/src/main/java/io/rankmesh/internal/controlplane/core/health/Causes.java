@@ -100,7 +100,10 @@ public final class Causes {
         : RankSet.none();
   }
 
-  /** Adds the ranks that have not rejoined, because no snapshot lists them after the eviction. */
+  /**
+   * Returns the causes of an eviction. Includes the ranks that have not rejoined, because no later
+   * snapshot lists them.
+   */
   static WorldProblems ofEviction(MeshState state, WorldState world) {
     Stream<WorldCause> awaited =
         world.goal().restarting().stream()

@@ -83,7 +83,8 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
   }
 
   /**
-   * A rank that is stopping as planned keeps a world LIVE until it exits, but does not make it so.
+   * Derives a world's status from its ranks. A rank in a planned stop counts as running only if the
+   * world is already LIVE.
    */
   private WorldStatus status(WorldState world, Instant now) {
     RankTable ranks = world.ranks();
@@ -112,8 +113,8 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
   }
 
   /**
-   * A planned restart replaces the recovery of a lost rank, but only if it has its hosts. A rank
-   * that was stopped on request may wait for them.
+   * Returns whether a lost rank is being restarted on request while the world lacks hosts. Such a
+   * rank still counts as lost.
    */
   private static boolean isStranded(WorldState world) {
     return world.lacksHosts()
@@ -159,15 +160,15 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
   }
 
   /**
-   * The ranks of an unreachable host may still be running, so the world has had no chance to
-   * recover.
+   * Returns whether an eviction must wait for an unreachable host. Its ranks may still run, so they
+   * can't be replaced yet.
    */
   private static boolean waitsForHost(WorldState world) {
     return world.ranks().count(Failed.class) == 0
         && world.hosts().unreachable().findAny().isPresent();
   }
 
-  /** A proc that uses its grace period may keep the lost ranks from starting. */
+  /** Returns whether a recovery waits for a proc that is still using its grace period. */
   private boolean waitsForStop(WorldState world) {
     return world.ranks().in(Stopping.class).stream()
         .anyMatch(slot -> world.goal().isRecovering(slot.rank()));

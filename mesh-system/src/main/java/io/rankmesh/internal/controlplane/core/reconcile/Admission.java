@@ -140,7 +140,10 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
     return foreign.isEmpty() ? next.apply(slots) : refuse(world, foreign);
   }
 
-  /** A manual restart gives the ranks their full restart limit, and replaces their recovery. */
+  /**
+   * Marks ranks for a requested restart. Resets their restart limit, and replaces any recovery in
+   * progress.
+   */
   private Verdict restart(WorldState world, Change.Restart restart, List<ProcSlot> slots) {
     world.goal().outdate(slots, Cause.RESTART);
     for (ProcSlot slot : world.restartingWith(slots)) {

@@ -54,7 +54,7 @@ public record ChangeTracker(MeshState state) {
     return state.limits().changeTimeout().plus(state.gracePeriod(world));
   }
 
-  /** Compares the changes in progress with the ranks that have changed. */
+  /** Updates the restarts and moves that wait for these ranks, and restarts their timeout. */
   void observe(WorldState world, RankSet dirty) {
     boolean hasProgress = false;
     for (ChangeLog.Open change : world.changes().open()) {
@@ -110,7 +110,10 @@ public record ChangeTracker(MeshState state) {
         : Optional.empty();
   }
 
-  /** A program that runs on its own has started, whatever its exit code will be. */
+  /**
+   * Returns whether a rank has finished its restart. An independent program that has started
+   * counts, whatever its exit code.
+   */
   private static boolean runsAnew(WorldState world, ProcSlot slot) {
     boolean isNew = !world.goal().isOutdated(slot) && !world.ranks().mayStillRun(slot);
     return isNew

@@ -118,7 +118,9 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
         .toList();
   }
 
-  /** Only worlds that restart lost ranks are prepared for a move. */
+  /**
+   * Returns new hosts for the ranks of a draining host; none unless the world restarts lost ranks.
+   */
   private Map<Integer, Target> plan(WorldState world, List<ProcSlot> slots, HostNode from) {
     return world.respawns()
         ? Placement.ofMove(state, world, slots, host -> !host.equals(from))
@@ -151,14 +153,18 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
       world.goal().outdate(world.ranks().get(RankSet.of(plan.keySet())), Cause.MOVE);
       plan.forEach(world.hosts()::reserve);
     } else if (isForced && world.respawns() && !active(world, host).isEmpty()) {
-      world.goal().outdate(active(world, host), Cause.RESTART); // they wait for another host
+      // No host has room. Stop the ranks now, and restart them when one has.
+      world.goal().outdate(active(world, host), Cause.RESTART);
       launcher.stop(world, active(world, host));
     } else {
       world.hosts().removeIfEmpty(host);
     }
   }
 
-  /** A forced drain does not wait for moves that wait for a host. */
+  /**
+   * Returns whether a drain must wait for a move in progress. A forced drain waits only while ranks
+   * stop or start.
+   */
   private static boolean isMoving(WorldState world, boolean isForced) {
     return world.goal().isMoving()
         && (!isForced
@@ -225,7 +231,10 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
     restartDeadline();
   }
 
-  /** Ranks that were never placed hold up only a joint restart. */
+  /**
+   * Returns whether a move is stuck for lack of a host. Ranks that never had one count only if all
+   * ranks restart together.
+   */
   private static boolean isMoveBlocked(WorldState world) {
     return world.goal().isMoving()
         && (world.restartsJointly()

@@ -49,8 +49,8 @@ public record Launcher(MeshState state) {
   }
 
   /**
-   * Ranks share a number whenever it is new for each of them, so that the record stays small when
-   * they restart one by one.
+   * Returns the incarnation number for starting these ranks. Reuses the world's newest one if it is
+   * new to all of them, which keeps the stored record small.
    */
   private long incarnation(WorldState world, List<ProcSlot> slots, Instant now) {
     long shared = world.ranks().newestIncarnation();
@@ -62,7 +62,10 @@ public record Launcher(MeshState state) {
     return shared;
   }
 
-  /** Rank 0 has no standard input after a restart, because the input can't be replayed. */
+  /**
+   * Counts a restart of programs. Removes the standard input if rank 0 restarts, because it can't
+   * be replayed.
+   */
   private static void restartPrograms(WorldState world, RankSet ranks) {
     WorldRecord.Group group = world.group();
     if (world.restartsJointly()) {
@@ -76,7 +79,10 @@ public record Launcher(MeshState state) {
     }
   }
 
-  /** Programs start as soon as there is a port at which they can find each other. */
+  /**
+   * Asks hosts to start these ranks. For programs, first requests the port at which they find each
+   * other.
+   */
   private void spawn(WorldState world, List<ProcSlot> slots) {
     WorldRequest request = world.request().orElseThrow();
     Optional<Rendezvous> rendezvous = world.group().rendezvous();
@@ -119,8 +125,8 @@ public record Launcher(MeshState state) {
   }
 
   /**
-   * Terminates those of a host's procs that have no goal: their world has ended, or their start was
-   * replaced or given up. A start never gets a goal again, so the host's list may be outdated.
+   * Terminates a host's procs whose world has ended, or that were replaced or given up. An outdated
+   * list is harmless, because such a proc is never wanted again.
    */
   public void terminateUnwanted(HostNode host, ProcIncarnations running) {
     Optional<WorldState> world =
@@ -141,8 +147,8 @@ public record Launcher(MeshState state) {
   }
 
   /**
-   * A start that is newer than its slot was decided in a write that the store has lost. It may
-   * rejoin.
+   * Returns whether an incarnation may keep running. One that is newer than the recorded one may,
+   * because the store can have lost the write that started it.
    */
   private boolean isWanted(WorldState world, int rank, long incarnation) {
     return incarnation > state.newestStoppedIncarnation(world.id())
@@ -168,7 +174,7 @@ public record Launcher(MeshState state) {
       repeat(spawn.procs(), slot -> slot.awaitsProcess() || slot.state() instanceof Unknown);
     } else if (request instanceof Effect.TerminateProcs terminate) {
       repeat(terminate.procs(), slot -> slot.state() instanceof Stopping);
-    } else if (request instanceof Effect.FindPort find) { // another host may count by now
+    } else if (request instanceof Effect.FindPort find) { // rank 0 may have a new host
       state.converging(find.world()).filter(WorldState::runsPrograms).ifPresent(this::findPort);
     }
   }

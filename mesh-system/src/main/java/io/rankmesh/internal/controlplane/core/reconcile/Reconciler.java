@@ -59,7 +59,7 @@ public record Reconciler(
     }
   }
 
-  /** Each step makes its ranks dirty again, until all have reached their goals or must wait. */
+  /** Takes the next step for each changed rank, until all have reached their goals or must wait. */
   private void reconcile(WorldState world, Instant now) {
     WorkQueue queue = world.queue();
     boolean hadChanges = !world.changes().open().isEmpty();

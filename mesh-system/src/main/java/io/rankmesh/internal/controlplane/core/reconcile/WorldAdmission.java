@@ -45,13 +45,13 @@ public record WorldAdmission(MeshState state) {
     WorldState world = state.worldOrAwaiting(request.world());
     world.request(request);
     UnconfirmedStop before = state.unconfirmedStops().get(world.id());
-    if (before != null) { // the new world takes over the hold, whose deadline is running
+    if (before != null) { // no rank starts until the previous world's programs have been killed
       world.group(world.group().withHold(true));
       state.unconfirmedStop(world.id(), before.withHold(false));
     }
     world.status(new WorldStatus.Unhealthy(now));
     request.owner().ifPresent(owner -> state.emit(new Effect.AwaitOwner(owner)));
-    // These hosts have served an evicted world of this name, or their rank was taken.
+    // Adopt unused hosts that were started for this name, such as those of an evicted world.
     for (HostNode host : state.hosts().dedicatedTo(world.id())) {
       int hostRank = host.dedicated().orElseThrow().rank().value();
       if (world.hosts().at(hostRank).isEmpty()) {
@@ -62,7 +62,10 @@ public record WorldAdmission(MeshState state) {
     return new UpsertWorldReply.Accepted(world.id());
   }
 
-  /** A host that was started for the world gets its ranks even while lower ones lack a host. */
+  /**
+   * Queues the ranks of a host that was started for this world, even if lower ranks still lack a
+   * host.
+   */
   private static void offerOwnRanks(WorldState world, int hostRank) {
     world.request().ifPresent(request -> request.ranksOf(hostRank).forEach(world.queue()::add));
   }

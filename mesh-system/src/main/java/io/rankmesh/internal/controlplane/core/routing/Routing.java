@@ -106,7 +106,10 @@ public final class Routing {
     }
   }
 
-  /** Detached procs are not supervised, so only the removal of their node reveals their loss. */
+  /**
+   * Forgets the addresses of the detached procs on a removed node. Such procs are not supervised,
+   * so nothing else reveals their loss.
+   */
   public void detachedLost(ClusterNode node) {
     for (ProcId proc : detached.removeAll(node)) {
       forgetSubscriber(proc);

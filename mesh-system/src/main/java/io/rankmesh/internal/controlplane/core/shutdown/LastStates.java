@@ -53,8 +53,8 @@ final class LastStates {
   }
 
   /**
-   * Failures that are reported during the stop count, because the first cause may be among them. An
-   * eviction keeps its causes even if its unreachable ranks have returned since.
+   * Returns the final problems of a world, including failures reported during its stop. An eviction
+   * keeps its causes even if unreachable ranks have returned.
    */
   private static WorldProblems problems(WorldShutdown shutdown, WorldSnapshot after) {
     WorldProblems last = after.problems();
@@ -65,7 +65,10 @@ final class LastStates {
         .orElse(last);
   }
 
-  /** A world counts as unhealthy if an actor failure was reported during its stop. */
+  /**
+   * Returns the final status of a world, which is UNHEALTHY if an actor failure was reported during
+   * its stop.
+   */
   private static WorldStatus status(WorldSnapshot state, WorldSnapshot after) {
     List<FailureGroup> known = state.problems().groups();
     return after.problems().groups().stream()

@@ -381,7 +381,10 @@ public final class Shutdowns {
     state.shutdown(world).ifPresent(this::finish);
   }
 
-  /** The shutdown of the system is complete only after that of all worlds. */
+  /**
+   * Completes a stop that has all its replies. The stop of the whole system also waits for all
+   * worlds.
+   */
   private void finishIfComplete(WorldId world) {
     state
         .shutdown(world)
@@ -409,7 +412,10 @@ public final class Shutdowns {
     }
   }
 
-  /** The hosts that have stopped with the world are forgotten, unless a drain still awaits them. */
+  /**
+   * Removes a stopped world, and forgets the hosts that have stopped with it, unless a drain awaits
+   * them.
+   */
   private void remove(WorldState world, WorldShutdown shutdown, Duration gracePeriod) {
     WorldSnapshot last = LastStates.of(shutdown, snapshots.apply(world));
     EndedWorld ended = EndedWorlds.of(last, shutdown.end(last.causes()));

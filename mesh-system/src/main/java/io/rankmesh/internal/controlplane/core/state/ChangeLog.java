@@ -20,7 +20,10 @@ public final class ChangeLog {
 
   private static final int MAX_REASON_CHARACTERS = 2_000;
 
-  /** Older changes are forgotten after {@link #KEPT_FOR}, which outlasts the retries of clients. */
+  /**
+   * The number of changes that are kept at any age. Others are forgotten after {@link #KEPT_FOR},
+   * which outlasts the retries of clients.
+   */
   private static final int ALWAYS_KEPT = 16;
 
   private static final Duration KEPT_FOR = Duration.ofMinutes(30);

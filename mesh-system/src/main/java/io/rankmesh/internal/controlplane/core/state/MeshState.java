@@ -177,7 +177,10 @@ public final class MeshState {
     }
   }
 
-  /** Notes that a world has unpublished changes. Returns false if it is stopping, and does not. */
+  /**
+   * Notes that a world has unpublished changes. Does nothing and returns false if it is stopping or
+   * gone.
+   */
   boolean markUnpublished(WorldState world) {
     boolean isFollowed = !world.isStopping() && worlds.containsKey(world.id());
     if (isFollowed) {

@@ -91,7 +91,7 @@ public final class RankTable {
     return size() - slots.size();
   }
 
-  /** Any rank may join a world that is not created yet. */
+  /** Returns the number of ranks; unlimited before the world is created, when any rank may join. */
   private int size() {
     return world.request().isPresent() ? world.shape().size() : Integer.MAX_VALUE;
   }
@@ -189,7 +189,10 @@ public final class RankTable {
             new Running(join)));
   }
 
-  /** Sets a slot without a transition, for example as the previous control plane has stored it. */
+  /**
+   * Sets a rank's slot without checking the state transition, such as when it is loaded from the
+   * store.
+   */
   public void put(ProcSlot slot) {
     mesh.numberUsed(slot.incarnation());
     present.add(slot.rank());
@@ -211,7 +214,7 @@ public final class RankTable {
     world.unpublished().rank(rank);
     if (slot.state() instanceof Failed
         || before.filter(old -> old.state() instanceof Failed).isPresent()) {
-      world.unpublished().status(); // its problems list the abandoned ranks
+      world.unpublished().status(); // the world's problems list the ranks that were given up
     }
   }
 

@@ -73,7 +73,8 @@ public final class WorldHosts {
   }
 
   /**
-   * Returns the host rank for the next incarnation of a rank. By default, its number determines it.
+   * Returns the host rank for the next incarnation of a rank; by default, {@code rank /
+   * procsPerHost}.
    */
   public int nextHostRank(int rank) {
     return world
