@@ -201,7 +201,7 @@ public record HostEvents(
     }
     supervision.ended(procs, new ProcHealth.Expired(Optional.of(host.node()), wasSilent), now);
     state.worldsOn(host).forEach(world -> world.hosts().remove(host));
-    state.hosts().remove(host.node());
+    state.removeHost(host);
     drains.hostGone(host);
   }
 

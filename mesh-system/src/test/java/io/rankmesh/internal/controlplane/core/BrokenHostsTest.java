@@ -60,6 +60,28 @@ class BrokenHostsTest {
         .containsExactly(new WorldCause.BrokenHost("p", "no fork"));
   }
 
+  @Test
+  void aWorldNoLongerNamesAHostThatIsGone() {
+    scene.poolHosts("p");
+    announces(Optional.of("no fork"));
+    scene.create(TRAIN, 1, 1);
+
+    scene.removed("p");
+
+    assertThat(scene.cachedWorld().summary().problems().others()).isEmpty();
+  }
+
+  @Test
+  void aWorldNoLongerNamesTheHostOnceItHasAnother() {
+    scene.poolHosts("p");
+    announces(Optional.of("no fork"));
+    scene.create(TRAIN, 1, 1);
+
+    scene.poolHosts("q");
+
+    assertThat(scene.cachedWorld().summary().problems().others()).isEmpty();
+  }
+
   private void announces(Optional<String> fault) {
     scene.effectsOf(worlds -> worlds.hosts().hasFault(Given.poolHost("p"), fault));
   }

@@ -17,6 +17,7 @@ import io.rankmesh.protocol.system.WorldRequest.Recovery;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,7 +70,7 @@ class SilenceTest {
     run(false);
 
     hostFallsSilent();
-    assertThat(problems().lines())
+    assertThat(problems().toString())
         .contains(
             "host q does not respond; the mesh gives up after about 157 s of silence, or 13 min if"
                 + " most hosts or the control plane were lost. If it has stopped for good, end the"
@@ -81,6 +82,21 @@ class SilenceTest {
     scene.reachable("p");
     assertThat(problems().silentHosts().orElseThrow().nodes()).containsExactly("q");
     scene.removed("q");
+    assertThat(problems().silentHosts()).isEmpty();
+  }
+
+  @Test
+  void aWorldNoLongerNamesASilentHostThatWasDrained() {
+    run(true);
+    for (int exits = 0; exits < 4; exits++) {
+      scene.exits(LAST, 1);
+    }
+    scene.unreachable("q");
+    assertThat(problems().silentHosts()).isPresent();
+
+    scene.drain("q");
+    scene.hostAnswers("q", Optional.empty());
+
     assertThat(problems().silentHosts()).isEmpty();
   }
 

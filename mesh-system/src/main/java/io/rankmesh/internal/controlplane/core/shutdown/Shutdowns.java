@@ -431,7 +431,7 @@ public final class Shutdowns {
     if (!shutdown.isEviction()) {
       world.hosts().byRank().values().stream()
           .filter(host -> host.dedicated().isPresent() && !state.hosts().isDraining(host))
-          .forEach(host -> state.hosts().remove(host.node()));
+          .forEach(state::removeHost);
     }
     world.publish(new WorldUpdate.Removed(ended));
   }

@@ -227,6 +227,9 @@ public final class MeshState {
 
   /** Sets whether the world is woken when a host becomes usable. */
   public void needsHosts(WorldState world, boolean needs) {
+    if ((needs || needHosts.contains(world.id())) && !hosts.brokenFor(world).isEmpty()) {
+      world.unpublished().status(); // a world's problems list broken hosts while it lacks a host
+    }
     if (needs) {
       needHosts.add(world.id());
     } else {
@@ -251,6 +254,12 @@ public final class MeshState {
       hostUsable();
       needHosts.forEach(id -> requireNonNull(worlds.get(id)).unpublished().status());
     }
+  }
+
+  /** Forgets a host, and removes its fault from the problems of waiting worlds. */
+  public void removeHost(HostNode host) {
+    hostFault(host, Optional.empty());
+    hosts.remove(host.node());
   }
 
   // Worlds

@@ -131,8 +131,7 @@ public final class WorldHosts {
     }
     byNode.put(host.node(), hostRank);
     mayHaveRoom.add(hostRank);
-    mesh.hosts().used(host, world.id(), true);
-    world.changed();
+    setUsed(host, true);
     if (first().equals(Optional.of(host))) {
       world.group(world.group().withRendezvous(Optional.empty()));
     }
@@ -140,8 +139,15 @@ public final class WorldHosts {
 
   public void remove(HostNode host) {
     byRank.remove(byNode.remove(host.node()));
-    mesh.hosts().used(host, world.id(), false);
+    setUsed(host, false);
+  }
+
+  private void setUsed(HostNode host, boolean isUsed) {
+    mesh.hosts().used(host, world.id(), isUsed);
     world.changed();
+    if (mesh.hosts().isUnreachable(host.clusterNode())) {
+      world.unpublished().status(); // the world's problems list its unreachable hosts
+    }
   }
 
   /** Releases a host without ranks, unless it was started for this world. */
