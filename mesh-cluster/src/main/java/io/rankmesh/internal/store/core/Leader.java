@@ -242,9 +242,11 @@ public final class Leader {
       return false;
     }
     // A node gets all its missing buckets in one message, so checking its newest bucket is enough.
+    // A node that has restarted during the term does not count: it may have lost some of them.
     RecordVersion needed = new RecordVersion(term.orElseThrow().epoch(), write.revision());
     List<Status> stored =
         promises().stream()
+            .filter(node -> term.get().nodes().contains(node.from()))
             .filter(
                 node -> node.versions().values().stream().anyMatch(v -> v.compareTo(needed) >= 0))
             .toList();

@@ -10,6 +10,7 @@ import io.rankmesh.internal.protocol.ReplicaMessage.Probe;
 import io.rankmesh.internal.protocol.ReplicaMessage.Status;
 import io.rankmesh.internal.protocol.StoredData.Bucket;
 import io.rankmesh.internal.protocol.StoredData.Term;
+import io.rankmesh.internal.protocol.StoredData.Voter;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.store.Records;
 import io.rankmesh.internal.store.core.SimulatedNodes.Node;
@@ -382,5 +383,56 @@ class TermsTest {
     fresh.settle(fresh.all.subList(1, 3));
 
     assertThat(next.state()).isCompleted();
+  }
+
+  @Test
+  @DisplayName("SA-19: a vote belongs to a store, not to the address of its node")
+  void aVoteMovesWithItsStore() {
+    Quorum moved = new Quorum(1, List.of(new Voter(statusOf(b).store(), first.epoch(), c.address)));
+
+    assertThat(moved.isMajority(List.of(statusOf(b)))).isTrue();
+    assertThat(moved.isMajority(List.of(statusOf(c)))).isFalse();
+  }
+
+  @Test
+  @DisplayName(
+      "SA-19: a node that has crashed in the middle of a write does not acknowledge it after its restart")
+  void aTornWriteIsNotAcknowledged() {
+    SimulatedNodes four = new SimulatedNodes(4, 3, true, false);
+    Node writer = four.all.get(0);
+    Node rival = four.all.get(1);
+    Node torn = four.all.get(2);
+    Node spare = four.all.get(3);
+    Leader old = writer.lead();
+    four.settle(List.of(writer, rival, torn));
+    CompletableFuture<Void> save = old.save(List.of(world("a"), world("b")), Instant.EPOCH);
+    four.network.stream()
+        .filter(packet -> packet.to().equals(torn.address))
+        .toList()
+        .forEach(four::deliver);
+    torn.crash(List.of(false, true).iterator()::next); // keeps only the second bucket
+    four.deliverAll(List.of(writer));
+
+    // Only the spare node learns of a term in which it replaces the crashed one.
+    rival.members.remove(torn.id);
+    rival.members.add(spare.id);
+    spare.members.addAll(rival.members);
+    rival.lead();
+    while (spare.replica.promised().isEmpty()) {
+      SimulatedNodes.Packet next = four.network.remove(0);
+      if (!(next.message() instanceof Prepare prepare)
+          || (next.to().equals(spare.address)
+              && prepare.term().voters().get(2).address().equals(spare.address))) {
+        four.deliver(next);
+      }
+      four.running().forEach(Node::flush);
+    }
+    rival.crash();
+    torn.start();
+    four.network.clear();
+    four.settle(List.of(writer, spare, torn));
+
+    assertThat(torn.worldsOnDisk()).containsExactly("b");
+    assertThat(save).isNotDone();
   }
 }
