@@ -10,6 +10,7 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.internal.controlplane.Membership.Presence;
 import io.rankmesh.internal.downing.CreatorProbe;
+import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
@@ -37,6 +38,31 @@ class CreatorProbeTest {
 
     driver.terminate();
     expect(probe, Presence.GONE);
+  }
+
+  @Test
+  @DisplayName(
+      "SA-3: a creator is gone once its node is removed, but a later member at that address is not")
+  void tellsARemovedMemberFromItsSuccessor() {
+    ActorSystem<Void> control = nodes.node();
+    int port = ReservedPorts.next();
+    ActorSystem<Void> removed = nodes.node(port);
+    Nodes.join(control, removed);
+    Nodes.leave(removed);
+    ActorSystem<Void> successor = nodes.node(port); // the open port hides the exit
+    CreatorProbe probe = probeOf(successor, control);
+    expect(probe, Presence.GONE);
+
+    Nodes.joinTo(Nodes.address(control), successor);
+
+    expect(probe, Presence.RESPONSIVE);
+  }
+
+  private static CreatorProbe probeOf(ActorSystem<Void> node, ActorSystem<Void> control) {
+    ActorRef<String> subscriber =
+        node.systemActorOf(Behaviors.<String>ignore(), "watch", Props.empty());
+    String reference = ActorRefResolver.get(node).toSerializationFormat(subscriber);
+    return new CreatorProbe(control, ActorRefResolver.get(control).resolveActorRef(reference));
   }
 
   private static void expect(CreatorProbe probe, Presence presence) {

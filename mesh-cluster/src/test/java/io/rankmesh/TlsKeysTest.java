@@ -82,6 +82,18 @@ class TlsKeysTest {
   }
 
   @Test
+  @DisplayName("SY-9: a link in a private directory does not make exposed keys acceptable")
+  void refusesALinkToAnOpenDirectory(@TempDir Path open) throws IOException {
+    Path exposed = Files.copy(KEYS.directory().resolve(FILE), open.resolve(FILE));
+    Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Files.createSymbolicLink(directory.resolve(FILE), exposed);
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> TlsKeys.in(directory))
+        .withMessageContaining("accessible to other users");
+  }
+
+  @Test
   void neverReplacesDamagedKeys() throws IOException {
     Path file = Files.writeString(directory.resolve(FILE), "damaged");
 

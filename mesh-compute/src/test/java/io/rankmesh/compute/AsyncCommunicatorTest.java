@@ -4,6 +4,7 @@ import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -16,11 +17,17 @@ import io.rankmesh.actor.ActorRuntime.PeerProgress;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStacks.ActorProgress;
+import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
 import io.rankmesh.testing.Defect;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
+import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.SliceName;
 import java.time.Duration;
@@ -208,6 +215,23 @@ class AsyncCommunicatorTest {
     get(replaced);
 
     assertThat(reopen(actors.at(1), false).get(0)).contains("was restarted");
+  }
+
+  @Test
+  @DisplayName("a member finds a peer although its first lookup goes to an outdated address")
+  void repeatsAReturnedLookup(TestMesh mesh) {
+    SystemSnapshot snapshot = get(mesh.mesh().snapshot(SnapshotFilter.world(world.ref())));
+    ProcInfo member = snapshot.worlds().get(0).procs().get(1);
+    ProcInfo peer = snapshot.worlds().get(0).procs().get(2);
+    Incarnation onWrongNode =
+        new Incarnation(peer.incarnation().number(), member.incarnation().nodeUid());
+    ActorRefResolver.get(mesh.system())
+        .resolveActorRef(member.address().reference())
+        .tell(
+            new UpdateAddress(
+                new Epoch(snapshot.epoch()), peer.proc(), onWrongNode, member.address()));
+
+    assertThat(sums(spawn(world.slice("slot", Selection.range(1, 3)), "moved"))).containsOnly("3");
   }
 
   private static List<String> reopen(ActorMesh<Command> actors, boolean closes) {

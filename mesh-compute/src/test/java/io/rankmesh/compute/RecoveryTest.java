@@ -175,6 +175,31 @@ class RecoveryTest {
     assertThat(failureOf(compute().execute(job))).hasMessageContaining("ALLOW_OTHER_WRITERS");
   }
 
+  @Test
+  @DisplayName("CO-22: the checkpoints of an unknown program are refused")
+  void refusesCheckpointsWithoutProvenance() throws IOException {
+    world = mesh.world(WORLD);
+    Compute.RankProcedure job = rank -> rank.checkpoint(1);
+    get(compute().execute(job));
+
+    Files.delete(directory.resolve("job/provenance"));
+
+    assertThat(failureOf(compute().execute(job))).hasMessageContaining("has left no valid");
+  }
+
+  @Test
+  @DisplayName("CO-10: every rank can restore a checkpoint as soon as its call has returned")
+  void commitsBeforeAnyRankContinues() {
+    world = mesh.world(WORLD);
+    RankFunction<Integer> job =
+        rank -> {
+          rank.checkpoint(rank.index());
+          return rank.restore(Integer.class).orElseThrow();
+        };
+
+    assertThat(get(compute().run(job)).values()).containsExactly(0, 1, 2);
+  }
+
   private WorldEvent checkpointed(int number) {
     Path checkpoint = directory.resolve("job/checkpoint-" + number);
     return new WorldEvent.Checkpointed(world.id().proc(0), checkpoint.toString());

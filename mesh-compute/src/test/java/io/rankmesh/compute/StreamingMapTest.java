@@ -300,7 +300,7 @@ class StreamingMapTest {
 
   @Test
   @DisplayName("CO-22: a result is stored although an earlier item never ends")
-  void storesResultsBehindASlowItem() {
+  void storesResultsBehindASlowItem() throws IOException {
     TaskFunction<Integer, Integer> function =
         (rank, item) -> {
           if (item == failing) {
@@ -322,6 +322,9 @@ class StreamingMapTest {
             .map(numbers(100), function)) {
       CompletableFuture.supplyAsync(results::toList, task -> new Thread(task).start());
       get(others);
+      assertThat(PrivateDirectory.list(directory, "*.results").get(0))
+          .as("what a killed driver would leave")
+          .isNotEmptyFile();
     }
     forget();
 

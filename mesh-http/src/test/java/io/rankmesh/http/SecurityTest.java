@@ -28,6 +28,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -65,6 +66,7 @@ class SecurityTest extends HttpTest {
     "evil.example:8080, 421",
     "127.0.0.1.evil.example, 421",
     "localhost.evil.example, 421",
+    "evil-localhost, 421",
     "10.0.0.1, 421",
     "localhost@evil.example, 400",
     "'', 400"
@@ -260,7 +262,14 @@ class SecurityTest extends HttpTest {
   void refusesAPartOfTheToken() throws IOException {
     String token = http.token();
     String prefix = token.substring(0, token.length() - 1);
-    for (String wrong : List.of("", prefix, prefix + "x", "x" + token.substring(1), "x" + token)) {
+    for (String wrong :
+        List.of(
+            "",
+            prefix,
+            prefix + "x",
+            "x" + token.substring(1),
+            "x" + token,
+            token.toUpperCase(Locale.ROOT))) {
       assertThat(
               status("GET /metrics HTTP/1.1", "Host: localhost", "Authorization: Bearer " + wrong))
           .as(wrong)
@@ -315,6 +324,8 @@ class SecurityTest extends HttpTest {
             .isThrownBy(() -> token(shared))
             .withMessageContaining("chmod o-rw " + shared);
       }
+      Path link = Files.createSymbolicLink(directory.resolve("link"), shared);
+      assertThatIllegalArgumentException().isThrownBy(() -> token(link));
     } finally {
       Files.delete(shared);
     }

@@ -20,6 +20,7 @@ import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.testing.ManualScheduler;
+import io.rankmesh.testing.Processes;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
@@ -163,6 +164,17 @@ class LeasedProcsTest {
     host.blockedActors.spawn(KIT, host.joins.receiveMessage().agent());
 
     assertThat(host.blockedActors.context.incarnation()).isEqualTo(TestHost.START);
+  }
+
+  @Test
+  @DisplayName("HA-16: the host passes each new deadline of its lease to the guard")
+  void renewsTheDeadlineOfTheGuard() {
+    ProcessHandle rank = host.running(TestHost.sleep(), TRAIN);
+
+    host.lease.length = Duration.ofMillis(1); // the host itself still considers the lease held
+    pass(host.lease.renewalInterval());
+
+    Processes.awaitEnd(rank);
   }
 
   private Outcome nextOutcome() {

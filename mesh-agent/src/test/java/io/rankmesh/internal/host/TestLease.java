@@ -7,10 +7,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class TestLease implements HostLease {
   final AtomicInteger releases = new AtomicInteger();
   volatile boolean isHeld = true;
+  volatile Duration length = TestHost.LONG;
 
   @Override
   public Duration remaining() {
-    return isHeld ? TestHost.LONG : Duration.ZERO;
+    return isHeld ? length : Duration.ZERO;
   }
 
   @Override

@@ -318,6 +318,41 @@ class ChildGuardTest {
     assertThat(ProcessState.of(foreign.pid()).orElseThrow().isSuspended()).isFalse();
   }
 
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  @DisplayName("HA-5: the guard finds a descendant that has neither the mark nor a child's session")
+  void killsADescendantByItsParent() throws Exception {
+    ProcessHandle child = started("sh", "-c", "sleep 600 & echo; wait");
+    ProcessHandle descendant = child.children().findAny().orElseThrow();
+    sleepers.add(descendant);
+    ChildGuard guard = guard(Duration.ZERO);
+    guard.watch("child", child);
+
+    guard.close();
+
+    Processes.awaitEnd(descendant);
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  @DisplayName("HA-5: the guard survives the signals that end its host")
+  void ignoresSignals() throws Exception {
+    ProcessHandle child = sleeper();
+    GuardProcess guard = new GuardProcess("no launch", () -> Duration.ZERO);
+    sleepers.add(guard.process().toHandle());
+    Waiting.until("the start of the script", guard::hasExpired);
+
+    Children.exitOf(
+        children.sh(
+            "for name in HUP INT TERM; do kill -s $name %d; done"
+                .formatted(guard.process().pid())));
+    guard.add(child.pid());
+    guard.closeInput();
+
+    Processes.awaitEnd(child);
+    Processes.awaitEnd(guard.process().toHandle());
+  }
+
   /** Starts a process, and waits until it has printed an empty line. */
   private ProcessHandle started(String... command) throws IOException {
     Process process = new ProcessBuilder(command).start();

@@ -2,10 +2,15 @@ package io.rankmesh.internal.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.contentOf;
 
+import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.testing.Processes;
 import io.rankmesh.testing.Waiting;
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -139,6 +144,37 @@ class LeaseTermTest {
     } finally {
       guard.destroyForcibly();
     }
+  }
+
+  @Test
+  @DisplayName("HA-16: the guard has its own process group, so it is not paused with its host's")
+  void theGuardLeavesTheGroupOfItsHost() {
+    term.guard().prepare();
+    long pid = guard().pid();
+
+    Waiting.until("a new process group", () -> ProcessState.isInGroup(pid, pid));
+  }
+
+  @Test
+  @DisplayName("HA-16: the guard's deadline is the end of the lease, on the kernel's clock")
+  void theDeadlineIsTheEndOfTheLease() throws IOException {
+    Duration earliest = uptime().plus(LONG);
+    term.guard().prepare();
+    Duration latest = uptime().plus(LONG);
+    File commandLine = new File("/proc/" + guard().pid() + "/cmdline");
+
+    // The command line is incomplete while the process starts.
+    Waiting.untilAsserted(
+        () -> {
+          String centiseconds = contentOf(commandLine).replaceFirst("(?s).*mesh-guard", "").trim();
+          assertThat(centiseconds).containsOnlyDigits();
+          assertThat(Duration.ofMillis(10 * Long.parseLong(centiseconds)))
+              .isBetween(earliest, latest);
+        });
+  }
+
+  private static Duration uptime() throws IOException {
+    return Duration.parse("PT" + Files.readString(Path.of("/proc/uptime")).split(" ")[0] + "S");
   }
 
   private ProcessHandle guard() {

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.Cluster;
+import akka.cluster.ClusterEvent;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
+import akka.cluster.UniqueAddress;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.MeshRoles;
@@ -197,6 +200,41 @@ class MembershipFeedTest {
               members.missed(Duration.ofDays(intervals), Optional.empty());
               return members;
             });
+  }
+
+  @Test
+  @DisplayName(
+      "SY-3: a downed host stays unreachable, and the wait for its lease begins only with its removal")
+  void aDownedHostMayStillRenewItsLease() {
+    String settings =
+        """
+        akka.cluster.failure-detector.acceptable-heartbeat-pause = 100ms
+        akka.cluster.split-brain-resolver.stable-after = 100ms
+        akka.cluster.down-removal-margin = 1ms
+        """;
+    ActorSystem<Void> control = node(MeshRoles.HOST, settings);
+    Member self = Cluster.get(control).selfMember();
+    Member downed = hostLike(self, 1, MemberStatus.down());
+    Member removed = hostLike(self, 2, MemberStatus.removed());
+    TestProbe<MembershipEvent> events = TestProbe.create(control);
+    ActorRef<Object> feed =
+        kits.get(0).spawn(MembershipFeed.create(events.ref(), Set.of())).unsafeUpcast();
+
+    feed.tell(new ClusterEvent.MemberDowned(downed));
+    feed.tell(new ClusterEvent.ReachableMember(downed));
+    feed.tell(new ClusterEvent.MemberRemoved(removed, MemberStatus.down()));
+
+    assertThat(until(events, NodeRemoved.class::isInstance))
+        .containsExactly(
+            new NodeUnreachable(ClusterMembership.node(downed)),
+            new NodeUnreachable(ClusterMembership.node(removed)),
+            new NodeRemoved(ClusterMembership.node(removed)));
+  }
+
+  /** Returns another incarnation at the address of a running host, so that its port is open. */
+  private static Member hostLike(Member host, long uid, MemberStatus status) {
+    return new Member(
+        new UniqueAddress(host.address(), uid), 1, status, host.roles(), host.appVersion());
   }
 
   private ActorSystem<Void> node(String role, String settings) {

@@ -143,4 +143,37 @@ public final class Records {
             Optional.of(HostId.of(world, rank)),
             new ProcAddress(node + "/system/mesh-host")));
   }
+
+  /** Returns the record of a world with a jar, which neither is stopping nor has an owner. */
+  public static WorldRecord.Created waitingForHosts(String name) {
+    WorldRecord.Created sample = withJars(name, 1);
+    WorldRequest owned = sample.request();
+    WorldRequest request =
+        new WorldRequest(
+            owned.uid(),
+            owned.world(),
+            owned.shape(),
+            owned.procsPerHost(),
+            owned.environment(),
+            owned.labels(),
+            owned.procLabels(),
+            owned.recovery(),
+            owned.lifecycle(),
+            owned.gracePeriod(),
+            Optional.empty());
+    return new WorldRecord.Created(
+        VERSION,
+        request,
+        5,
+        List.of(),
+        List.of(),
+        sample.status(),
+        List.of(),
+        List.of(),
+        sample.group(),
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        Optional.empty());
+  }
 }

@@ -30,4 +30,17 @@ class RestorationTest {
         .containsExactly(
             WORLD.hosts().get(0).host().clusterNode(), WORLD.hosts().get(1).host().clusterNode());
   }
+
+  @Test
+  @DisplayName(
+      "SA-19: a world that is left out awaits no stop if it has no hosts, and still fences old procs")
+  void leavesOutAWorldWithoutHosts() {
+    WorldRecord.Created world = Records.waitingForHosts("train");
+
+    WorldRecord.Ended ended = Restoration.leftOut(world, Instant.EPOCH);
+
+    assertThat(ended.unconfirmedStop()).isEmpty();
+    assertThat(Restoration.hosts(ended)).isEmpty();
+    assertThat(ended.newestIncarnation()).isEqualTo(world.newestStoppedIncarnation());
+  }
 }

@@ -235,4 +235,18 @@ class CheckpointDirectoryTest {
       }
     }
   }
+
+  @Test
+  @DisplayName(
+      "CO-11: a job resumes only from the checkpoint that it has reported, or the next one")
+  void acceptsOneUnreportedCheckpoint() {
+    Claim claim = directory.claim(2);
+
+    directory.requireLast(1, claim);
+    directory.requireLast(2, claim);
+    for (long reported : List.of(0L, 3L)) {
+      assertThatThrownBy(() -> directory.requireLast(reported, claim))
+          .hasMessageContaining("but finds checkpoint 2");
+    }
+  }
 }

@@ -79,4 +79,21 @@ class ProvenanceFileTest {
 
     assertThat(Files.readString(file)).doesNotContain("secret").doesNotContain(digests);
   }
+
+  @Test
+  @DisplayName("CO-22: a renamed variable is a change, unlike a renamed jar")
+  void refusesARenamedVariable() {
+    of(Map.of("variable A", "1")).create();
+
+    assertThat(refusal(of(Map.of("variable B", "1")))).contains("variable A", "variable B");
+  }
+
+  @Test
+  @DisplayName("CO-22: files that have swapped their contents are not taken for renamed ones")
+  void refusesSwappedFiles() {
+    of(Map.of("shipped a", "1", "shipped b", "2")).create();
+
+    assertThat(refusal(of(Map.of("shipped a", "2", "shipped b", "1"))))
+        .contains("shipped a", "shipped b");
+  }
 }

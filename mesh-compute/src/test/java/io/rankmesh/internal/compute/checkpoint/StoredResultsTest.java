@@ -119,4 +119,13 @@ class StoredResultsTest {
 
     assertThat(found(open(PROGRAM))).isEmpty();
   }
+
+  @Test
+  @DisplayName("CO-22: the results of an unknown program are refused")
+  void refusesResultsWithoutProvenance() throws IOException {
+    store(0);
+    Files.delete(directory.resolve("provenance"));
+
+    assertThatThrownBy(() -> found(open(PROGRAM))).hasMessageContaining("has left no valid");
+  }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.MeshException;
 import io.rankmesh.World;
@@ -251,7 +253,6 @@ class MapTest {
   }
 
   @Test
-  @Tag("slow")
   @DisplayName("requested restarts cost an item no attempt, and do not wait for its task")
   void countsNoRequestedRestart() {
     World world =
@@ -313,6 +314,23 @@ class MapTest {
     assertThat(error(get(results).get(0)))
         .hasMessageContainingAll("no rank is left", "restart limit");
     get(world.stop());
+  }
+
+  @Test
+  @DisplayName("a map that ends before its input does fails, instead of omitting the unread items")
+  void failsIfItemsAreLeftUnread() {
+    World world = mesh.world("slot=1");
+    TaskFunction<Integer, Integer> function = (rank, item) -> block(item);
+    var results =
+        Source.single(0)
+            .concat(Source.never())
+            .via(Compute.on(world).flow(function))
+            .runWith(Sink.ignore(), world.system());
+    awaitBlocked(1);
+
+    get(world.stop());
+
+    assertThatThrownBy(() -> get(results)).hasMessageContaining("the map can't continue");
   }
 
   private static CompletableFuture<List<TaskResult<Integer>>> finishAllButItemTwo(World world) {
