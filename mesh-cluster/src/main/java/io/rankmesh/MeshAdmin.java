@@ -27,7 +27,7 @@ import io.rankmesh.internal.diagnosis.HostLookup;
 import io.rankmesh.internal.diagnosis.Inspector;
 import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.membership.ManualDowning;
-import io.rankmesh.internal.output.OutputFeed;
+import io.rankmesh.internal.outputreader.OutputFeed;
 import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.store.Backups;
 import io.rankmesh.protocol.system.Change;

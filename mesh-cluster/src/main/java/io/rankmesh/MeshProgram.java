@@ -14,7 +14,7 @@ import io.rankmesh.internal.launch.ClusterEntry;
 import io.rankmesh.internal.launch.Halt;
 import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.launch.NodeTermination;
-import io.rankmesh.internal.process.ParentWatch;
+import io.rankmesh.internal.subprocess.ParentWatch;
 import io.rankmesh.internal.time.AwakeClock;
 import java.net.BindException;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.rankmesh;
 
 import akka.Done;
 import io.rankmesh.internal.concurrent.Callbacks;
-import io.rankmesh.internal.output.OutputFeed;
+import io.rankmesh.internal.outputreader.OutputFeed;
 import java.util.concurrent.CompletableFuture;
 
 /** The subscription of an output reader ({@link MeshAdmin#receiveOutput}). Thread-safe. */

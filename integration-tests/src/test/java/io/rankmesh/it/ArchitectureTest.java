@@ -139,7 +139,7 @@ class ArchitectureTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "io.rankmesh.internal.process..",
+        "io.rankmesh.internal.subprocess..",
         "io.rankmesh.internal.os",
         "io.rankmesh.internal.shell"
       })
@@ -477,7 +477,7 @@ class ArchitectureTest {
         .resideInAnyPackage(
             "io.rankmesh.internal.compute..",
             "io.rankmesh.internal.client",
-            "io.rankmesh.internal.output",
+            "io.rankmesh.internal.outputreader",
             "io.rankmesh.internal.supervision")
         .should()
         .accessTargetWhere(target(name("pipeToSelf")))
@@ -529,7 +529,7 @@ class ArchitectureTest {
   void usesJavaSerializationForComputeOnly() {
     noClasses()
         .that()
-        .resideOutsideOfPackages(packages("internal.compute.graph", "internal.compute.code"))
+        .resideOutsideOfPackages(packages("internal.compute.graph", "internal.compute.closure"))
         .should()
         .dependOnClassesThat()
         .haveFullyQualifiedName("java.io.ObjectOutputStream")

@@ -1,8 +1,8 @@
 package io.rankmesh.compute;
 
-import io.rankmesh.internal.compute.code.RankScope;
-import io.rankmesh.internal.compute.code.StateKey;
-import io.rankmesh.internal.compute.code.StaticField;
+import io.rankmesh.internal.compute.closure.RankScope;
+import io.rankmesh.internal.compute.closure.StateKey;
+import io.rankmesh.internal.compute.closure.StaticField;
 import java.io.Serializable;
 import java.util.Objects;
 import java.util.Optional;

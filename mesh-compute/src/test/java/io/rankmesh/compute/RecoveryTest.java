@@ -17,7 +17,7 @@ import io.rankmesh.actor.ActorType;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.compute.Relaxation.State;
-import io.rankmesh.internal.compute.code.CodeServer;
+import io.rankmesh.internal.compute.closure.CodeServer;
 import io.rankmesh.internal.compute.job.JobState;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;

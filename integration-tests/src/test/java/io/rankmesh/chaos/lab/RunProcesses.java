@@ -1,6 +1,6 @@
 package io.rankmesh.chaos.lab;
 
-import io.rankmesh.internal.process.environment.ProcEnvironment;
+import io.rankmesh.internal.subprocess.environment.ProcEnvironment;
 import io.rankmesh.topology.ProcId;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -14,7 +14,7 @@ import io.rankmesh.chaos.fact.FactLog;
 import io.rankmesh.chaos.fact.InstanceId;
 import io.rankmesh.chaos.fact.MessageId;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.process.environment.ProcEnvironment;
+import io.rankmesh.internal.subprocess.environment.ProcEnvironment;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.HashMap;

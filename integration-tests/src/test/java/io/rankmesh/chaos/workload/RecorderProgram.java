@@ -1,7 +1,7 @@
 package io.rankmesh.chaos.workload;
 
 import io.rankmesh.chaos.fact.FactLog;
-import io.rankmesh.internal.process.environment.ProcEnvironment;
+import io.rankmesh.internal.subprocess.environment.ProcEnvironment;
 
 /**
  * A program that records that it runs, in the format of {@link FactLog}. It is written in Python,

@@ -4,7 +4,7 @@ import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.ActorTypeProvider;
 import io.rankmesh.chaos.fact.Fact;
 import io.rankmesh.chaos.fact.FactLog;
-import io.rankmesh.internal.process.environment.ProcEnvironment;
+import io.rankmesh.internal.subprocess.environment.ProcEnvironment;
 import java.util.List;
 
 /** Registers the recorder on each proc of a run, and records the start of each process. */

@@ -3,7 +3,7 @@ package io.rankmesh.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.chaos.lab.Netlab;
-import io.rankmesh.internal.process.environment.ProcEnvironment;
+import io.rankmesh.internal.subprocess.environment.ProcEnvironment;
 import io.rankmesh.it.program.Installation;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;

@@ -3,7 +3,7 @@ package io.rankmesh.internal.host;
 import akka.actor.DeadLetterSuppression;
 import akka.remote.PriorityMessage;
 import io.rankmesh.admin.ProcExit;
-import io.rankmesh.internal.process.ChildProcess;
+import io.rankmesh.internal.subprocess.ChildProcess;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.topology.ProcId.ProcIncarnation;

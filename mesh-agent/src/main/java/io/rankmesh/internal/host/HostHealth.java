@@ -2,8 +2,8 @@ package io.rankmesh.internal.host;
 
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.internal.concurrent.Background;
-import io.rankmesh.internal.process.ProcLauncher;
-import io.rankmesh.internal.process.environment.ProcConfig;
+import io.rankmesh.internal.subprocess.ProcLauncher;
+import io.rankmesh.internal.subprocess.environment.ProcConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

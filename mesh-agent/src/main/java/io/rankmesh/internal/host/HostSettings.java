@@ -1,12 +1,12 @@
 package io.rankmesh.internal.host;
 
 import com.typesafe.config.Config;
-import io.rankmesh.internal.host.output.OutputSettings;
+import io.rankmesh.internal.host.outputstore.OutputSettings;
 import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.internal.os.PrivateDirectory;
-import io.rankmesh.internal.process.environment.JvmCommand;
 import io.rankmesh.internal.settings.ProcStartTimeout;
 import io.rankmesh.internal.settings.Settings;
+import io.rankmesh.internal.subprocess.environment.JvmCommand;
 import io.rankmesh.topology.Labels;
 import java.io.IOException;
 import java.nio.file.Files;

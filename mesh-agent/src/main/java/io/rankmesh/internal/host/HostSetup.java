@@ -4,7 +4,7 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
-import io.rankmesh.internal.process.output.OutputSink;
+import io.rankmesh.internal.subprocess.pipes.OutputSink;
 import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.HostId;

@@ -11,7 +11,7 @@ import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.core.ChildTable.StopDone;
 import io.rankmesh.internal.host.core.HostLifecycle;
 import io.rankmesh.internal.host.core.StoppedWorld;
-import io.rankmesh.internal.host.output.OutputStore;
+import io.rankmesh.internal.host.outputstore.OutputStore;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.protocol.ControlTransport;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;

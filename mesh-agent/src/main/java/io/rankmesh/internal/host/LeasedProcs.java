@@ -7,7 +7,7 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.agent.HostAgent;
 import io.rankmesh.internal.host.HostAgentCommand.CheckLease;
-import io.rankmesh.internal.process.LeaseTerm;
+import io.rankmesh.internal.subprocess.LeaseTerm;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.system.HostReport.ProcLoading;
 import io.rankmesh.protocol.system.SystemMessage;

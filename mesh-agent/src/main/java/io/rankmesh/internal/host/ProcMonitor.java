@@ -5,7 +5,7 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.internal.host.HostAgentCommand.NextHeartbeat;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.core.Heartbeats;
-import io.rankmesh.internal.process.ChildProcess;
+import io.rankmesh.internal.subprocess.ChildProcess;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.system.HostReport.ProcResponsiveness;
 import io.rankmesh.protocol.system.SystemMessage;

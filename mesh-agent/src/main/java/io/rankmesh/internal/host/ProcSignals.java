@@ -4,7 +4,7 @@ import io.rankmesh.admin.Signal;
 import io.rankmesh.agent.HostAgent;
 import io.rankmesh.internal.host.core.Child;
 import io.rankmesh.internal.host.core.ChildTable;
-import io.rankmesh.internal.process.ChildProcess;
+import io.rankmesh.internal.subprocess.ChildProcess;
 import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.host.HostMessage.SignalProcs;
 import java.io.IOException;

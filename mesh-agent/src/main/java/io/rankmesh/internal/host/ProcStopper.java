@@ -12,7 +12,7 @@ import io.rankmesh.internal.host.HostAgentCommand.StopDue;
 import io.rankmesh.internal.host.RunningChild.LocalChild;
 import io.rankmesh.internal.host.RunningChild.ProcessChild;
 import io.rankmesh.internal.host.core.ChildTable;
-import io.rankmesh.internal.process.ChildProcess;
+import io.rankmesh.internal.subprocess.ChildProcess;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.proc.ProcMessage;

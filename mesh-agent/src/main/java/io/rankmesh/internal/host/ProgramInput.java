@@ -1,6 +1,6 @@
 package io.rankmesh.internal.host;
 
-import io.rankmesh.internal.process.ChildProcess;
+import io.rankmesh.internal.subprocess.ChildProcess;
 import io.rankmesh.protocol.host.HostMessage.InputWritten;
 import io.rankmesh.protocol.host.HostMessage.WriteInput;
 import java.util.Optional;

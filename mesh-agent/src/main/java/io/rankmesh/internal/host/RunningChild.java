@@ -2,7 +2,7 @@ package io.rankmesh.internal.host;
 
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcExit;
-import io.rankmesh.internal.process.ChildProcess;
+import io.rankmesh.internal.subprocess.ChildProcess;
 import io.rankmesh.protocol.proc.ProcMessage;
 import java.io.IOException;
 import java.nio.file.Path;

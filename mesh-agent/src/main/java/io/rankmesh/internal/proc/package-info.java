@@ -3,7 +3,7 @@
  * commands.
  *
  * <p>{@code agent} handles the requests, {@code lifecycle} runs the user's actors, {@code
- * messaging} routes messages by name, and {@code inspection} reads stacks. {@code core} contains
+ * addressing} routes messages by name, and {@code inspection} reads stacks. {@code core} contains
  * the decisions, without Akka.
  */
 @InternalApi

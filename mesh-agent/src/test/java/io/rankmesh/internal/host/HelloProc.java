@@ -2,7 +2,7 @@ package io.rankmesh.internal.host;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rankmesh.internal.process.environment.ProcConfig;
+import io.rankmesh.internal.subprocess.environment.ProcConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.CompletableFuture;

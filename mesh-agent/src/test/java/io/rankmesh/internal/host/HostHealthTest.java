@@ -3,8 +3,8 @@ package io.rankmesh.internal.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.internal.process.ProcLauncher;
-import io.rankmesh.internal.process.environment.ProcConfig;
+import io.rankmesh.internal.subprocess.ProcLauncher;
+import io.rankmesh.internal.subprocess.environment.ProcConfig;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.internal.host.output.OutputSettings;
+import io.rankmesh.internal.host.outputstore.OutputSettings;
 import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.topology.Labels;
 import java.io.File;

@@ -9,7 +9,7 @@ import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.RankOutput.End;
 import io.rankmesh.admin.RankOutput.InHost;
-import io.rankmesh.internal.host.output.OutputSettings;
+import io.rankmesh.internal.host.outputstore.OutputSettings;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.OutputBatch;
 import io.rankmesh.protocol.host.HostMessage.OutputSelection;

@@ -15,7 +15,7 @@ import io.rankmesh.admin.ShutdownReport.ProcTermination;
 import io.rankmesh.admin.Signal;
 import io.rankmesh.agent.HostAgent;
 import io.rankmesh.internal.code.CodeAgent;
-import io.rankmesh.internal.host.output.OutputSettings;
+import io.rankmesh.internal.host.outputstore.OutputSettings;
 import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;

@@ -1,13 +1,13 @@
 package io.rankmesh.internal.os;
 
-import static io.rankmesh.internal.process.Children.exitOf;
+import static io.rankmesh.internal.subprocess.Children.exitOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.rankmesh.admin.ProcExit.Outcome.OutOfMemory;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
-import io.rankmesh.internal.process.ChildProcess;
-import io.rankmesh.internal.process.Children;
+import io.rankmesh.internal.subprocess.ChildProcess;
+import io.rankmesh.internal.subprocess.Children;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -13,7 +13,7 @@ import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.proc.TestCaster.Answers;
-import io.rankmesh.internal.proc.messaging.ProcMessaging;
+import io.rankmesh.internal.proc.addressing.ProcMessaging;
 import io.rankmesh.protocol.proc.ProcMessage.HandOver;
 import io.rankmesh.protocol.proc.ProcMessage.Snapshot;
 import io.rankmesh.protocol.proc.ResourceMessage.StopAll;

@@ -10,7 +10,7 @@ import io.rankmesh.actor.FailureCause.TimedOut;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.proc.messaging.ProcMessaging;
+import io.rankmesh.internal.proc.addressing.ProcMessaging;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;

@@ -7,7 +7,7 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.admin.MeshLinks.NodeLinks;
-import io.rankmesh.internal.proc.messaging.ProcMessaging;
+import io.rankmesh.internal.proc.addressing.ProcMessaging;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Configure;
 import io.rankmesh.protocol.proc.MeshAgentMessage.ConfigureReply;

@@ -7,7 +7,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.NodeConfig;
-import io.rankmesh.internal.process.environment.ProcConfig;
+import io.rankmesh.internal.subprocess.environment.ProcConfig;
 import java.util.List;
 import java.util.stream.Stream;
 

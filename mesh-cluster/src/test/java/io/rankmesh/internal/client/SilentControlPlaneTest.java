@@ -15,7 +15,7 @@ import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.membership.NodeActors;
-import io.rankmesh.internal.output.OutputFeed;
+import io.rankmesh.internal.outputreader.OutputFeed;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.Waiting;

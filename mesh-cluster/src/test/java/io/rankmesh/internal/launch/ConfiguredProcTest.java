@@ -10,7 +10,7 @@ import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.NodeConfig;
-import io.rankmesh.internal.process.environment.ProcEnvironment;
+import io.rankmesh.internal.subprocess.environment.ProcEnvironment;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
 import io.rankmesh.protocol.proc.MeshAgentMessage.ConfigureReply;

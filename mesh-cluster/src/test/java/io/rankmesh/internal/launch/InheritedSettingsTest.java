@@ -6,7 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.TlsKeys;
-import io.rankmesh.internal.process.environment.ProcConfig;
+import io.rankmesh.internal.subprocess.environment.ProcConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Map;

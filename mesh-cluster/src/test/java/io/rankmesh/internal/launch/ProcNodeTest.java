@@ -9,7 +9,7 @@ import akka.event.Logging;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.NodeConfig;
-import io.rankmesh.internal.process.environment.ProcConfig;
+import io.rankmesh.internal.subprocess.environment.ProcConfig;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;

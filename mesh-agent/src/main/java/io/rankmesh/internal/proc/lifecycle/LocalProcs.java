@@ -3,7 +3,7 @@ package io.rankmesh.internal.proc.lifecycle;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
-import io.rankmesh.internal.proc.messaging.ProcMessaging;
+import io.rankmesh.internal.proc.addressing.ProcMessaging;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import java.util.List;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.compute.RankException;
-import io.rankmesh.internal.compute.code.RankScope;
+import io.rankmesh.internal.compute.closure.RankScope;
 import io.rankmesh.internal.compute.transport.TransferException;
 import io.rankmesh.topology.ProcId;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import io.rankmesh.compute.Compute.RankProcedure;
 import io.rankmesh.compute.RankContext;
 import io.rankmesh.compute.RankFunction;
 import io.rankmesh.internal.compute.checkpoint.Checkpoints;
-import io.rankmesh.internal.compute.code.RankScope;
+import io.rankmesh.internal.compute.closure.RankScope;
 import io.rankmesh.internal.compute.collective.Call;
 import io.rankmesh.internal.compute.collective.Endpoint;
 import io.rankmesh.internal.compute.collective.Fault;

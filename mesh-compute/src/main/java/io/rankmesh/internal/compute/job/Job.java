@@ -23,7 +23,7 @@ import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldWatch;
-import io.rankmesh.internal.compute.code.SessionLeases;
+import io.rankmesh.internal.compute.closure.SessionLeases;
 import io.rankmesh.internal.compute.collective.Fault;
 import io.rankmesh.internal.compute.collective.LocationTable;
 import io.rankmesh.internal.compute.job.JobMember.Aborted;

@@ -2,7 +2,7 @@ package io.rankmesh.internal.compute.job;
 
 import io.rankmesh.compute.RankContext;
 import io.rankmesh.internal.compute.checkpoint.Checkpoints;
-import io.rankmesh.internal.compute.code.RankScope;
+import io.rankmesh.internal.compute.closure.RankScope;
 import io.rankmesh.internal.compute.collective.Endpoint;
 import io.rankmesh.internal.compute.collective.Group;
 import io.rankmesh.internal.compute.collective.GroupCommunicator;

@@ -15,7 +15,7 @@ import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.compute.Compute.RankProcedure;
 import io.rankmesh.internal.compute.checkpoint.CheckpointLocation;
 import io.rankmesh.internal.compute.checkpoint.Checkpoints;
-import io.rankmesh.internal.compute.code.Closure;
+import io.rankmesh.internal.compute.closure.Closure;
 import io.rankmesh.internal.compute.collective.Fault;
 import io.rankmesh.internal.compute.collective.Location;
 import io.rankmesh.internal.compute.collective.LocationTable;

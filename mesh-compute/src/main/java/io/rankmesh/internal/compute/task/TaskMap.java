@@ -20,7 +20,7 @@ import io.rankmesh.compute.Compute.TaskProgress;
 import io.rankmesh.compute.TaskResult;
 import io.rankmesh.internal.compute.checkpoint.CheckpointLocation;
 import io.rankmesh.internal.compute.checkpoint.StoredResults;
-import io.rankmesh.internal.compute.code.CodeServer.Prepared;
+import io.rankmesh.internal.compute.closure.CodeServer.Prepared;
 import io.rankmesh.internal.compute.graph.Digests;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.error.Throwables;

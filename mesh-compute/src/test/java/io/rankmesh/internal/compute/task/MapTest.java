@@ -21,7 +21,7 @@ import io.rankmesh.compute.Compute.TaskProgress;
 import io.rankmesh.compute.RankException;
 import io.rankmesh.compute.TaskContext;
 import io.rankmesh.compute.TaskResult;
-import io.rankmesh.internal.compute.code.CodeServer;
+import io.rankmesh.internal.compute.closure.CodeServer;
 import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.internal.compute.task.TaskWorker.Report;
 import io.rankmesh.testing.Defect;

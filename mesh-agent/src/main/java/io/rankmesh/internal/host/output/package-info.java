@@ -1,8 +1,0 @@
-/**
- * Keeps the output of a host's processes, and serves it to clients. It neither starts nor stops
- * processes.
- */
-@InternalApi
-package io.rankmesh.internal.host.output;
-
-import akka.annotation.InternalApi;

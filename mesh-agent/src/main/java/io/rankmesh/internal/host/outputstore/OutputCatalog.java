@@ -1,0 +1,108 @@
+package io.rankmesh.internal.host.outputstore;
+
+import io.rankmesh.internal.subprocess.pipes.Spool;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.WorldId;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Decides how long a host keeps the output of its procs. Output stays listed while the host
+ * remembers its proc. The latest output of each rank stays listed until its world is removed, so
+ * that clients can read the output of many ranks that exit at the same time. Output that is owed to
+ * a reader is kept regardless.
+ */
+final class OutputCatalog {
+  private final Map<ProcIncarnation, StoredOutput> outputs = new LinkedHashMap<>();
+  private final Set<WorldId> worlds = new HashSet<>();
+
+  /** A proc that starts under one of these names belongs to a new world. */
+  private final Set<WorldId> stopped = new HashSet<>();
+
+  /**
+   * The latest incarnation of each rank that the host has forgotten, but whose output is still
+   * listed.
+   */
+  private final Map<ProcId, ProcIncarnation> forgotten = new HashMap<>();
+
+  void add(StoredOutput output) {
+    WorldId world = output.proc().proc().world();
+    boolean wasStopped = stopped.remove(world);
+    // Hide the output of an earlier world of this name.
+    if (worlds.add(world) || wasStopped) {
+      matching(old -> old.proc().proc().world().equals(world) && old.isClosed())
+          .forEach(old -> unlist(old.proc()));
+    }
+    outputs.put(output.proc(), output);
+  }
+
+  /** Returns all output, in the order in which its procs were started. */
+  Collection<StoredOutput> all() {
+    return outputs.values();
+  }
+
+  List<StoredOutput> owedTo(String reader) {
+    return matching(output -> output.owedTo().equals(Optional.of(reader)));
+  }
+
+  private List<StoredOutput> matching(Predicate<StoredOutput> condition) {
+    return all().stream().filter(condition).toList();
+  }
+
+  /** Records that output need no longer be kept for its reader. */
+  void settle(StoredOutput output) {
+    output.settle();
+    deleteUnlessNeeded(output);
+  }
+
+  /** Called when the host has forgotten an exited proc. */
+  void forget(ProcIncarnation proc) {
+    if (worlds.contains(proc.proc().world())) {
+      Optional.ofNullable(forgotten.put(proc.proc(), proc)).ifPresent(this::unlist);
+    } else {
+      unlist(proc);
+    }
+  }
+
+  /** Handles the request to stop a world. A later world of this name has its own output. */
+  void stopped(WorldId world) {
+    if (worlds.contains(world)) {
+      stopped.add(world);
+    }
+  }
+
+  /** Unlists the output of the forgotten procs of a stopped world. */
+  void remove(WorldId world) {
+    stopped.remove(world);
+    worlds.remove(world);
+    for (ProcIncarnation proc : List.copyOf(forgotten.values())) {
+      if (proc.proc().world().equals(world)) {
+        forgotten.remove(proc.proc());
+        unlist(proc);
+      }
+    }
+  }
+
+  private void unlist(ProcIncarnation proc) {
+    StoredOutput output = outputs.get(proc);
+    if (output != null) {
+      output.unlist();
+      deleteUnlessNeeded(output);
+    }
+  }
+
+  private void deleteUnlessNeeded(StoredOutput output) {
+    if (!output.isNeeded()) {
+      outputs.remove(output.proc());
+      output.spool().ifPresent(Spool::delete);
+    }
+  }
+}

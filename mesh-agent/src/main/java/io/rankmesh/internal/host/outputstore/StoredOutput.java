@@ -1,0 +1,92 @@
+package io.rankmesh.internal.host.outputstore;
+
+import io.rankmesh.internal.subprocess.pipes.Spool;
+import io.rankmesh.internal.subprocess.pipes.Spool.Position;
+import io.rankmesh.protocol.host.HostMessage.OutputSelection;
+import io.rankmesh.protocol.host.HostMessage.OutputSelection.OfRanks;
+import io.rankmesh.protocol.host.HostMessage.OutputSelection.OfReader;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.WorldId.WorldUid;
+import java.util.Optional;
+
+/** The output of one start of a proc. It is needed while it is listed, or owed to its reader. */
+final class StoredOutput {
+  private final ProcIncarnation proc;
+  private final WorldUid uid;
+  private final Optional<Spool> spool;
+  private Optional<String> owedTo;
+  private Position acknowledged = Position.START;
+  private boolean isListed = true;
+  private boolean isAbandoned;
+
+  /**
+   * @param spool empty for a LOCAL proc
+   */
+  StoredOutput(ProcIncarnation proc, WorldUid uid, Optional<Spool> spool, Optional<String> reader) {
+    this.proc = proc;
+    this.uid = uid;
+    this.spool = spool;
+    this.owedTo = reader;
+  }
+
+  ProcIncarnation proc() {
+    return proc;
+  }
+
+  Optional<Spool> spool() {
+    return spool;
+  }
+
+  /** Returns the reader, until it has acknowledged the end of the output or was given up. */
+  Optional<String> owedTo() {
+    return owedTo;
+  }
+
+  /** Returns how far the reader has read. */
+  Position acknowledged() {
+    return acknowledged;
+  }
+
+  boolean isClosed() {
+    return spool.map(Spool::isClosed).orElse(true);
+  }
+
+  boolean isIn(OutputSelection selection) {
+    if (selection instanceof OfRanks some) {
+      return isListed
+          && proc.proc().world().equals(some.world())
+          && some.uid().map(uid::equals).orElse(true)
+          && some.ranks().contains(proc.proc().rank().value());
+    }
+    return owedTo.equals(Optional.of(((OfReader) selection).name()));
+  }
+
+  void acknowledge(Position position) {
+    acknowledged = position;
+    spool.ifPresent(held -> held.release(position));
+  }
+
+  /** Records that the output need no longer be kept for its reader. */
+  void settle() {
+    owedTo = Optional.empty();
+    spool.ifPresent(Spool::stopHolding);
+  }
+
+  /** Records that the client which created this output's world is gone. */
+  void abandon() {
+    isAbandoned = true;
+  }
+
+  boolean isAbandoned() {
+    return isAbandoned;
+  }
+
+  /** Hides the output from clients that select ranks. */
+  void unlist() {
+    isListed = false;
+  }
+
+  boolean isNeeded() {
+    return isListed || owedTo.isPresent();
+  }
+}

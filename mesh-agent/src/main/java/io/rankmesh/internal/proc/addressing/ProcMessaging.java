@@ -1,0 +1,367 @@
+package io.rankmesh.internal.proc.addressing;
+
+import static java.util.Objects.requireNonNull;
+
+import akka.Done;
+import akka.actor.SuppressedDeadLetter;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.LeaseExpired;
+import io.rankmesh.actor.FailureCause.NoSuchName;
+import io.rankmesh.actor.FailureCause.ProcLost;
+import io.rankmesh.actor.Ports;
+import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.internal.link.Delivery;
+import io.rankmesh.internal.link.LinkedProc;
+import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.link.core.InboundPort;
+import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.messaging.MailboxPort;
+import io.rankmesh.internal.messaging.Outcome;
+import io.rankmesh.internal.messaging.Router;
+import io.rankmesh.internal.proc.ProcAgentCommand;
+import io.rankmesh.internal.proc.ProcClient;
+import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.proc.core.ActorLeases;
+import io.rankmesh.internal.settings.MeshProps;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
+import io.rankmesh.protocol.routing.MessageBody;
+import io.rankmesh.protocol.routing.MessageEnvelope;
+import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
+import io.rankmesh.protocol.routing.ReturnedMessage;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.PortId;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.Incarnation;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Messaging by name within a proc: the ports of its actors and clients, their listeners for
+ * returned messages, and the {@link AddressBook} for what they send. Thread-safe. The messages
+ * themselves never pass through the agent.
+ */
+public final class ProcMessaging implements LinkedProc {
+  /**
+   * Maximum number of returned messages that wait to become supervision events. Only messages of
+   * senders without a listener become events.
+   */
+  private static final int MAX_EVENTS = 1000;
+
+  private final ActorSystem<?> system;
+  private final ProcSetup setup;
+  private final Links links;
+  private final ActorLeases leases;
+  private final ActorRef<ProcAgentCommand> commands;
+  private final Map<PortId, MailboxPort> ports = new ConcurrentHashMap<>();
+  private final Map<ActorId, ActorRef<Undeliverable>> listeners = new ConcurrentHashMap<>();
+  private final Map<ActorId, Rendezvous> members = new ConcurrentHashMap<>();
+
+  /** The actors and clients that may open ports. */
+  private final Set<ActorId> owners = ConcurrentHashMap.newKeySet();
+
+  /** The actors that have terminated while {@code awaitsSpawns} was set. */
+  private final Set<ActorId> terminated = ConcurrentHashMap.newKeySet();
+
+  private final AtomicInteger events = new AtomicInteger();
+  private final Router router;
+  private final AddressBook addresses;
+  private volatile Optional<ProcLost> plannedStop = Optional.empty();
+  private volatile boolean awaitsSpawns;
+  private @Nullable Target lastTarget; // written by any thread
+
+  public ProcMessaging(
+      ActorSystem<?> system,
+      ProcSetup setup,
+      ActorRef<ProcMessage> agent,
+      ActorRef<ProcAgentCommand> commands,
+      ActorLeases leases) {
+    this.leases = leases;
+    this.system = system;
+    this.setup = setup;
+    this.links = Links.get(system);
+    this.commands = commands;
+    this.router = Router.get(system);
+    this.addresses = new AddressBook(system, setup, this, agent, commands);
+
+    ActorId name = setup.proc().actor(ProcMessage.AGENT_NAME, 0);
+    owners.add(name);
+    // The agent also receives casts, which start an actor on all ranks of a world.
+    open(name.inbox(), ProcMessage.class, agent);
+    awaitsSpawns = setup.isPlannedRestart();
+
+    links.add(this);
+  }
+
+  public AddressBook addresses() {
+    return addresses;
+  }
+
+  /** Returns the ports of an actor that is being spawned. */
+  public Ports newActor(
+      ActorId actor, Optional<String> spawnId, Supplier<Optional<Delivery>> current) {
+    Rendezvous rendezvous = new Rendezvous(system, setup, this, actor, spawnId);
+    members.put(actor, rendezvous);
+    return new ActorPorts(actor, this, current, Optional.of(rendezvous));
+  }
+
+  /** Returns the rendezvous of an actor that has not terminated. */
+  public Rendezvous rendezvous(ActorId actor) {
+    return requireNonNull(members.get(actor));
+  }
+
+  public ProcClient newClient(ActorId client, ActorRef<Undeliverable> returned) {
+    owners.add(client);
+    listen(client, returned);
+    return new Client(client);
+  }
+
+  /**
+   * Sends a message by name.
+   *
+   * @throws IllegalArgumentException if the message must be serialized, and that fails
+   */
+  void send(ActorId sender, PortId destination, Object message, Labels labels) {
+    Target target = target(destination);
+    MessageEnvelope envelope = envelope(sender, target, message, labels);
+    addresses.send(new Outgoing(envelope, target, this::returned));
+  }
+
+  /** Sends a message by name, and returns its outcome. */
+  CompletableFuture<Done> deliver(ActorId sender, PortId destination, Object message) {
+    return deliver(sender, destination, message, this::returned);
+  }
+
+  /**
+   * Sends a message like {@link #deliver(ActorId, PortId, Object)}. A returned message goes to
+   * {@code onReturned} instead of the sender's listener.
+   */
+  CompletableFuture<Done> deliver(
+      ActorId sender, PortId destination, Object message, Consumer<ReturnedMessage> onReturned) {
+    Target target = target(destination);
+    MessageEnvelope envelope = envelope(sender, target, message, Labels.none());
+    Outcome outcome = new Outcome(router, 1, onReturned, Runnable::run);
+    addresses.send(new Outgoing(envelope, target, outcome));
+    return outcome.future();
+  }
+
+  private MessageEnvelope envelope(ActorId sender, Target to, Object message, Labels labels) {
+    MessageBody body = addresses.body(to, message);
+    return new MessageEnvelope(
+        sender, to.port(), body, labels.isEmpty() ? Headers.NONE : Headers.of(labels));
+  }
+
+  private Target target(PortId destination) {
+    long incarnation = addresses.localIncarnation(destination.owner().owner());
+    Target target = lastTarget;
+    if (target == null
+        || !target.port().equals(destination)
+        || target.incarnation() != incarnation) {
+      target = new Target(destination, incarnation);
+      lastTarget = target;
+    }
+    return target;
+  }
+
+  /**
+   * Returns true if an actor has begun to handle a request and has not replied. Long-running and
+   * timed-out requests do not count.
+   */
+  public boolean owesReply(ActorId actor) {
+    MailboxPort inbox = ports.get(actor.inbox());
+    return inbox != null && inbox.owesReply();
+  }
+
+  /**
+   * Stops waiting for owners to spawn their actors again after a planned restart. Until this call,
+   * a message to an actor that has not been spawned yet is returned with the restart as the reason.
+   */
+  public void stopAwaitingSpawns() {
+    awaitsSpawns = false;
+    terminated.clear();
+  }
+
+  /** Opens the port on which an actor receives the messages of its type. */
+  public void openInbox(ActorId actor, Class<?> messages, ActorRef<?> child) {
+    owners.add(actor);
+    open(actor.inbox(), new MailboxPort(router, this, actor.inbox(), messages, child, true));
+  }
+
+  <M> void open(PortId port, Class<M> messages, ActorRef<M> receiver) {
+    open(port, new MailboxPort(router, this, port, messages, receiver, false));
+  }
+
+  private void open(PortId id, MailboxPort port) {
+    ports.put(id, port);
+    if (!owners.contains(id.owner())) { // the owner has terminated in the meantime
+      close(id);
+    }
+  }
+
+  void close(PortId port) {
+    close(port, Optional.empty());
+  }
+
+  private void close(PortId port, Optional<String> failure) {
+    MailboxPort closed = ports.remove(port);
+    if (closed != null) {
+      closed.close(failure);
+    }
+  }
+
+  void listen(ActorId owner, ActorRef<Undeliverable> listener) {
+    listeners.put(owner, listener);
+  }
+
+  /**
+   * Closes all ports of a terminated actor or client.
+   *
+   * @param failure how the actor has terminated, if that was unexpected
+   */
+  public void closeAll(ActorId owner, Optional<String> failure) {
+    if (awaitsSpawns) {
+      terminated.add(owner);
+    }
+    owners.remove(owner);
+    Optional.ofNullable(members.remove(owner)).ifPresent(Rendezvous::end);
+    listeners.remove(owner);
+    ports.keySet().stream()
+        .filter(port -> port.owner().equals(owner))
+        .forEach(port -> close(port, failure));
+  }
+
+  /** Refuses all further messages to the inboxes of actors. The agent and other ports stay open. */
+  public void closeInboxes(ProcLost why) {
+    plannedStop = Optional.of(why);
+  }
+
+  @Override
+  public Optional<FailureCause> refusal(PortId port) {
+    Optional<ProcLost> stop = plannedStop;
+    ActorId actor = port.owner();
+    if (stop.isEmpty()
+        || port.index() != PortId.INBOX
+        || !actor.owner().equals(id())
+        || actor.name().equals(ProcMessage.AGENT_NAME)) {
+      return Optional.empty();
+    }
+    return Optional.of(stop.get());
+  }
+
+  /** Closes all ports when the proc terminates, and returns buffered messages to their senders. */
+  public void close() {
+    addresses.close();
+    members.values().forEach(Rendezvous::end);
+    owners.clear();
+    ports.keySet().forEach(this::close);
+    links.remove(this); // last, so that the listeners get what the ports have returned
+  }
+
+  @Override
+  public ProcId id() {
+    return setup.proc();
+  }
+
+  @Override
+  public Incarnation incarnation() {
+    return setup.incarnation();
+  }
+
+  @Override
+  public Optional<InboundPort> find(PortId port) {
+    return Optional.ofNullable(ports.get(port));
+  }
+
+  @Override
+  public FailureCause missing(PortId port) {
+    return refusal(port).orElseGet(() -> whyMissing(port));
+  }
+
+  private FailureCause whyMissing(PortId port) {
+    ActorId actor = port.owner();
+    if (awaitsSpawns && port.index() == PortId.INBOX && !terminated.contains(actor)) {
+      return new ProcLost(
+          id(), "was restarted on request, and has not spawned " + actor.name() + " yet", true);
+    }
+    Optional<LeaseExpired> expired = leases.expiry(port.owner());
+    return expired.isPresent()
+        ? expired.get()
+        : new NoSuchName(owners.contains(actor) ? port : actor);
+  }
+
+  private void returned(ReturnedMessage message) {
+    if (links.local(id()) != this) {
+      // This proc is gone, and its successor must not get the message.
+      links.lost(message);
+      return;
+    }
+    addresses.onReturned(message);
+    ActorRef<Undeliverable> listener = listeners.get(message.sender());
+    if (listener != null) {
+      listener.tell(message);
+    } else if (events.incrementAndGet() <= MAX_EVENTS) {
+      links.undelivered().add(message);
+      commands.tell(new ProcAgentCommand.MessageReturned(message));
+    } else {
+      events.decrementAndGet();
+      links.lost(message);
+    }
+  }
+
+  /**
+   * Returns the supervision event for a returned message whose sender has no listener for returned
+   * messages.
+   */
+  public ActorSupervisionEvent event(ReturnedMessage message) {
+    events.decrementAndGet();
+    Cause cause =
+        new Cause.MessageReturned(message.destination().toString(), message.cause().toString());
+    return new ActorSupervisionEvent(message.sender(), cause, setup.now());
+  }
+
+  /**
+   * Starts logging the returned messages whose listener has terminated. Called once for each
+   * ActorSystem.
+   */
+  public static void logUnhandledReturns(ActorSystem<?> system) {
+    Behavior<SuppressedDeadLetter> behavior =
+        Behaviors.receive(
+            (context, letter) -> {
+              if (letter.message() instanceof Undeliverable returned) {
+                Links.get(context.getSystem()).lost(returned);
+              }
+              return Behaviors.same();
+            });
+    ActorRef<SuppressedDeadLetter> logger =
+        system.systemActorOf(behavior, "mesh-unhandled-messages", MeshProps.AGENT);
+    Adapter.toClassic(system)
+        .eventStream()
+        .subscribe(Adapter.toClassic(logger), SuppressedDeadLetter.class);
+  }
+
+  private final class Client extends ActorPorts implements ProcClient {
+    Client(ActorId id) {
+      super(id, ProcMessaging.this, Optional::empty, Optional.empty());
+    }
+
+    @Override
+    public void close() {
+      commands.tell(new ProcAgentCommand.CloseClient(id()));
+    }
+  }
+}

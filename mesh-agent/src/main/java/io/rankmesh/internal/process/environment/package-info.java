@@ -1,9 +1,0 @@
-/**
- * What a host passes to a child process: its command line, its environment variables and its
- * configuration file. The child reads them with the same classes. This package does not depend on
- * Akka.
- */
-@InternalApi
-package io.rankmesh.internal.process.environment;
-
-import akka.annotation.InternalApi;

@@ -1,5 +1,0 @@
-/** Reads the stacks of Python programs through py-spy, if it is installed. Uses no Akka. */
-@InternalApi
-package io.rankmesh.internal.process.python;
-
-import akka.annotation.InternalApi;

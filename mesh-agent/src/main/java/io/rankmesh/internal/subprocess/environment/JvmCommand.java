@@ -1,0 +1,240 @@
+package io.rankmesh.internal.subprocess.environment;
+
+import io.rankmesh.internal.os.Exits;
+import io.rankmesh.internal.os.TemporaryFiles;
+import io.rankmesh.internal.shell.UserEnvironment;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The command line of procs that run in their own JVM.
+ *
+ * @param javaHome {@code java.home} of the JVM to run
+ * @param classPath class path as text, with the separators of the platform
+ * @param mainClass binary name of the proc's main class
+ * @param options JVM options of every proc of the mesh
+ * @param cdsArchive class-data archive that makes procs start faster. An archive is ignored
+ *     silently if it is missing or does not match the JVM, its options or the class path. The file
+ *     must be complete, because JDK 17 crashes on a partial archive. Write the archive to another
+ *     file and rename it.
+ */
+public record JvmCommand(
+    Path javaHome,
+    String classPath,
+    String mainClass,
+    List<String> options,
+    Optional<Path> cdsArchive) {
+  /** First Java version that prints a warning about Akka's memory access. */
+  private static final int UNSAFE_WARNS_SINCE = 24;
+
+  private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w+GC\\b");
+  private static final Pattern OF_COLLECTOR =
+      Pattern.compile(COLLECTOR + "|-XX:(NewRatio|ParallelGCThreads)=");
+
+  /** An option for a debugger, JMX or another agent. Parts of it may be quoted. */
+  private static final Pattern AGENT =
+      Pattern.compile(
+          "(?<!\\S)(?=[\"']?-(javaagent:|agentlib:|agentpath:|Xrun|Dcom\\.sun\\.management\\.))"
+              + "(\"[^\"]*\"|'[^']*'|[^\\s\"']+)+");
+
+  private static final Pattern MAX_HEAP =
+      Pattern.compile("(?:-Xmx|-XX:MaxHeapSize=)(\\d+)([kKmMgGtT]?)");
+  private static final Pattern MAX_PERCENTAGE =
+      Pattern.compile("-XX:MaxRAMPercentage=(\\d+(?:\\.\\d+)?)");
+
+  private static final List<String> HEAP_SIZES =
+      List.of("-XX:MaxRAMPercentage=", "-XX:InitialRAMPercentage=");
+
+  /** A JVM that can't start prints the reason to stdout by default, but exits report stderr. */
+  private static final String ERRORS_TO_STDERR = "-XX:+DisplayVMOutputToStderr";
+
+  /** Linux accepts arguments of up to 128 KiB. */
+  private static final int LONGEST_ARGUMENT_BYTES = 100_000;
+
+  /** The encoding of arguments. */
+  private static final Charset NATIVE = Charset.forName(System.getProperty("sun.jnu.encoding"));
+
+  /**
+   * Returns a command that runs {@code mainClass} on this JVM's own JDK.
+   *
+   * @param options JVM options of every proc of the mesh
+   */
+  public static JvmCommand ofThisJvm(
+      List<Path> classPath, String mainClass, List<String> options, Optional<Path> cdsArchive) {
+    List<String> all = new ArrayList<>();
+    if (Runtime.version().feature() >= UNSAFE_WARNS_SINCE) {
+      all.add("--sun-misc-unsafe-memory-access=allow");
+    }
+    all.addAll(options);
+    return new JvmCommand(
+        Path.of(System.getProperty("java.home")),
+        classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
+        mainClass,
+        all,
+        cdsArchive);
+  }
+
+  /**
+   * Adds a heap and a collector for one of several JVMs on a machine, unless the options have
+   * chosen them. A JVM with several cores gets the collector with the highest throughput.
+   */
+  public JvmCommand sizedFor(double heapPercentage, int jvms, int cores) {
+    List<String> all = new ArrayList<>();
+    all.add(String.format(Locale.ROOT, "-XX:MaxRAMPercentage=%.3f", heapPercentage));
+    all.add(
+        String.format(
+            Locale.ROOT, "-XX:InitialRAMPercentage=%.3f", Math.min(heapPercentage, 3.0 / jvms)));
+    if (options.stream().noneMatch(COLLECTOR.asPredicate())) {
+      all.addAll(
+          cores / jvms < 2
+              ? List.of("-XX:+UseSerialGC")
+              : List.of("-XX:+UseParallelGC", "-XX:ParallelGCThreads=" + cores / jvms));
+    }
+    all.addAll(options);
+    return new JvmCommand(javaHome, classPath, mainClass, all, cdsArchive);
+  }
+
+  /**
+   * Returns the maximum heap in bytes, if the mesh, the world or the environment has chosen it.
+   *
+   * @param totalBytes the memory of the machine
+   */
+  public Optional<Long> chosenHeap(
+      List<String> worldOptions, Map<String, String> variables, long totalBytes) {
+    String all =
+        String.join(" ", optionsIn(variables), options.toString(), worldOptions.toString());
+    return last(MAX_HEAP, all)
+        .map(
+            size ->
+                Double.parseDouble(size.group(1))
+                    * Math.pow(1024, " kmgt".indexOf(size.group(2).toLowerCase(Locale.ROOT))))
+        .or(
+            () ->
+                last(MAX_PERCENTAGE, all)
+                    .map(share -> Double.parseDouble(share.group(1)) / 100 * totalBytes))
+        .map(bytes -> Math.min(bytes.longValue(), totalBytes));
+  }
+
+  private static Optional<MatchResult> last(Pattern option, String options) {
+    return option.matcher(options).results().reduce((earlier, later) -> later);
+  }
+
+  private static String optionsIn(Map<String, String> variables) {
+    return UserEnvironment.JVM_OPTIONS.stream()
+        .map(name -> variables.getOrDefault(name, System.getenv().getOrDefault(name, "")))
+        .collect(Collectors.joining(" "));
+  }
+
+  /**
+   * Returns the command line with the options of a world, which override those of the mesh. If the
+   * world or the environment selects a garbage collector, that of the mesh and its tuning are
+   * omitted, because a JVM refuses two. So is a heap size that would override that of the
+   * environment.
+   *
+   * @param variables those that the JVM gets in addition to the environment of this one
+   */
+  public List<String> command(List<String> worldOptions, Map<String, String> variables) {
+    String ofVariables = optionsIn(variables);
+    boolean otherCollector =
+        Stream.concat(worldOptions.stream(), Stream.of(ofVariables))
+            .anyMatch(option -> COLLECTOR.matcher(option).find());
+    List<String> command = new ArrayList<>();
+    command.add(java(javaHome));
+    cdsArchive.ifPresent(archive -> command.addAll(archiveOptions(archive)));
+    command.add(ERRORS_TO_STDERR);
+    options.stream()
+        .filter(option -> !otherCollector || !OF_COLLECTOR.matcher(option).find())
+        .filter(
+            option ->
+                HEAP_SIZES.stream().filter(ofVariables::contains).noneMatch(option::startsWith))
+        .forEach(command::add);
+    command.addAll(worldOptions);
+    command.add("-cp");
+    command.add(classPath);
+    command.add(mainClass);
+    return List.copyOf(command);
+  }
+
+  /** Returns the command line of a JVM without additional variables. */
+  public List<String> command(List<String> worldOptions) {
+    return command(worldOptions, Map.of());
+  }
+
+  /**
+   * Returns the variables with JVM options, without the agents. An agent observes one JVM, and
+   * often listens at a fixed port.
+   *
+   * @param variables the environment that a proc would inherit
+   */
+  public static Map<String, String> withoutAgents(Map<String, String> variables) {
+    return UserEnvironment.JVM_OPTIONS.stream()
+        .filter(variables::containsKey)
+        .collect(
+            Collectors.toMap(
+                name -> name, name -> AGENT.matcher(variables.get(name)).replaceAll("")));
+  }
+
+  /**
+   * Starts a process. If it runs the {@code java} of this JVM and one of its arguments is too long
+   * for the system, such as a class path with a thousand jars, the JVM reads its arguments from a
+   * temporary file.
+   */
+  public static Process start(ProcessBuilder builder) throws IOException {
+    List<String> command = builder.command();
+    int first = command.indexOf(java(Path.of(System.getProperty("java.home")))) + 1;
+    if (first == 0 || command.stream().noneMatch(JvmCommand::isTooLong)) {
+      return builder.start();
+    }
+    Path file = TemporaryFiles.newFile("rankmesh-", ".args"); // only the user has access
+    boolean started = false;
+    try {
+      List<String> arguments = command.subList(first, command.size());
+      Files.write(file, arguments.stream().map(JvmCommand::quoted).toList(), NATIVE);
+      List<String> shorter = new ArrayList<>(command.subList(0, first));
+      shorter.add("@" + file);
+      Process process = builder.command(shorter).start();
+      Exits.of(process).thenRun(() -> file.toFile().delete());
+      started = true;
+      return process;
+    } finally {
+      if (!started) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  private static String java(Path home) {
+    return home.resolve("bin").resolve("java").toString();
+  }
+
+  private static boolean isTooLong(String argument) {
+    return argument.getBytes(NATIVE).length > LONGEST_ARGUMENT_BYTES;
+  }
+
+  private static String quoted(String argument) {
+    return '"' + argument.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + '"';
+  }
+
+  /**
+   * Returns the options with which a JVM uses an archive, and silently ignores one that does not
+   * fit.
+   */
+  private static List<String> archiveOptions(Path archive) {
+    // Measured on JDK 17 and 25 with archives for another JDK, jar or heap option, and with
+    // garbage. JDK 25 logs warnings and errors under the tags cds and cds+dynamic, JDK 17 under
+    // cds+dynamic. The star includes every other combination with the tag.
+    return List.of("-XX:SharedArchiveFile=" + archive, "-Xshare:auto", "-Xlog:cds*=off");
+  }
+}

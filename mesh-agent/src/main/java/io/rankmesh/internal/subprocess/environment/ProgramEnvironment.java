@@ -1,0 +1,54 @@
+package io.rankmesh.internal.subprocess.environment;
+
+import io.rankmesh.protocol.host.ProcessGroup;
+import io.rankmesh.protocol.host.ProcessGroup.Rendezvous;
+import io.rankmesh.topology.Rank;
+import io.rankmesh.topology.Shape;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The environment variables from which the programs of a process group learn their rank, as {@code
+ * torchrun} sets them.
+ *
+ * @param localRank from 0; no other running proc of the world has this local rank on its host
+ */
+public record ProgramEnvironment(Rank rank, Shape shape, int localRank, ProcessGroup group) {
+  private static final String THREADS = "OMP_NUM_THREADS";
+
+  /**
+   * Returns the variables to set.
+   *
+   * @param ofHost the variables of the host, which a program inherits
+   */
+  public Map<String, String> variables(Map<String, String> ofHost) {
+    Rendezvous rendezvous = group.rendezvous();
+    int perHost = rendezvous.procsPerHost();
+    int hostRank = rank.value() / perHost;
+    int localSize = Math.min(perHost, shape.size() - hostRank * perHost);
+    Map<String, String> variables = new HashMap<>();
+    variables.put("RANK", rank.toString());
+    variables.put("WORLD_SIZE", Integer.toString(shape.size()));
+    variables.put("LOCAL_RANK", Integer.toString(localRank));
+    variables.put("LOCAL_WORLD_SIZE", Integer.toString(localSize));
+    variables.put("GROUP_RANK", Integer.toString(hostRank));
+    variables.put("GROUP_WORLD_SIZE", Integer.toString((shape.size() - 1) / perHost + 1));
+    variables.put("ROLE_NAME", "default");
+    variables.put("ROLE_RANK", rank.toString());
+    variables.put("ROLE_WORLD_SIZE", Integer.toString(shape.size()));
+    variables.put("MASTER_ADDR", rendezvous.address());
+    variables.put("MASTER_PORT", Integer.toString(rendezvous.port()));
+    variables.put("TORCHELASTIC_RUN_ID", group.runId());
+    variables.put(
+        "TORCHELASTIC_RESTART_COUNT", Integer.toString(group.restarts().of(rank.value())));
+    variables.put("TORCHELASTIC_MAX_RESTARTS", Integer.toString(group.maxRestarts()));
+    // Rank 0 serves the store. With "True" from an outer torchrun, all ranks would wait for one.
+    variables.put("TORCHELASTIC_USE_AGENT_STORE", "False");
+    // Python flushes output to a pipe only every 8 KiB, or on exit.
+    variables.put("PYTHONUNBUFFERED", ofHost.getOrDefault("PYTHONUNBUFFERED", "1"));
+    if (localSize > 1 && !ofHost.containsKey(THREADS)) {
+      variables.put(THREADS, "1"); // by default, each rank would use all CPUs
+    }
+    return variables;
+  }
+}

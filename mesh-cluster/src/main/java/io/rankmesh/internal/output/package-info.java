@@ -1,5 +1,0 @@
-/** Fetches the output of ranks from their hosts, and passes it to a consumer as raw bytes. */
-@InternalApi
-package io.rankmesh.internal.output;
-
-import akka.annotation.InternalApi;

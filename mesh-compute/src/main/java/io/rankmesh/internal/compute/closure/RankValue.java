@@ -1,0 +1,213 @@
+package io.rankmesh.internal.compute.closure;
+
+import static java.util.Objects.requireNonNull;
+
+import io.rankmesh.compute.RankLocal;
+import io.rankmesh.compute.TaskContext;
+import io.rankmesh.topology.ProcId;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntSupplier;
+import java.util.stream.Stream;
+
+/**
+ * The value of a {@link RankLocal} on one rank. If its initializer has read the rank's index or
+ * size, the value is valid only where they are the same. Thread-safe.
+ */
+final class RankValue {
+  private final String key;
+  private final Dependency index;
+  private final Dependency size;
+  private final Class<?> initializer;
+  private final Object value;
+
+  private final class Dependency {
+    private final String name;
+    private final int original;
+    private volatile boolean isRead;
+    private volatile boolean hasDiffered;
+
+    Dependency(String name, int original) {
+      this.name = name;
+      this.original = original;
+    }
+
+    /**
+     * Returns the index or size that the value was created with, and records the dependency. Throws
+     * if the value was already used where that number differs, which happens if it keeps its
+     * initializer's context and reads it later.
+     */
+    int read() {
+      if (hasDiffered) {
+        throw refusal("another");
+      }
+      isRead = true;
+      return original;
+    }
+
+    /**
+     * Throws if the value depends on an index or size that differs for the caller. Reads the number
+     * through {@code caller}, so that an initializer which uses this value inherits the dependency.
+     */
+    void check(int current, IntSupplier caller) {
+      if (isRead && caller.getAsInt() != original) {
+        throw refusal(current);
+      } else if (current != original) {
+        hasDiffered = true;
+      }
+    }
+
+    private IllegalStateException refusal(Object current) {
+      return new IllegalStateException(
+          "%s was created with rank.%s() = %s, but is used on a slice where that is %s; use the same slice, call remove(rank) first, or give each slice its own RankLocal"
+              .formatted(key, name, original, current));
+    }
+  }
+
+  /** Calls the initializer. */
+  RankValue(StateKey key, RankLocal.Initializer<?> initializer, RankScope scope) throws Exception {
+    this.key = key.toString();
+    this.initializer = initializer.getClass();
+    this.index = new Dependency("index", scope.index());
+    this.size = new Dependency("size", scope.size());
+    this.value =
+        requireNonNull(
+            initializer.create(new Context(scope, index, size)),
+            "the initializer has returned null");
+  }
+
+  private record Context(RankScope scope, Dependency ofIndex, Dependency ofSize)
+      implements TaskContext, RankScope.Owner {
+    @Override
+    public int index() {
+      return ofIndex.read();
+    }
+
+    @Override
+    public int size() {
+      return ofSize.read();
+    }
+
+    @Override
+    public ProcId proc() {
+      return scope.proc();
+    }
+
+    @Override
+    public String address() {
+      return scope.address();
+    }
+
+    @Override
+    public Path file(String name) {
+      return scope.file(name);
+    }
+  }
+
+  /** Returns the value, or throws IllegalStateException if it was made for another slice. */
+  Object get(TaskContext rank) {
+    RankScope scope = RankScope.of(rank);
+    index.check(scope.index(), rank::index);
+    size.check(scope.size(), rank::size);
+    return value;
+  }
+
+  /**
+   * Returns the classes of the value and of the objects in it. Looks into arrays, the JDK's
+   * containers, and the fields of the application's classes. Adds the initializer's class if a
+   * library's lambda or generic holder may hide further objects.
+   */
+  Set<Class<?>> classes() {
+    Map<Class<?>, List<Field>> fields = new HashMap<>();
+    Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    Deque<Object> open = new ArrayDeque<>(List.of(value));
+    for (Object object = open.poll(); object != null; object = open.poll()) {
+      try {
+        List<Object> parts =
+            parts(object, fields.computeIfAbsent(object.getClass(), RankValue::fields));
+        parts.removeIf(Objects::isNull);
+        if (!parts.isEmpty() && seen.add(object)) {
+          parts.forEach(open::push);
+        }
+      } catch (IllegalAccessException | RuntimeException | LinkageError opaque) {
+        fields.putIfAbsent(object.getClass(), List.of());
+      }
+    }
+    if (fields.keySet().stream().anyMatch(RankValue::isOpaque)) {
+      fields.put(initializer, List.of());
+    }
+    return fields.keySet();
+  }
+
+  private static boolean isOpaque(Class<?> type) {
+    return !ClassDigests.isCompared(type.getName())
+        && (type.isHidden() || type.getTypeParameters().length > 0)
+        && Stream.of(Collection.class, Map.class, Optional.class, AtomicReference.class)
+            .noneMatch(container -> container.isAssignableFrom(type));
+  }
+
+  private static List<Object> parts(Object object, List<Field> fields)
+      throws IllegalAccessException {
+    List<Object> parts = new ArrayList<>();
+    if (object instanceof Object[] array) {
+      Collections.addAll(parts, array);
+    } else if (object instanceof Collection<?> collection) {
+      parts.addAll(collection);
+    } else if (object instanceof Map<?, ?> map) {
+      parts.addAll(map.keySet());
+      parts.addAll(map.values());
+    } else if (object instanceof Optional<?> optional) {
+      optional.ifPresent(parts::add);
+    } else if (object instanceof AtomicReference<?> reference) {
+      parts.add(reference.get());
+    }
+    if (object instanceof PriorityQueue<?> queue) {
+      parts.add(queue.comparator());
+    } else if (object instanceof SortedSet<?> set) {
+      parts.add(set.comparator());
+    } else if (object instanceof SortedMap<?, ?> map) {
+      parts.add(map.comparator());
+    }
+    for (Field field : fields) {
+      parts.add(field.get(object));
+    }
+    return parts;
+  }
+
+  private static List<Field> fields(Class<?> type) {
+    return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
+        .filter(owner -> ClassDigests.isCompared(owner.getName()))
+        .flatMap(owner -> Stream.of(owner.getDeclaredFields()))
+        .filter(field -> !Modifier.isStatic(field.getModifiers()))
+        .filter(field -> !field.getType().isPrimitive() && field.trySetAccessible())
+        .toList();
+  }
+
+  void close() throws Exception {
+    if (value instanceof AutoCloseable resource) {
+      resource.close();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "the " + ShellClasses.kindOf(value) + " of " + key;
+  }
+}

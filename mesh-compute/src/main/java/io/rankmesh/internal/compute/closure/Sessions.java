@@ -1,0 +1,145 @@
+package io.rankmesh.internal.compute.closure;
+
+import akka.Done;
+import akka.actor.DeadLetterSuppression;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.internal.proc.lifecycle.LocalProc;
+import io.rankmesh.internal.time.Timers;
+import io.rankmesh.topology.ProcId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The {@link Session}s of one proc. Its actor ends a session when the driver releases it, when its
+ * lease expires, or when the proc stops. That stop therefore waits while the values are closed.
+ */
+final class Sessions {
+  static final String NAME = "compute-sessions";
+
+  sealed interface Command extends MeshSerializable, DeadLetterSuppression {}
+
+  /**
+   * Renews the lease of a driver, if it has a session. Sent by {@link SessionLeases}.
+   *
+   * @param unreachable the RankLocals that the driver has garbage collected. If this message is
+   *     lost, their values stay until the session ends.
+   * @param isLast whether the driver is exiting, which ends the session
+   */
+  record Renew(
+      ActorRef<CodeServer.Command> driver,
+      List<String> unreachable,
+      boolean isLast,
+      ActorRef<Renewed> replyTo)
+      implements Command {}
+
+  record Renewed() implements MeshSerializable {}
+
+  private record Used(ActorRef<CodeServer.Command> driver) implements Command {}
+
+  private record Expired(ActorRef<CodeServer.Command> driver) implements Command {}
+
+  private record Leased(Session session, Duration lease) {}
+
+  private final ProcId proc;
+  private final CompletionStage<ActorRef<Command>> actor;
+  private final Map<ActorRef<?>, Leased> sessions = new ConcurrentHashMap<>();
+  private final Map<ActorRef<?>, Set<String>> lost = new ConcurrentHashMap<>();
+  private final CompletableFuture<Done> stopped = new CompletableFuture<>();
+
+  Sessions(LocalProc proc) {
+    this.proc = proc.id();
+    this.actor = proc.spawn(NAME, Command.class, Timers.withTimers(this::behavior));
+    actor.whenComplete(
+        (spawned, isStopping) -> {
+          if (isStopping != null) {
+            stopped.complete(Done.getInstance());
+          }
+        });
+    stopped.thenRun(() -> sessions.keySet().forEach(this::end));
+  }
+
+  CompletionStage<Done> whenStopped() {
+    return stopped;
+  }
+
+  /** Returns the session of a function's driver, and renews its lease. Thread-safe. */
+  Session of(Closure function) {
+    Session session =
+        sessions
+            .computeIfAbsent(
+                function.driver(),
+                driver ->
+                    new Leased(
+                        new Session(
+                            proc,
+                            lost.computeIfAbsent(driver, first -> ConcurrentHashMap.newKeySet())),
+                        function.lease()))
+            .session();
+    actor.thenAccept(ref -> ref.tell(new Used(function.driver())));
+    if (stopped.isDone()) {
+      end(function.driver());
+    }
+    return session;
+  }
+
+  private Behavior<Command> behavior(Timers<Command> timers) {
+    return Behaviors.receive(Command.class)
+        .onMessage(Used.class, used -> renew(timers, used.driver(), List.of()))
+        .onMessage(Renew.class, renew -> onRenew(timers, renew))
+        .onMessage(Expired.class, expired -> onExpired(expired.driver()))
+        .onSignal(PostStop.class, signal -> onPostStop())
+        .build();
+  }
+
+  private Behavior<Command> onRenew(Timers<Command> timers, Renew renew) {
+    if (renew.isLast()) {
+      end(renew.driver());
+      lost.remove(renew.driver());
+    }
+    renew(timers, renew.driver(), renew.unreachable());
+    renew.replyTo().tell(new Renewed());
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> renew(
+      Timers<Command> timers, ActorRef<CodeServer.Command> driver, List<String> unreachable) {
+    Leased leased = sessions.get(driver);
+    if (leased != null) {
+      timers.startSingleTimer(new Expired(driver), leased.lease());
+      leased.session().store().discard(unreachable);
+    }
+    return Behaviors.same();
+  }
+
+  /**
+   * Ends the session of a silent driver, and remembers which values were dropped. A driver that was
+   * only suspended then gets an error instead of silently recreated values.
+   */
+  private Behavior<Command> onExpired(ActorRef<?> driver) {
+    Optional.ofNullable(sessions.get(driver))
+        .map(Leased::session)
+        .ifPresent(session -> session.lost().addAll(session.store().values().keySet()));
+    end(driver);
+    lost.computeIfPresent(driver, (same, keys) -> keys.isEmpty() ? null : keys);
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onPostStop() {
+    stopped.complete(Done.getInstance());
+    return Behaviors.same();
+  }
+
+  private void end(ActorRef<?> driver) {
+    Optional.ofNullable(sessions.remove(driver)).ifPresent(ended -> ended.session().store().end());
+  }
+}

@@ -1,7 +1,0 @@
-/**
- * How a function reaches a rank, and what it finds there: its classes, and the state of the rank.
- */
-@InternalApi
-package io.rankmesh.internal.compute.code;
-
-import akka.annotation.InternalApi;
