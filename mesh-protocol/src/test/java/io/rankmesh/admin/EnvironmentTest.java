@@ -44,4 +44,20 @@ class EnvironmentTest {
         .isThrownBy(() -> program.withVariable("TOKEN", "secret\0"))
         .withMessageNotContaining("secret");
   }
+
+  @Test
+  void refusesJvmOptionsThatDoNotFitInAMessage() {
+    List<String> options = List.of("x".repeat(Environment.MAX_ARGUMENT_BYTES));
+
+    assertThatIllegalArgumentException().isThrownBy(() -> new Environment.Jvm(options));
+  }
+
+  @Test
+  @DisplayName("the digest of a jar can't name a file outside the code cache")
+  void refusesAPathAsADigest() {
+    for (String path : List.of("../" + "a".repeat(61), "../" + "a".repeat(64))) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> new Environment.CodeJar("a.jar", path, 1));
+    }
+  }
 }

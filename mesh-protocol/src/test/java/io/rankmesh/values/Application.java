@@ -44,7 +44,7 @@ public final class Application {
       """
           .formatted(LIMIT);
 
-  static final ActorSystem<Object> SYSTEM = start();
+  public static final ActorSystem<Object> SYSTEM = start();
   static final PayloadCodec CODEC = new PayloadCodec(SYSTEM);
 
   private static final ActorRef<Object> SOMEONE =

@@ -246,4 +246,32 @@ class ContentStoreTest {
     assertThat(running).exists();
     assertThat(file.resolveSibling("lock")).exists();
   }
+
+  @Test
+  void rejectsAJarThatWasTruncatedAfterItsCheck() throws IOException {
+    CodeJar jar = add('a', 10);
+    Files.write(store.find(jar).orElseThrow(), content('a', 5));
+
+    assertThat(store.find(jar)).isEmpty();
+  }
+
+  @Test
+  void rejectsADamagedJarOfAnotherStore() throws IOException {
+    CodeJar jar = add('a', 10);
+    Files.write(store.find(jar).orElseThrow(), content('x', 10));
+
+    try (ContentStore second = openStore()) {
+      assertThat(second.share(jar, Set.of())).isFalse();
+    }
+  }
+
+  @Test
+  void rejectsADamagedCopyOfAJarThatItHasChecked() throws IOException {
+    CodeJar jar = add('a', 10);
+    Path copy = Files.write(directory.resolve("copy"), content('x', 10));
+
+    assertThatIOException()
+        .isThrownBy(() -> store.add(jar, copy, Set.of()))
+        .withMessageContaining("is damaged");
+  }
 }

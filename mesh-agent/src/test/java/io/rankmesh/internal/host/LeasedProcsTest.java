@@ -10,6 +10,9 @@ import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.Signal;
+import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.admin.Environment;
@@ -25,6 +28,7 @@ import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
@@ -175,6 +179,25 @@ class LeasedProcsTest {
     pass(host.lease.renewalInterval());
 
     Processes.awaitEnd(rank);
+  }
+
+  @Test
+  @DisplayName("HA-16: after expiry, a LOCAL actor handles no signal but PostStop")
+  void aLocalActorOnlyCleansUpAfterExpiry() {
+    ActorGuard<String> guard = new ActorGuard<>(TRAIN.proc(0).actor("a", 0), () -> false);
+    List<Signal> handled = new ArrayList<>();
+
+    for (Signal sent : List.of(new Terminated(KIT.system().deadLetters()), PostStop.instance())) {
+      guard.aroundSignal(
+          null,
+          sent,
+          (context, signal) -> {
+            handled.add(signal);
+            return Behaviors.same();
+          });
+    }
+
+    assertThat(handled).containsExactly(PostStop.instance());
   }
 
   private Outcome nextOutcome() {

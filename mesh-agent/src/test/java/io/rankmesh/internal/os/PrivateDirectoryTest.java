@@ -75,4 +75,14 @@ class PrivateDirectoryTest {
         .isThrownBy(() -> PrivateDirectory.createUnlessTaken(directory))
         .withMessageContaining("another user");
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"rwxr-----", "rwx--x---", "rwx---r--", "rwx-----x"})
+  @DisplayName("SY-10: a directory that others can list or enter is not private")
+  void isNotPrivateWithOtherReaders(String permissions, @TempDir Path directory)
+      throws IOException {
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString(permissions));
+
+    assertThat(PrivateDirectory.isPrivate(directory)).isFalse();
+  }
 }

@@ -24,6 +24,8 @@ import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.messaging.Port;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.proc.lifecycle.ActorGuard;
+import io.rankmesh.internal.proc.lifecycle.MailboxMarker;
+import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.Payload;
@@ -33,6 +35,7 @@ import io.rankmesh.topology.PortId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -108,6 +111,20 @@ class DeliveryTest {
 
     handled.expectMessage("of another epoch");
     assertThat(delivery("again", over).begin()).isFalse();
+  }
+
+  @Test
+  @DisplayName("a mailbox does not count as drained while the link may resend a dropped message")
+  void aDroppedMessageVoidsTheMarker() {
+    TestProbe<ProcAgentCommand> agent = kit.createTestProbe();
+    OptionalLong before = OptionalLong.of(AwakeClock.nanos());
+
+    actor.tell(delivery("too late", inbox(Duration.ofNanos(1))));
+    actor.tell(new MailboxMarker(agent.getRef(), new ProcAgentCommand.CheckStopped(), before));
+    actor.tell("last");
+
+    handled.expectMessage("last");
+    agent.expectNoMessage(Duration.ZERO);
   }
 
   /** Returns a message as a port puts it into a mailbox. */

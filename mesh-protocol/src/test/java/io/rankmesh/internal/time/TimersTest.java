@@ -14,6 +14,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
+import io.rankmesh.values.Application;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,6 +131,15 @@ class TimersTest {
     actor.tell("stop late");
 
     dead.expectMessageClass(SuppressedDeadLetter.class);
+  }
+
+  @Test
+  @DisplayName("TM-1: timers on Akka's real scheduler learn of the pauses of the JVM")
+  void seesPausesOnTheRealScheduler() {
+    pause(TIMEOUT);
+
+    assertThat(Timers.pausesOf(Application.SYSTEM, paused::get).getAsLong())
+        .isEqualTo(TIMEOUT.toNanos());
   }
 
   private static <T> TestProbe<T> subscribe(Class<T> events) {

@@ -261,6 +261,32 @@ class ChildTableTest {
     assertThat(table.hasBegun(SERVE0)).isTrue();
   }
 
+  @Test
+  @DisplayName("SA-21: the late stop of a world spares the procs of a later world of that name")
+  void aLateStopSparesTheSuccessor() {
+    StoppedWorld earlier = new StoppedWorld(TRAIN, TRAIN0.incarnation());
+    begin(table, TRAIN0);
+    assertThat(table.hasSuccessor(earlier)).isFalse();
+    begin(table, new ProcIncarnation(TRAIN.proc(1), TRAIN0.incarnation() + 1));
+
+    assertThat(table.hasSuccessor(earlier)).isTrue();
+    assertThat(table.awaited(table.stop(Optional.of(earlier)))).containsExactly(TRAIN0);
+  }
+
+  @Test
+  @DisplayName("SA-21: the late stop of a world lets no ended proc of its successor run again")
+  void aLateStopKeepsTheHistoryOfTheSuccessor() {
+    ChildTable withoutExits = new ChildTable(0);
+    begin(withoutExits, TRAIN0);
+    withoutExits.launched(TRAIN0, 4711);
+    withoutExits.exited(TRAIN0, CLEAN);
+
+    withoutExits.stop(Optional.of(new StoppedWorld(TRAIN, TRAIN0.incarnation() - 1)));
+    withoutExits.complete();
+
+    assertThat(begin(withoutExits, TRAIN0)).isEmpty();
+  }
+
   private static List<ProcIncarnation> begin(ChildTable table, ProcIncarnation... procs) {
     return Stream.of(procs).filter(proc -> table.begin(Launches.of(proc, false), NOW)).toList();
   }

@@ -156,6 +156,30 @@ class SpawnPlannerTest {
     assertThat(planner.stop(Optional.empty())).isEmpty();
   }
 
+  @Test
+  @DisplayName("SA-14: a waiting incarnation that was reported as cancelled never starts")
+  void cancelsAWaitingIncarnation() {
+    running(train(5));
+    spawn(train(6));
+
+    assertThat(planner.cancel(train(6).proc()).map(Exited::proc)).contains(train(6).proc());
+
+    table.exited(train(5).proc(), BAD);
+    assertThat(planner.exited(TRAIN.proc(0), NOW)).isEmpty();
+  }
+
+  @Test
+  @DisplayName("SA-21: cancelling an older incarnation leaves the waiting incarnation alone")
+  void cancelsNoOtherIncarnation() {
+    running(train(5));
+    spawn(train(6));
+
+    planner.cancel(train(4).proc());
+
+    table.exited(train(5).proc(), BAD);
+    assertThat(planner.exited(TRAIN.proc(0), NOW)).contains(train(6));
+  }
+
   static LongStream seeds() {
     return LongStream.range(0, 200);
   }

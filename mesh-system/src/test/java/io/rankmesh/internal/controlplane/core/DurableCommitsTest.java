@@ -2,6 +2,9 @@ package io.rankmesh.internal.controlplane.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,23 +14,70 @@ class DurableCommitsTest {
   private static final int REPORTS = 200_000;
 
   private final Worlds worlds = new Worlds(Scene.EPOCH, Scene.LIMITS);
+  private final List<Effect> effects = new ArrayList<>();
   private final DurableCommits commits =
-      new DurableCommits(worlds, records -> {}, effects -> {}, event -> {});
+      new DurableCommits(worlds, records -> {}, effects::addAll, event -> {});
 
   @Test
   void anOverdueWriteDropsRepliesToRepeatedReportsButNoRequest() {
     List<String> replies = new ArrayList<>();
-    worlds.upsert(Given.spec(Scene.TRAIN, 1, 1), Instant.EPOCH);
-    commits.submitRequest(() -> {}, Instant.EPOCH);
+    create(Scene.TRAIN, () -> {});
     commits.overdue();
 
     for (int i = 0; i < REPORTS; i++) {
       commits.submit(() -> replies.add("report"), Instant.EPOCH);
     }
+    worlds.hosts().reported(Given.poolHost("p"), List.of(), Instant.EPOCH);
+    commits.submit(() -> replies.add("report with effects"), Instant.EPOCH);
     commits.submitRequest(() -> replies.add("request"), Instant.EPOCH);
     assertThat(replies).isEmpty();
     commits.saved();
+    commits.saved();
 
-    assertThat(replies).hasSizeLessThan(REPORTS).endsWith("request");
+    assertThat(replies).hasSizeLessThan(REPORTS).endsWith("report with effects", "request");
+  }
+
+  @Test
+  void aRequestDuringAWriteWaitsForItsOwnWrite() {
+    List<WorldId> accepted = new ArrayList<>();
+    create(Scene.TRAIN, () -> accepted.add(Scene.TRAIN));
+    create(Scene.EVAL, () -> accepted.add(Scene.EVAL));
+
+    commits.saved();
+    assertThat(accepted).containsExactly(Scene.TRAIN);
+    commits.saved();
+    assertThat(accepted).containsExactly(Scene.TRAIN, Scene.EVAL);
+  }
+
+  @Test
+  void holdsBackTheChangesOfAWorldUntilTheyAreStored() {
+    SnapshotFilter eval = SnapshotFilter.world(Scene.EVAL);
+    create(Scene.TRAIN, () -> {});
+    assertThat(commits.holdsBack(eval)).isFalse();
+
+    create(Scene.EVAL, () -> {});
+    assertThat(commits.holdsBack(eval)).as("before its write").isTrue();
+    commits.saved();
+    assertThat(commits.holdsBack(eval)).as("during its write").isTrue();
+    commits.saved();
+    assertThat(commits.holdsBack(eval)).isFalse();
+  }
+
+  @Test
+  void aDeadlineThatExpiresDuringAnOverdueWriteStartsAgain() {
+    var eviction =
+        new Effect.StartDeadline(new Effect.Deadline.Eviction(Scene.TRAIN), Scene.PROC_TIMEOUT);
+    create(Scene.TRAIN, () -> {});
+    commits.overdue();
+
+    commits.expired(eviction, Instant.EPOCH);
+    commits.saved();
+
+    assertThat(effects).startsWith(eviction); // so that a waiting effect can still cancel it
+  }
+
+  private void create(WorldId world, Runnable reply) {
+    worlds.upsert(Given.spec(world, 1, 1), Instant.EPOCH);
+    commits.submitRequest(reply, Instant.EPOCH);
   }
 }

@@ -209,6 +209,16 @@ class JoiningTest {
     assertThat(scene.events()).endsWith(new WorldEvent.Live(TRAIN));
   }
 
+  @Test
+  @DisplayName("SA-21: an older detached proc does not take the address of its successor")
+  void anOlderDetachedProcIsRefused() {
+    ProcId client = WorldId.USER.proc(0);
+    scene.joinDetached(client, 6);
+
+    assertThat(refused(with(ProcLifecycle.DETACHED, client))).contains("newer incarnation");
+    assertThat(scene.worlds.lookup(client)).contains(address(client, 6));
+  }
+
   private String refused(JoinRequest request) {
     JoinReply reply = scene.join(request);
     assertThat(reply).isInstanceOf(JoinReply.Refused.class);

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.protocol.host.HostMessage.HostStopResult;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.system.SystemMessage.JoinReply;
@@ -142,5 +143,44 @@ class LateMessagesTest {
     scene.create(TRAIN, 2, 2);
 
     assertThat(scene.spawned()).containsExactly("h: train[0] train[1]");
+  }
+
+  @Test
+  @DisplayName("SA-21: a late announcement does not bring a removed host back")
+  void aRemovedHostGetsNoRanks() {
+    scene.poolHosts("p");
+    scene.removed("p");
+
+    scene.lists("p");
+    scene.create(TRAIN, 1, 1);
+
+    assertThat(scene.spawned()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("SA-21: the silence of an older incarnation does not affect its successor")
+  void theSilenceOfAnOlderIncarnationIsIgnored() {
+    scene.create(TRAIN, 1, 1);
+    scene.join(FIRST, 6);
+
+    scene.effectsOf(worlds -> worlds.procs().responsiveness(FIRST, 5, false, scene.now));
+
+    assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
+  }
+
+  @Test
+  @DisplayName("SA-19: a drained host that has ignored its stop keeps its ranks")
+  void anIgnoredStopEndsNoRank() {
+    scene.poolHosts("p");
+    scene.create(TRAIN, 1, 1);
+    scene.join(TRAIN, 1);
+    scene.forceDrain("p");
+    Effect.StopHost stop = scene.all(Effect.StopHost.class).get(0);
+
+    scene.effectsOf(
+        worlds ->
+            worlds.hosts().stopped(stop, HostStopResult.ignored("p", "old epoch"), scene.now));
+
+    assertThat(scene.snapshot(TRAIN).procs().get(0).health()).isEqualTo(new ProcHealth.Alive());
   }
 }
