@@ -145,6 +145,27 @@ class RankLocationsTest {
                 new FailureCause.ProcLost(TRAIN.proc(0), "is gone: its world was stopped")));
   }
 
+  @Test
+  @DisplayName(
+      "RT-5: a proc whose host was removed may still handle messages, unlike one that has exited")
+  void onlyAnExitProvesThatANodeHasStopped() {
+    RankLocations locations =
+        new RankLocations(new WorldScript(Events.world(Events.KILLED, Events.REMOVED)).state());
+
+    assertThat(locations.procs())
+        .extracting(proc -> locations.lossOfNode(proc).orElseThrow().hasExited())
+        .containsExactly(true, false);
+  }
+
+  @Test
+  @DisplayName("RT-5: a proc that has not yet rejoined after a takeover still gets its messages")
+  void aProcThatMayRejoinKeepsItsRoute() {
+    WorldScript world = new WorldScript(Events.world(new ProcHealth.ConnectionFailure("late")));
+
+    assertThat(new RankLocations(world.state()).group("a", IntStream.of(0)).byRoute())
+        .containsOnlyKeys(new Route.ToNode("n"));
+  }
+
   private static WorldEvent.ProcJoined joined(int rank, long incarnation, String node) {
     ProcAddress agent = new ProcAddress(node + "/system/mesh-proc");
     return new WorldEvent.ProcJoined(

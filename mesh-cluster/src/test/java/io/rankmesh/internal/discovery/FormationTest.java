@@ -142,4 +142,24 @@ class FormationTest {
     assertThat(plan.waitingReason().orElseThrow()).contains("--seed");
     assertThat(at(75, Map.of())).isEqualTo(ALONE);
   }
+
+  @Test
+  @DisplayName("SY-8: a member that answers and then falls silent gets the whole tolerated silence")
+  void countsSilenceFromItsStart() {
+    startSoleNode();
+    at(0, Map.of("h", OPEN));
+    at(100, Map.of("h", NONE));
+
+    assertThat(at(174, Map.of("h", NONE)).mayCreate()).isFalse();
+    assertThat(at(175, Map.of("h", NONE))).isEqualTo(ALONE);
+  }
+
+  @Test
+  @DisplayName("SY-8: a node with an empty store never stops asking the nodes that run")
+  void aNewNodeKeepsAsking() {
+    start("a", false);
+    at(0, Map.of("b", OPEN, "c", OPEN));
+
+    assertThat(at(9999, Map.of("b", OPEN, "c", OPEN)).nodes()).containsExactly("b", "c");
+  }
 }

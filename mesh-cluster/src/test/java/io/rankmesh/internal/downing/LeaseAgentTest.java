@@ -8,6 +8,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
+import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
@@ -21,11 +22,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import scala.collection.immutable.TreeSet;
 
 /** Tests a second agent on a sole control plane node. Only the test confirms its lease. */
 class LeaseAgentTest {
@@ -109,8 +112,70 @@ class LeaseAgentTest {
     assertThat(state().released()).doesNotContain(self);
   }
 
+  @Test
+  @DisplayName("SY-3: a lease is no longer than the control plane node that confirms it allows")
+  void takesTheShorterLeaseOfTheVoter() {
+    LeaseSettings shorter = new LeaseSettings(Duration.ofMinutes(30), SETTINGS.grace(), 1);
+    long askedNs = System.nanoTime();
+
+    agent.tell(new Confirmed(new Confirm(self, self, askedNs), self, shorter, true, List.of()));
+
+    assertThat(state().expiryNs()).isEqualTo(askedNs + shorter.duration().toNanos());
+  }
+
+  @Test
+  @DisplayName(
+      "SY-3: a sole control plane node has an unlimited lease, but the last of three does not")
+  void onlyASoleNodeHasAnUnlimitedLease() {
+    LeaseSettings ofThree = new LeaseSettings(SETTINGS.duration(), SETTINGS.grace(), 2);
+    AtomicReference<Leases.State> ofLast = new AtomicReference<>();
+    ActorRef<Command> last = kit.spawn(LeaseAgent.create(ofThree, () -> true, ofLast::set));
+
+    assertThat(state().isUnlimited()).isTrue();
+    assertThat(state(last, ofLast).isUnlimited()).isFalse();
+  }
+
+  @Test
+  @DisplayName("SY-3: a control plane node grants leases only after it has caught up")
+  void servesOnlyAfterCatchingUp() {
+    Leases leases = Leases.get(kit.system());
+    CompletableFuture<Void> caughtUp = new CompletableFuture<>();
+
+    leases.serveAfter(caughtUp);
+    assertThat(leases.isServing()).isFalse();
+
+    caughtUp.complete(null);
+    assertThat(leases.isServing()).isTrue();
+  }
+
+  @Test
+  @DisplayName("SY-3: a downed node no longer counts as a member, even before its removal")
+  void aDownedNodeIsNoMember() {
+    Member downed = Cluster.get(kit.system()).selfMember().copy(MemberStatus.down());
+
+    assertThat(viewOf(downed).members()).isEmpty();
+  }
+
+  @Test
+  void tellsLeavingNodesFromExitingOnes() {
+    Member leaving = Cluster.get(kit.system()).selfMember().copy(MemberStatus.leaving());
+    Member exiting = leaving.copy(MemberStatus.exiting());
+
+    assertThat(viewOf(leaving).roster().nodes())
+        .extracting(Roster.Node::status)
+        .containsExactly(Roster.Status.LEAVING);
+    assertThat(viewOf(exiting).roster().nodes())
+        .extracting(Roster.Node::status)
+        .containsExactly(Roster.Status.GONE);
+  }
+
   /** Returns the state of the agent after it has handled all earlier messages. */
   private Leases.State state() {
+    return state(agent, published);
+  }
+
+  private static Leases.State state(
+      ActorRef<Command> agent, AtomicReference<Leases.State> published) {
     String marker = UUID.randomUUID().toString();
     agent.tell(new LeaseAgent.Released(marker));
     return Waiting.present(
@@ -123,5 +188,13 @@ class LeaseAgentTest {
   private static ActorTestKit start(NodeConfig node) {
     return ActorTestKit.create(
         NodeConfig.SYSTEM_NAME, TestKits.patient(node.withAddress("127.0.0.1", 0).load()));
+  }
+
+  private static ClusterView viewOf(Member sole) {
+    var state = Cluster.get(kit.system()).state();
+    var members = new TreeSet<>(Member.ordering()).incl(sole);
+    return ClusterView.of(
+        state.copy(
+            members, state.unreachable(), state.seenBy(), state.leader(), state.roleLeaderMap()));
   }
 }

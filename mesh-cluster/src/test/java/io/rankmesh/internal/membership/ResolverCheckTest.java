@@ -65,6 +65,14 @@ class ResolverCheckTest {
     assertThat(check(ConfigFactory.empty(), "down-removal-margin = 1s")).isEqualTo("Valid");
   }
 
+  @Test
+  void runsWhenAHostJoinsAnApplication() {
+    String checkers = "akka.cluster.configuration-compatibility-check.checkers";
+
+    assertThat(host("shop", "").getObject(checkers).unwrapped())
+        .containsValue(ResolverCheck.class.getName());
+  }
+
   private static String check(Config other, String setting) {
     return new ResolverCheck().check(other, host("shop", setting)).toString();
   }

@@ -120,4 +120,21 @@ class HostPollTest {
     assertThat(events).endsWith(end(FIRST, Stream.STDOUT), end(FIRST, Stream.STDERR), first);
     assertThat(host.unfinished()).containsExactly(FIRST);
   }
+
+  @Test
+  @DisplayName("OU-1: the silences of a host do not add up if it replies between them")
+  void aReplyEndsTheSilence() {
+    beSilent(PATIENCE - 1);
+    beginBoth();
+    beSilent(PATIENCE - 1);
+
+    assertThat(host.isLost(true, PATIENCE)).isFalse();
+  }
+
+  @Test
+  void aPausedReaderTakesNoBatch() {
+    host.pause();
+
+    assertThat(host.awaits(batch(1, List.of()))).isFalse();
+  }
 }

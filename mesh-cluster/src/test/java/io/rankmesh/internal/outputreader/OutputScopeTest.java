@@ -2,6 +2,8 @@ package io.rankmesh.internal.outputreader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
@@ -12,7 +14,10 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.rootcause.RootCauses;
+import io.rankmesh.internal.settings.ToleratedSilence;
+import io.rankmesh.protocol.host.HostMessage.OutputSelection;
 import io.rankmesh.protocol.host.HostMessage.OutputSelection.OfRanks;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
@@ -21,6 +26,7 @@ import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -74,6 +80,25 @@ class OutputScopeTest {
 
     assertThat(causes(0, Optional.empty(), List.of(world)))
         .containsExactly("its output is missing, because host b is no longer in the mesh");
+  }
+
+  @Test
+  void selectsNoLaterWorldOfTheSameName() {
+    OfRanks ofEarlier =
+        new OfRanks(TRAIN, Optional.of(WorldUid.random()), RankSet.range(0, 2), 0, false);
+
+    assertThat(new OutputScope(ofEarlier, Optional.empty()).filter().matches(WORLD)).isFalse();
+  }
+
+  @Test
+  @DisplayName(
+      "OU-1: `mesh run` waits for the last output of a silent host for the tolerated silence")
+  void aReaderOutlastsTheToleratedSilence() {
+    Config config = ConfigFactory.defaultReference();
+    OutputScope scope = new OutputScope(new OutputSelection.OfReader("run"), Optional.empty());
+
+    assertThat(scope.patience(ClientSettings.from(config)))
+        .isGreaterThanOrEqualTo(ToleratedSilence.from(config));
   }
 
   private static List<String> causes(

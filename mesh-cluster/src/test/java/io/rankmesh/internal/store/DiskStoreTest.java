@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.MeshException;
 import io.rankmesh.internal.membership.MeshVersion;
@@ -74,6 +75,48 @@ class DiskStoreTest {
       assertThatThrownBy(() -> DiskStore.load(KIT.system(), path, directory.values()))
           .isInstanceOf(MeshException.class)
           .hasMessageStartingWith("store " + path.resolve("mesh-term") + ": this version can't");
+    }
+  }
+
+  @Test
+  @DisplayName("SA-19: a node retries a failed write, and confirms a write only after its sync")
+  void confirmsOnlyWhatIsOnDisk() {
+    TestProbe<String> steps = KIT.createTestProbe();
+    AtomicBoolean isFull = new AtomicBoolean(true);
+    StoreDirectory.Disk fullOnce =
+        new StoreDirectory.Disk() {
+          @Override
+          public void force(Path directory) throws IOException {
+            if (isFull.getAndSet(false)) {
+              throw new IOException("no space");
+            }
+            steps.ref().tell("synced");
+          }
+        };
+    try (StoreDirectory directory = StoreDirectory.open(path, DiskStore.FILES, VERSION, fullOnce)) {
+      ActorRef<DiskStore.Command> disk =
+          KIT.spawn(DiskStore.create(directory, Duration.ofMillis(1)));
+
+      disk.tell(new DiskStore.Store(bucket("id", 0)));
+      disk.tell(new DiskStore.WhenWritten(() -> steps.ref().tell("confirmed the failed write")));
+      steps.expectMessage("synced");
+
+      disk.tell(new DiskStore.Store(bucket("id", 1)));
+      disk.tell(new DiskStore.WhenWritten(() -> steps.ref().tell("confirmed")));
+      steps.expectMessage("synced");
+      steps.expectMessage("confirmed");
+      KIT.stop(disk);
+    }
+  }
+
+  @Test
+  @DisplayName("SA-19: of two changes to a file that wait for the disk, the later one is stored")
+  void writesTheLatestChange() {
+    try (StoreDirectory directory = StoreDirectory.open(path, DiskStore.FILES, VERSION)) {
+      store(directory, bucket("earlier", 0), bucket("later", 0));
+
+      assertThat(DiskStore.load(KIT.system(), path, directory.values()))
+          .containsExactly(bucket("later", 0));
     }
   }
 

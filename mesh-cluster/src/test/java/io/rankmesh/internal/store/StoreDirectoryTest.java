@@ -243,6 +243,17 @@ class StoreDirectoryTest {
     assertThat(texts()).isEqualTo(Map.of("one", "b", "two", "a"));
   }
 
+  @Test
+  @DisplayName("SA-19: the remains of a failed write do not corrupt the next value")
+  void overwritesTheRemainsOfAFailedWrite() throws IOException {
+    try (StoreDirectory store = open()) {
+      Files.write(path.resolve("one.tmp"), new byte[100]);
+      put(store, "one", "a");
+    }
+
+    assertThat(texts()).containsEntry("one", "a");
+  }
+
   private StoreDirectory open() {
     return StoreDirectory.open(path, NAMES, VERSION);
   }
