@@ -441,9 +441,11 @@ class RecoveryTest {
     CodeServer code = CodeServer.get(mesh.system());
 
     assertThat(
-            code.provenance(code.prepare(withRate(1), world), Map.of("variable RATE", "1"))
+            code.provenance(
+                    code.prepare(withRate(1), world),
+                    Map.of("variable RATE", "1", "shipped data", "2"))
                 .keySet())
-        .contains("variable RATE", "resource application.conf")
+        .contains("variable RATE", "shipped data", "resource application.conf")
         .anyMatch(input -> input.startsWith("jar "));
   }
 

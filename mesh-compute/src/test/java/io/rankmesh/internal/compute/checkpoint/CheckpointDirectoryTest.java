@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -248,5 +249,17 @@ class CheckpointDirectoryTest {
       assertThatThrownBy(() -> directory.requireLast(reported, claim))
           .hasMessageContaining("but finds checkpoint 2");
     }
+  }
+
+  @Test
+  @DisplayName("CO-10: a state that takes several writes and reads is restored intact")
+  void restoresALargeState() {
+    byte[] state = new byte[600_001];
+    new Random(1).nextBytes(state);
+    directory.begin(staging, 3);
+    Part part = directory.write(staging, 3, 0, state);
+    directory.commit(staging, 3, List.of(part));
+
+    assertThat(Arrays.mismatch(directory.read(3, 0, part), state)).isEqualTo(-1);
   }
 }

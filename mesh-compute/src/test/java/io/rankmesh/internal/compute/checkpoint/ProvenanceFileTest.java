@@ -96,4 +96,12 @@ class ProvenanceFileTest {
     assertThat(refusal(of(Map.of("shipped a", "2", "shipped b", "1"))))
         .contains("shipped a", "shipped b");
   }
+
+  @Test
+  @DisplayName("CO-22: a jar with a new name and new contents is not taken for a renamed one")
+  void refusesAnUpgradedJar() {
+    of(Map.of("jar a-1.jar", "1")).create();
+
+    assertThat(refusal(of(Map.of("jar a-2.jar", "2")))).contains("a-1.jar", "a-2.jar");
+  }
 }

@@ -128,4 +128,16 @@ class StoredResultsTest {
 
     assertThatThrownBy(() -> found(open(PROGRAM))).hasMessageContaining("has left no valid");
   }
+
+  @Test
+  void keepsTheResultsBeforeATornOne() throws IOException {
+    store(0, 1);
+    Path results = PrivateDirectory.list(directory, "*.results").get(0);
+    byte[] intact = Files.readAllBytes(results);
+
+    for (int length = intact.length / 2; length < intact.length; length++) {
+      Files.write(results, Arrays.copyOf(intact, length));
+      assertThat(found(open(PROGRAM))).as("%s bytes", length).containsExactly(0);
+    }
+  }
 }

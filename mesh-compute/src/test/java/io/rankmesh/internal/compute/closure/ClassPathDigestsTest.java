@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,6 +122,23 @@ class ClassPathDigestsTest {
     }
   }
 
+  @Test
+  @DisplayName(
+      "CO-23: a class is compared even if its package contains the name of an exempt library")
+  void comparesPackagesThatResembleALibrary() {
+    assertThat(List.of("com.acme.scala.Job", "scalable.Job", "io.rankmesh.examples.Job"))
+        .allMatch(ClassDigests::isCompared);
+  }
+
+  @Test
+  @DisplayName("CO-22: the checksum of a jar covers the names and contents of its service files")
+  void aJarDiffersByItsServices() throws IOException {
+    assertThat(
+            List.of(
+                checksumOfService("A", 1), checksumOfService("A", 2), checksumOfService("B", 1)))
+        .doesNotHaveDuplicates();
+  }
+
   private static LocalMesh meshWith(ClassLoader loader) {
     ClassLoader before = Thread.currentThread().getContextClassLoader();
     Thread.currentThread().setContextClassLoader(loader);
@@ -138,5 +157,14 @@ class ClassPathDigestsTest {
           CodeServer.get(world.system()).prepare(main.newInstance(), world).closure();
       return new DriverClassLoader(world.system(), function).loadClass("com.acme.Main");
     }
+  }
+
+  private long checksumOfService(String name, int content) throws IOException {
+    Path jar = directory.resolve(name + content + ".jar");
+    try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(jar))) {
+      zip.putNextEntry(new ZipEntry("META-INF/services/" + name));
+      zip.write(content);
+    }
+    return ClassPathDigests.checksum(jar);
   }
 }

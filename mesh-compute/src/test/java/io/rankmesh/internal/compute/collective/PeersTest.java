@@ -48,6 +48,7 @@ class PeersTest {
     rank.send(1, new Packet(packet(2), Optional.empty()), loss::complete);
 
     assertThat(get(loss).orElseThrow().fault().text()).contains("was restarted");
+    assertThat(rank.receive(11, packet(3))).as("late data of the lost peer").isNull();
   }
 
   @Test
@@ -59,6 +60,20 @@ class PeersTest {
 
     assertThat(Connections.get(KIT.system()).receiver(earlier.location(false).id())).isNull();
     assertThat(earlier.receive(11, packet(1))).isNull();
+    assertThat(received).isEmpty();
+  }
+
+  @Test
+  @DisplayName("CO-14: an attempt that has ended sends no more data")
+  void sendsNothingAfterItsEnd() {
+    Peers ended = open();
+    ended.use(LocationTable.of(List.of(ended.location(false), open().location(false))));
+    ended.close();
+    CompletableFuture<Optional<Peers.Loss>> loss = new CompletableFuture<>();
+
+    ended.send(1, new Packet(packet(1), Optional.empty()), loss::complete);
+
+    assertThat(get(loss)).isPresent();
     assertThat(received).isEmpty();
   }
 

@@ -14,6 +14,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -261,6 +262,28 @@ class GraphCodecTest {
     } finally {
       refusing.shutdownTestKit();
     }
+  }
+
+  @Test
+  @DisplayName("CO-22: a digest covers keys, values, elements, types and any defined order")
+  void differentValuesHaveDifferentDigests() {
+    List<Object> values =
+        List.of(
+            Map.of("a", 1),
+            Map.of("a", 2),
+            Map.of("b", 1),
+            Set.of(1),
+            Set.of(2),
+            List.of(1, 2),
+            List.of(2, 1),
+            List.of(0),
+            List.of(0f),
+            new LinkedHashSet<>(List.of(1, 2)),
+            new LinkedHashSet<>(List.of(2, 1)));
+
+    assertThat(values)
+        .extracting(value -> Digests.ofValue(value, codec.serialize(value), codec))
+        .doesNotHaveDuplicates();
   }
 
   private URLClassLoader compile(String version, String source) throws IOException {

@@ -9,7 +9,7 @@ import io.rankmesh.internal.compute.job.WorldCopy;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A map with one worker, on the first rank. */
+/** Unless a test says otherwise, the map has one worker, on the first rank. */
 class OutagesTest {
   private static final Duration PATIENCE = Duration.ofMinutes(10);
 
@@ -65,5 +65,15 @@ class OutagesTest {
     outages.observe(world.set(0, KILLED));
 
     assertThat(outages.deadEnd(world.state()).orElseThrow()).contains("signal 9", "withRespawn");
+  }
+
+  @Test
+  void continuesWhileOneRankMayReturn() {
+    Outages ofBoth = new Outages(PROCS, PATIENCE);
+    ofBoth.onFailure(0, "killed", true, 0);
+    ofBoth.onFailure(1, "unreachable", true, 0);
+    ofBoth.observe(world.set(0, KILLED));
+
+    assertThat(ofBoth.deadEnd(world.state())).isEmpty();
   }
 }

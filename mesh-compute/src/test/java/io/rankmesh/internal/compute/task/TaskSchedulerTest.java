@@ -221,6 +221,20 @@ class TaskSchedulerTest {
     assertThat(scheduler.hasRoom()).isFalse();
   }
 
+  @Test
+  @DisplayName("an ordered map that ends early yields no result in the place of an unfinished one")
+  void skipsNoItemWhenItEndsEarly() {
+    TaskScheduler scheduler = started(3, 3, TaskSchedulerTest::bytes);
+    List<Request> requests = scheduler.dispatch();
+    scheduler.onReport(0, echo(requests.get(0).items(), false, INSTANT));
+    scheduler.onReport(2, echo(requests.get(2).items(), false, INSTANT));
+
+    scheduler.discardUnfinished();
+
+    assertThat(results(scheduler)).containsExactly(new TaskResult.Value<>(0));
+    assertThat(scheduler.isEmpty()).isTrue();
+  }
+
   private static List<TaskResult<Integer>> results(TaskScheduler scheduler) {
     return Stream.generate(scheduler::poll)
         .takeWhile(Optional::isPresent)
