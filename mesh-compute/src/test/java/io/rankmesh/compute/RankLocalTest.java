@@ -10,6 +10,7 @@ import io.rankmesh.testing.Defect;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
+import io.rankmesh.topology.SliceName;
 import java.io.IOException;
 import java.util.List;
 import java.util.Queue;
@@ -68,6 +69,12 @@ class RankLocalTest {
     assertThat(get(compute.run(use)).values()).containsExactly(1, 1);
     assertThat(compute.map(Stream.of(0), (rank, item) -> resource.get(rank).uses))
         .containsExactly(1);
+
+    Waiting.untilAsserted(
+        () ->
+            assertThat(get(mesh.mesh().admin().stacks(SliceName.all(world.id()))).toString())
+                .as("the stacks omit the idle actor that holds the values")
+                .doesNotContain("compute-sessions"));
 
     mesh.kill(world, 1);
     Waiting.until("the close", () -> EVENTS.contains("close 1"));

@@ -93,7 +93,9 @@ class HangingJobIT {
   private static String report(String name) {
     SliceName all = SliceName.all(world(name).id());
     String text = TextRenderer.stacks(StacksView.of(get(mesh.mesh().admin().stacks(all))), false);
-    return text.replaceAll("(\\d+ s to )?\\d+ s\\b", "T").replaceAll("\\.job[\\w-]*", ".job");
+    return text.replaceAll("\\d+ s\\b|\\d+m( \\d+s)?\\b", "T")
+        .replace("T to T", "T")
+        .replaceAll("\\.job[\\w-]*", ".job");
   }
 
   private static List<String> entries(String report) {

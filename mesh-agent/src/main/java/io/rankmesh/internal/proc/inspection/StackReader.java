@@ -142,7 +142,7 @@ public final class StackReader {
    * while it is busy.
    */
   private static boolean isShown(GuardedActor actor) {
-    return !actor.messages().getPackageName().equals(COMPUTE + "code")
+    return !actor.messages().getPackageName().equals(COMPUTE + "closure")
         || actor.guard().thread().observe().isBusy();
   }
 
