@@ -30,7 +30,7 @@ final class ProgramJob implements Workload {
 
   private final WorldSpec spec;
 
-  /** Selects the job's world by label, and so no later world of its name. */
+  /** Selects this job's world by its label, because a later world may reuse the name. */
   private final SnapshotFilter own;
 
   private final boolean failFast;

@@ -186,7 +186,7 @@ final class RetriedRequest<T> {
 
   private Behavior<Command> onTimedOut() {
     silence = silence.plus(request.timeout());
-    // The control plane has replied Unavailable, so report no silence to the shared Outage.
+    // The control plane has replied, so other requests must not treat it as unreachable.
     if (unavailable.isPresent()) {
       if (request.outage().filter(outage -> outage.allows(silence)).isPresent()) {
         return startTimeout();

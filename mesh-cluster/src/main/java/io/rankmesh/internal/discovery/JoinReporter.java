@@ -24,7 +24,10 @@ public final class JoinReporter {
   private static final Logger LOG = LoggerFactory.getLogger(JoinReporter.class);
   private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
 
-  /** The first interval between diagnoses. It grows, because each diagnosis opens connections. */
+  /**
+   * The initial interval between checks of why the seed nodes do not respond. It grows, because
+   * each check opens connections.
+   */
   private static final Duration FIRST_DIAGNOSIS = Duration.ofSeconds(1);
 
   private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(20);

@@ -24,7 +24,7 @@ import java.util.function.Function;
  * <p>Akka's restart would not do: the new epoch would receive the outcomes of the old one's writes.
  */
 public final class Failover {
-  /** The most messages that are remembered as having caused an exception. */
+  /** The maximum number of messages to remember that have crashed the control plane. */
   private static final int MAX_POISONED = 100;
 
   private static final int MAX_FAILURES = 2;

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class WaitMeter {
   private static final Logger LOG = LoggerFactory.getLogger(WaitMeter.class);
 
-  /** How long a sample waits for a progress report that blocks. */
+  /** How long a measurement waits for the actors' progress reports, which may block. */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final Executor reader =
