@@ -435,4 +435,43 @@ class TermsTest {
     assertThat(torn.worldsOnDisk()).containsExactly("b");
     assertThat(save).isNotDone();
   }
+
+  @Test
+  @DisplayName(
+      "SA-19: a takeover that waits for a restored node, lost during rival takeovers, names it and continues on its return")
+  void aLossDuringRivalTakeoversIsExplained() {
+    SimulatedNodes fresh = new SimulatedNodes(3);
+    Node restored = fresh.all.get(0);
+    Node rival = fresh.all.get(1);
+    restored.crash();
+    restored.disk.clear();
+    restored.disk.putAll(fresh.restored("m", Instant.EPOCH, List.of()));
+    restored.start();
+    fresh.settle();
+    rival.lead(LATER);
+    while (fresh.network.stream().noneMatch(packet -> packet.message() instanceof Prepare)) {
+      fresh.deliver(fresh.network.remove(0));
+      fresh.all.forEach(Node::flush);
+    }
+    List<SimulatedNodes.Packet> late = List.copyOf(fresh.network);
+    fresh.network.clear();
+    Leader winner = restored.lead();
+    fresh.deliverAll(fresh.all);
+    winner.save(List.of(world("a")), Instant.EPOCH);
+    fresh.deliverAll(fresh.all);
+
+    restored.crash();
+    late.forEach(fresh::deliver);
+    fresh.settle();
+    Leader next = rival.lead(LATER);
+    fresh.settle();
+
+    assertThat(next.obstacle()).get().asString().contains(restored.address);
+
+    restored.start();
+    fresh.settle();
+
+    assertThat(next.state()).isCompleted();
+    assertThat(rival.worldsOnDisk()).containsExactly("a");
+  }
 }
