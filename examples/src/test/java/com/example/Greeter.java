@@ -6,7 +6,7 @@ import io.rankmesh.*;
 import io.rankmesh.actor.*;
 
 public class Greeter {
-  static final ActorType<Greet, String> TYPE =
+  static final ActorType<Greet, String> TYPE = // name, messages, parameter, factory
       ActorType.of("greeter", Greet.class, String.class, Greeter::create);
 
   record Greet(String name, ActorRef<String> replyTo) implements MeshSerializable {}
