@@ -237,7 +237,8 @@ public final class NodeConfig {
     }
     String seeds = DiscoverySettings.SEEDS;
     if (known.hasPath(seeds) && known.getValue(seeds) instanceof ConfigObject numbered) {
-      // System properties give a list as numbered keys, and Akka refuses a change of that type.
+      // Keep the seeds as numbered keys, the form that a list has in system properties. Akka
+      // refuses a change of that type.
       numbered.forEach(
           (index, seed) ->
               addresses.put(seeds + "." + index, Addresses.node(String.valueOf(seed.unwrapped()))));
@@ -316,11 +317,12 @@ public final class NodeConfig {
     return cluster.withFallback(
         ConfigFactory.parseMap(
             Map.of(
-                // The actors of a silent proc count as terminated only after its host has killed
-                // it.
+                // Wait twice as long, so that a host kills a silent proc before DeathWatch reports
+                // its actors as terminated.
                 "akka.remote.watch-failure-detector.acceptable-heartbeat-pause",
                 silence.multipliedBy(2),
-                // Akka quarantines a busy node whose reply comes as this timeout expires.
+                // Allow slow handshakes. Akka quarantines a busy node that replies just as this
+                // timeout expires.
                 "akka.remote.artery.advanced.handshake-timeout",
                 Collections.max(List.of(silence.multipliedBy(3), SHORTEST_HANDSHAKE_TIMEOUT)))));
   }

@@ -43,8 +43,9 @@ public final class OwnedActorMesh<M> extends ActorMesh<M> {
   /**
    * Returns the failures of the members that have not been restarted. Once {@link
    * WorldSlice#whenRunning} has completed, the result includes each member whose proc was replaced
-   * after a failure, and it completes only when the members that restart after a planned change are
-   * running. The listeners of the {@link Ownership} are called before the future completes.
+   * after a failure. The future waits for members that are being spawned again after a planned
+   * restart, move or drain. The listeners of the {@link Ownership} are called before the future
+   * completes.
    *
    * @return empty if the actor mesh has terminated; see {@link #whenFailed}
    */

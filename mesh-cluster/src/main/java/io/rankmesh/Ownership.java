@@ -128,8 +128,8 @@ public record Ownership(
 
   /**
    * Returns a copy that calls the listener each time a member has been restarted, after a failure
-   * or a planned change. The new member has no state, and the messages of other senders may reach
-   * it before those of the listener.
+   * or a planned restart, move or drain. The new member has no state, and the messages of other
+   * senders may reach it before those of the listener.
    *
    * <pre>{@code
    * ActorMesh<Command> workers = world.actors("worker", Command.class);

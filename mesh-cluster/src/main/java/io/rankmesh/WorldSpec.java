@@ -260,7 +260,8 @@ public final class WorldSpec {
    *
    * <p>A rank that is lost more than {@code mesh.client.max-restarts} times within {@code
    * mesh.client.restart-window} is not restarted again. The world is then evicted, as without this
-   * option. A rank that the mesh has given up because it or its host was silent does not count.
+   * option. A loss does not count toward this limit if the rank or its host was merely
+   * unresponsive.
    */
   public WorldSpec withRespawn() {
     return withRespawn(false, Optional.empty());

@@ -155,7 +155,8 @@ public final class HostAgent {
           }
           CompletableFuture<Boolean> isHandled = new CompletableFuture<>();
           self.tell(new ShutDown(limit, isHandled));
-          // An agent that is stopping handles no message, and never ends if an actor is blocked.
+          // Stop waiting if the agent does not handle ShutDown in time. An agent that is already
+          // stopping handles no messages, and never terminates if an actor is blocked.
           AwakeClock.after(actorStopTimeout).thenRun(() -> isHandled.complete(false));
           stops.whenShutDown().thenRun(() -> isHandled.complete(true));
           return isHandled.thenCompose(

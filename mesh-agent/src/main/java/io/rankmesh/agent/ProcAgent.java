@@ -395,8 +395,8 @@ public final class ProcAgent {
   }
 
   /**
-   * Starts the time that owners get to spawn their actors again after a planned restart. They learn
-   * of this proc only when it has joined.
+   * After a planned restart, starts the timer within which the owners of actor meshes should spawn
+   * their actors here again. The owners learn of this proc only when it has joined.
    */
   private void awaitSpawns() {
     if (setup.isPlannedRestart()) {

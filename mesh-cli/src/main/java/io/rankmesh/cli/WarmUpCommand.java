@@ -24,8 +24,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code mesh warm-up}: runs the functions of all mesh programs in one JVM, to create an archive of
- * the classes that they load. The programs attach to the mesh, so that remoting is used too.
+ * {@code mesh warm-up}: runs a small mesh, common commands and a job in one JVM, so that the JVM
+ * can archive the classes that they load. The commands attach as clients, which loads remoting too.
  */
 @Command(
     name = "warm-up",

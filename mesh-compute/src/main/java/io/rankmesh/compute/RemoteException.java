@@ -29,7 +29,10 @@ public final class RemoteException extends RuntimeException {
     return className;
   }
 
-  /** Returns the text of the original, so that a printed stack trace looks like its own. */
+  /**
+   * Returns the {@code toString} of the original exception, so that a printed stack trace looks as
+   * it would on the rank.
+   */
   @Override
   @SuppressWarnings("OverrideThrowableToString") // the text already names the original class
   public String toString() {

@@ -46,7 +46,10 @@ final class EventStreams implements AutoCloseable {
               .json(),
           "dropped");
 
-  /** The state of the worlds, which includes all events up to a position. */
+  /**
+   * A snapshot of the worlds, which reflects all events up to this position in the {@link
+   * EventBuffer}.
+   */
   private record State(long position, SystemSnapshot snapshot) {}
 
   private final Mesh mesh;
@@ -57,7 +60,10 @@ final class EventStreams implements AutoCloseable {
   private final Semaphore permits;
   private final SharedKillSwitch closing = KillSwitches.shared("mesh-events");
 
-  /** Prefixes event IDs, because positions from an earlier run of the server are meaningless. */
+  /**
+   * Identifies this run of the server in event IDs, so that a client can't resume from an ID of an
+   * earlier run.
+   */
   private final String run = Long.toString(WallClock.now().toEpochMilli(), Character.MAX_RADIX);
 
   EventStreams(Mesh mesh, HttpSettings settings) {
@@ -139,8 +145,9 @@ final class EventStreams implements AutoCloseable {
   }
 
   /**
-   * Runs a stream that holds a permit. It is materialized at once, so that the subscription timeout
-   * releases the permit if the response is never sent.
+   * Starts a client's event stream with heartbeats, and releases its semaphore permit when it ends.
+   * Materializes it at once, so that Akka's subscription timeout ends it if the response is never
+   * sent.
    */
   private Source<ServerSentEvent, NotUsed> start(
       Source<ServerSentEvent, NotUsed> events, Materializer materializer) {

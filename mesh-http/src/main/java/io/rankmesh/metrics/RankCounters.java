@@ -23,14 +23,17 @@ final class RankCounters {
   private static final String COMPLETED = "COMPLETED";
   private static final String NODE_REMOVED = "NODE_REMOVED";
 
-  /** These start at 0, because a rate misses the first increment of a new series. */
+  /**
+   * All causes of a rank's exit. Each gets a counter at 0, because a rate query misses the first
+   * increment of a new series.
+   */
   private static final List<String> CAUSES =
       Stream.concat(
               Stream.of(COMPLETED, NODE_REMOVED),
               Stream.of(ProcExit.Outcome.class.getPermittedSubclasses()).map(Words::constantOf))
           .toList();
 
-  /** In access order: the world with the latest event is last. */
+  /** The counters of each world, in access order: the world with the latest event is last. */
   private final Map<WorldId, World> worlds = new LinkedHashMap<>(16, 0.75f, true);
 
   private static final class World {

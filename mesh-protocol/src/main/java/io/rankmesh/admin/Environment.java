@@ -210,7 +210,9 @@ public sealed interface Environment {
     return List.of();
   }
 
-  /** Returns the files of which each proc gets a copy. They are the end of {@link #code}. */
+  /**
+   * Returns the files of which each proc gets a copy. They are the last elements of {@link #code}.
+   */
   default List<CodeJar> files() {
     return List.of();
   }

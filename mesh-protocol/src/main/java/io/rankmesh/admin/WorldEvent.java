@@ -175,7 +175,10 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
     }
   }
 
-  /** A planned change has begun to stop or start ranks of a LIVE world. This is not a failure. */
+  /**
+   * A restart, move or drain has begun to stop or start ranks of a LIVE world. This is not a
+   * failure.
+   */
   record Updating(WorldId world) implements Change {
     @Override
     public String toString() {

@@ -6,7 +6,10 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 
-/** An actor that arms a failure on its rank when it starts, and does nothing else. */
+/**
+ * An actor whose start makes the next actor on its rank to receive a message throw {@link
+ * InjectedFailure}. It does nothing else.
+ */
 final class FailNext {
   static final String NAME = "fail-next";
 

@@ -84,7 +84,8 @@ public final class CodePolicy {
 
   private static boolean trustsAllCallers(ActorSystem.Settings host) {
     boolean isLocal = host.ProviderClass().equals("akka.actor.LocalActorRefProvider");
-    // Such a setup replaces the configured provider, and may not require client certificates.
+    // An SSLEngineProviderSetup replaces the configured provider, and may not require client
+    // certificates.
     boolean hasOwnEngine = host.setup().get(SSLEngineProviderSetup.class).isPresent();
     return isLocal || (isMutualTls(host.config()) && !hasOwnEngine);
   }

@@ -45,7 +45,7 @@ public final class ContentStore implements AutoCloseable {
   private static final String JAR = ".jar";
   private static final String PART = ".part";
 
-  /** How often an operation is tried while someone is deleting the directory. */
+  /** Maximum number of attempts at an operation while someone is deleting the directory. */
   private static final int ATTEMPTS = 5;
 
   private final Path parent;

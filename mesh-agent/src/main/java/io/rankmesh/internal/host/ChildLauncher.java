@@ -246,7 +246,7 @@ final class ChildLauncher {
                     acquirePermit(launch)
                         .thenCompose(now -> admission(launch))
                         .thenApply(now -> jars));
-    // The cache may have been deleted while the proc was waiting for its turn.
+    // Load the code again: the cache may have been deleted while the proc waited to start.
     CompletableFuture<List<Path>> code = admitted.thenCompose(earlier -> code(launch));
     code.whenComplete((jars, stopped) -> admitted.cancel(false));
     CompletableFuture<ChildProcess> launched =
@@ -284,7 +284,11 @@ final class ChildLauncher {
         code, launched, exit, blocking, new ProgramInput(launched), Optional.empty());
   }
 
-  /** Sends a warning before the exit is reported, after which clients may stop listening. */
+  /**
+   * Completes with the exit to report, which blames the host if a JVM exited before joining and the
+   * host is broken. First warns of killed orphans, because clients may stop listening after the
+   * exit.
+   */
   private CompletionStage<ProcExit> exitOf(ProcIncarnation proc, ChildProcess process) {
     return process
         .exit()

@@ -277,7 +277,10 @@ public final class ChildSupervisor {
     }
   }
 
-  /** Returns the stops that this completes. */
+  /**
+   * Handles the termination of a proc's agent: a LOCAL proc has thereby exited, and a program is
+   * stopped. Returns the requests to stop a world or the host that are now complete.
+   */
   public List<StopDone> onAgentTerminated(ProcIncarnation proc) {
     if (!lifecycle.agentTerminated(proc)) {
       stopper.stop(proc, "its agent has stopped");
@@ -327,14 +330,17 @@ public final class ChildSupervisor {
     end.replyTo().tell(new Ack());
   }
 
-  /** Cancels the waiting starts of the world, or all of them if {@code world} is empty. */
+  /**
+   * Cancels and reports the launches that wait for an older incarnation to exit: those of the
+   * world, or all if {@code world} is empty.
+   */
   void cancelWaiting(Optional<StoppedWorld> world) {
     report(planner.stop(world));
   }
 
   /**
-   * Handles the exit of a process or a LOCAL proc, and begins the starts that were waiting for it.
-   * Returns the stops that this completes.
+   * Handles the exit of a process or a LOCAL proc, and starts the newer incarnations that waited
+   * for it. Returns the requests to stop a world or the host that are now complete.
    */
   public List<StopDone> onExited(ProcIncarnation first, ProcExit seen) {
     ProcExit exit = monitor.exited(first, leased.exited(first, seen));

@@ -33,13 +33,17 @@ public sealed interface HostAgentCommand extends DeadLetterSuppression {
   /** The time for a proc to join has expired. */
   record JoinTimeout(ProcIncarnation proc) implements HostAgentCommand {}
 
-  /** The readers of a stopped host have had the time to fetch the rest of their output. */
+  /** Clients have fetched the remaining output of a stopping host, or the wait has timed out. */
   record OutputRead() implements HostAgentCommand {}
 
-  /** The control plane's request to stop has had enough time to reach a proc. */
+  /**
+   * Timer: the host now asks a proc to stop, in case the control plane's request has not arrived.
+   */
   record StopDue(ProcIncarnation proc) implements HostAgentCommand {}
 
-  /** The time of a stopping proc is up. The earliest of these messages kills it. */
+  /**
+   * Timer: kills a proc that has not stopped in time. If a proc has several, the earliest counts.
+   */
   record KillDue(ProcIncarnation proc, Duration after) implements HostAgentCommand {}
 
   /** The result of a stop has been sent to its caller. */

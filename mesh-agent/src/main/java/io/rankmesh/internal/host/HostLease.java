@@ -8,7 +8,7 @@ import java.time.Duration;
  * blocks.
  */
 public interface HostLease {
-  /** The remaining time of a host whose ranks no other node can replace. */
+  /** The result of {@link #remaining} on a host whose ranks no other node can replace. */
   Duration UNLIMITED = Duration.ofDays(365);
 
   /**

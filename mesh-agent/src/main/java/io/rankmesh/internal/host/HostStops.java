@@ -86,7 +86,10 @@ public final class HostStops {
     return shutDown;
   }
 
-  /** Takes the stops that the exit of a proc has completed. */
+  /**
+   * Called after a proc has exited. Replies to the stop requests that are now complete, and
+   * completes {@link #whenShutDown} if the host's shutdown waited for that proc.
+   */
   public void onExited(List<StopDone> completed) {
     completed.forEach(this::reply);
     completeShutdown();

@@ -109,7 +109,10 @@ final class LeasedProcs {
     return current.filter(term -> !term.hasExpired());
   }
 
-  /** Kills the procs of an expired term, renews or begins a term, and admits waiting procs. */
+  /**
+   * Checks the lease, and schedules the next check. Kills the procs whose {@link LeaseTerm} has
+   * expired, and lets waiting procs start if the host holds the lease.
+   */
   synchronized void check() {
     current.filter(LeaseTerm::hasExpired).ifPresent(this::expire);
     Duration remaining = setup.lease().remaining();
@@ -167,7 +170,7 @@ final class LeasedProcs {
     return new ProcExit(outcome, exit.stderrTail(), exit.at());
   }
 
-  /** Closes the current term. */
+  /** Closes the current {@link LeaseTerm}, which kills the processes that still run under it. */
   synchronized void close() {
     current.ifPresent(LeaseTerm::close);
     current = Optional.empty();

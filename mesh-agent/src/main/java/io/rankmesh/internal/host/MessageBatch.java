@@ -131,7 +131,10 @@ final class MessageBatch {
         .toList();
   }
 
-  /** Combines the plain results per world and start, and all others into one message. */
+  /**
+   * Combines the results of LOCAL procs without actors into one message per world and incarnation
+   * number, and all other results into one more message.
+   */
   private List<SystemMessage> combineStops(List<ProcStopResult> stopped) {
     List<ProcIncarnation> plain = new ArrayList<>();
     List<ProcStopResult> others = new ArrayList<>();

@@ -128,8 +128,9 @@ public final class ProcStopper {
   }
 
   /**
-   * Stops a proc whose world or host the control plane stops. The control plane asks the agents of
-   * such procs itself, to learn how their actors have stopped, so their host does not overtake it.
+   * Stops a proc whose world or host the control plane stops. For a running proc with actors, the
+   * host delays its own request: the control plane asks the proc's agent directly, to learn how the
+   * actors have stopped.
    *
    * @param gracePeriod replaces the grace period of the world
    */

@@ -13,7 +13,10 @@ import java.util.concurrent.Executors;
  * read uses no memory. Thread-safe.
  */
 final class ProgramInput {
-  /** Grows by one thread for each program that does not read its input. */
+  /**
+   * The threads that write to the stdin of programs. A program that does not read blocks one of
+   * them.
+   */
   private static final Executor WRITERS =
       Executors.newCachedThreadPool(
           task -> {

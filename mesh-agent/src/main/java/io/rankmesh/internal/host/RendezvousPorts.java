@@ -78,7 +78,7 @@ public final class RendezvousPorts implements AutoCloseable {
     Optional.ofNullable(used.remove(proc)).ifPresent(PortReservation::close);
   }
 
-  /** Releases the ports of a world, some of whose starts may never begin. */
+  /** Releases all ports of a stopped world, including those of a rank 0 that was never started. */
   public void onStopped(WorldId world) {
     Optional.ofNullable(offered.remove(world)).ifPresent(PortReservation::close);
     List.copyOf(used.keySet()).stream()

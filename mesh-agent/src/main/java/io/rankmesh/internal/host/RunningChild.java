@@ -76,8 +76,8 @@ sealed interface RunningChild {
   }
 
   /**
-   * A process. Signals are sent as soon as it has been launched. A process whose code has not
-   * arrived is then no longer launched.
+   * A proc that runs as a process. Terminating or killing it cancels the launch if its code has not
+   * arrived yet, and otherwise signals the process as soon as it has been launched.
    *
    * @param code the jars or files of the process's world
    * @param exit completes when the process has exited and its working directory is deleted

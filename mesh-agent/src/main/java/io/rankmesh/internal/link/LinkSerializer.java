@@ -60,7 +60,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
   private static final String ACK = "A3";
   private static final int FIRST_SIZE = 64 * 1024;
 
-  // The kind of a chunk and the flags of its head, which share one byte.
+  // The kind of a chunk and the flags of its message header, which share one byte.
   private static final int WHOLE = 0;
   private static final int ANNOUNCEMENT = 1;
   private static final int FRAGMENT = 2;

@@ -81,7 +81,7 @@ public final class Links implements Extension {
   private final String self;
   private final Map<ProcId, LinkedProc> procs = new ConcurrentHashMap<>();
 
-  /** The newest incarnation of each proc that was stopped for a planned change. */
+  /** The newest incarnation of each proc that was stopped for a planned restart or move. */
   private final Map<ProcId, Long> handedOver = new ConcurrentHashMap<>();
 
   private final Set<ProcId> finished = ConcurrentHashMap.newKeySet();
@@ -136,8 +136,8 @@ public final class Links implements Extension {
   static LinkSettings settings(Config root) {
     String path = "akka.remote.artery.advanced.maximum-frame-size";
     int frame = root.hasPath(path) ? Math.toIntExact(root.getBytes(path)) : 256 * 1024;
-    // Outlast the report that a silent rank is lost (2.1 times the tolerated silence), which has a
-    // better cause.
+    // By default, time out only after a silent rank is reported as lost (at 2.1 times the tolerated
+    // silence). That report gives senders a more precise cause.
     Duration delivery = ToleratedSilence.times(2.4, root, Duration.ofSeconds(30));
     return LinkSettings.from(
         Settings.at(root, "mesh.link"), delivery, frame, Runtime.getRuntime().maxMemory());
@@ -331,7 +331,8 @@ public final class Links implements Extension {
 
   /**
    * Sends a FIN on each outgoing link, and the final acks on the incoming ones. Waits longer for
-   * the confirmations after a planned change, because only then must each outcome be certain.
+   * the confirmations after a planned restart or move, because only then must each outcome be
+   * certain.
    */
   private void sendFin(FailureCause why) {
     links

@@ -36,7 +36,8 @@ final class AskLog {
     Ask ask = latest.get(replyTo.ask());
     if (ask == null) {
       ask = new Ask(replyTo, request.destination().owner(), type, request.sender(), now);
-      // Supervision asks the agents periodically, which would displace the asks of users.
+      // Skip asks to agents: supervision sends them periodically, so they would displace those of
+      // users.
       if (!ask.isToAgents() && latest.putIfAbsent(replyTo.ask(), ask) == null) {
         oldestFirst.add(replyTo.ask());
         if (latest.size() > KEPT) {

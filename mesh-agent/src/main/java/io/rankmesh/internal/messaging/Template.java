@@ -87,7 +87,8 @@ public final class Template {
   /**
    * Checks that a message can be copied with another reply reference, if the ask requires that.
    *
-   * @throws IllegalArgumentException if the message is not a record with a reference in the slot
+   * @throws IllegalArgumentException if the message is not a record with a reference in the
+   *     component that {@code ask} specifies
    */
   static void check(Object message, ReplyAddress ask) {
     if (ask.slot() != ReplyAddress.OWN_REFERENCE) {

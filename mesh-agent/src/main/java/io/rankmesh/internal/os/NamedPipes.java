@@ -72,7 +72,9 @@ public final class NamedPipes implements Closeable {
     return new FileInputStream(pipe);
   }
 
-  /** Removes the names of the pipes, and leaves the writing to the process. */
+  /**
+   * Deletes the files of the pipes, and closes this JVM's write ends. The process keeps its own.
+   */
   @Override
   public void close() {
     List.of(stdout, stderr, directory.toFile()).forEach(File::delete);

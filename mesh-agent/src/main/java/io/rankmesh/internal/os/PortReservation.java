@@ -17,8 +17,9 @@ import java.util.Optional;
  */
 public final class PortReservation implements AutoCloseable {
   /**
-   * A multicast group that is never joined, so that the port remains free for real UDP sockets.
-   * Windows binds only to the addresses of the machine.
+   * The address to which the lock's UDP socket binds: a multicast group that is never joined, so
+   * that the port remains free for real UDP sockets. Loopback on Windows, which binds only to local
+   * addresses.
    */
   private static final String LOCK_ADDRESS = Platform.IS_WINDOWS ? "127.0.0.1" : "239.255.82.77";
 

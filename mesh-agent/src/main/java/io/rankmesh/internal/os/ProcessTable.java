@@ -22,7 +22,9 @@ import java.util.stream.Stream;
  * than the JVM, such as kernel threads, are read only once. Not thread-safe.
  */
 public final class ProcessTable {
-  /** USER_HZ is 100 on all architectures that Java supports. */
+  /**
+   * The length of the kernel's clock tick. USER_HZ is 100 on all architectures that Java supports.
+   */
   private static final long TICK_NANOS = 10_000_000;
 
   // Positions in /proc/PID/stat after the name.

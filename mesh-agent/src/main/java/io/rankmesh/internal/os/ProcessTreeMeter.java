@@ -21,7 +21,10 @@ import java.util.Set;
  * that no scan has seen. The time that earlier scans have counted is deducted.
  */
 public final class ProcessTreeMeter {
-  /** The kernel counts CPU time in ticks of 10 ms, so a shorter interval yields no useful rate. */
+  /**
+   * The shortest interval for which CPU usage is computed. The kernel counts CPU time in ticks of
+   * 10 ms, so a shorter interval yields no useful rate.
+   */
   private static final long MIN_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
   private Map<Long, Tree> trees = Map.of(); // by root
@@ -78,7 +81,8 @@ public final class ProcessTreeMeter {
   }
 
   /**
-   * Returns the empty tree at its start time, which is in the future if a container fakes uptime.
+   * Returns the baseline for a new tree: no CPU time, at the start of its oldest process. That time
+   * may be in the future if a container fakes the uptime.
    */
   private static Tree atStart(Scan scan, Map<Identity, Entry> members) {
     long start = members.keySet().stream().mapToLong(Identity::start).min().orElseThrow();

@@ -58,10 +58,15 @@ public sealed interface ProcAgentCommand extends DeadLetterSuppression {
   /** After a planned restart, the time for the owners to spawn their actors has expired. */
   record SpawnsOverdue() implements ProcAgentCommand {}
 
-  /** During a handover, an actor has finished its mailbox. It may still owe replies. */
+  /**
+   * During the planned stop of a proc, an actor has finished its mailbox. It may still owe replies.
+   */
   record HandedOver(ActorId actor, ActorRef<?> ref) implements ProcAgentCommand {}
 
-  /** The time for the actors to finish their mailboxes in a handover has expired. */
+  /**
+   * The time for the actors to finish their mailboxes during the planned stop of their proc has
+   * expired.
+   */
   record HandoverTimeout() implements ProcAgentCommand {}
 
   /** The time for all actors of a stopping proc has expired. */

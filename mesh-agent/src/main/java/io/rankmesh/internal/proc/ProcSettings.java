@@ -65,7 +65,8 @@ public record ProcSettings(
   }
 
   /**
-   * Checks the dispatcher path here, because a spawn on a missing dispatcher would fail the agent.
+   * Returns the path of a dispatcher, or throws if the configuration lacks it. Spawning an actor on
+   * a missing dispatcher would fail the agent.
    */
   private static String dispatcher(Config root, String path) {
     try {

@@ -93,7 +93,10 @@ public final class NativeText {
     return text.toString();
   }
 
-  /** Uses UTF-8 for characters that the encoding lacks. */
+  /**
+   * Encodes text, and turns escaped bytes back into raw ones. Uses UTF-8 for characters that the
+   * charset lacks.
+   */
   static byte[] encode(String text, Charset charset) {
     CharsetEncoder encoder = charset.newEncoder();
     if (text.codePoints().noneMatch(NativeText::isEscape) && encoder.canEncode(text)) {

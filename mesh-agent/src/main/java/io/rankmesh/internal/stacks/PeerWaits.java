@@ -46,7 +46,10 @@ public final class PeerWaits {
   private final Map<ActorId, Map<String, Long>> entered = new HashMap<>();
   private final Map<ActorId, List<PeerWait>> calls = new HashMap<>();
 
-  /** The actors that wait in a collective share one set, or n ranks could need n² entries. */
+  /**
+   * The peers that each actor waits for. Actors in the same collective share one set, because n
+   * ranks could otherwise need n² entries.
+   */
   private final Map<ActorId, Set<ActorId>> awaited = new HashMap<>();
 
   private final Map<ActorId, Duration> awaitedFor = new HashMap<>();
@@ -74,7 +77,7 @@ public final class PeerWaits {
         .forEach(wait -> add(wait.getKey(), wait.getValue(), rounds));
   }
 
-  /** Adds a wait that is not older than those before it. */
+  /** Records the peers that an actor waits for in one call. Waits must be added oldest first. */
   private void add(ActorId actor, PeerWait wait, Map<Round, Set<ActorId>> rounds) {
     Set<ActorId> peers;
     if (wait instanceof Collective collective) {
@@ -109,7 +112,9 @@ public final class PeerWaits {
     return world.proc(rank).actor(name, 0);
   }
 
-  /** Returns the peers that each actor has been waiting for. Equal sets are often the same. */
+  /**
+   * Returns the peers that each actor has been waiting for. Equal sets are often the same instance.
+   */
   Map<ActorId, Set<ActorId>> awaited() {
     return awaited;
   }

@@ -24,7 +24,10 @@ import java.util.function.Supplier;
  * before. Thread-safe.
  */
 final class ChildGuard implements AutoCloseable {
-  /** A guard that exits sooner than this would probably exit again. */
+  /**
+   * How long a guard process must have run to be restarted immediately. One that exits sooner would
+   * probably exit again.
+   */
   private static final Duration MIN_LIFE = Duration.ofSeconds(1);
 
   private final String marks = UUID.randomUUID() + ".";
@@ -32,7 +35,7 @@ final class ChildGuard implements AutoCloseable {
   private final Duration minLife;
   private final OrphanReaper orphans = new OrphanReaper();
 
-  /** The children by their marks; empty while a child is being forked. */
+  /** The children by their {@link OrphanReaper#MARK}; empty while a child is being forked. */
   private final Map<String, Optional<ProcessHandle>> children = new HashMap<>();
 
   private Optional<GuardProcess> guard = Optional.empty();
@@ -55,8 +58,8 @@ final class ChildGuard implements AutoCloseable {
   }
 
   /**
-   * Returns the mark for a child that is about to be forked. The guard runs until that mark is
-   * forgotten.
+   * Returns a new {@link OrphanReaper#MARK} for a child that is about to be forked. The guard
+   * process runs until the mark is passed to {@link #forget}.
    */
   synchronized String prepare() {
     String mark = marks + launches++;

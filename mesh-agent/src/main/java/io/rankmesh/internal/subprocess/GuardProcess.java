@@ -32,7 +32,10 @@ final class GuardProcess {
   private static final boolean HAS_UPTIME = Files.isReadable(UPTIME);
   private static final long TICK_MS = 10;
 
-  /** A guard that falls further behind is killed. */
+  /**
+   * Maximum number of input lines queued for the guard. A guard that falls further behind is
+   * killed.
+   */
   private static final int MAX_QUEUED_LINES = 100_000;
 
   private final String mark = UUID.randomUUID().toString();

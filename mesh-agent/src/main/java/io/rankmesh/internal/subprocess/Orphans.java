@@ -64,7 +64,9 @@ final class Orphans {
         .thenCompose(done -> reaper.end(mark));
   }
 
-  /** Ends the wait for filters, because the child is being stopped. */
+  /**
+   * Ends the wait for orphans that filter the child's output, because the child is being stopped.
+   */
   void stop() {
     stopped.complete(null);
   }
@@ -117,7 +119,10 @@ final class Orphans {
                 + when);
   }
 
-  /** Returns whether a filter is left. */
+  /**
+   * Kills the orphans, except filters of the child's output such as {@code sort}. Returns whether a
+   * filter is left.
+   */
   private boolean killAllButFilters(List<ProcessHandle> orphans) {
     List<ProcessHandle> others =
         orphans.stream().filter(orphan -> !isFilter(orphan, orphans)).toList();

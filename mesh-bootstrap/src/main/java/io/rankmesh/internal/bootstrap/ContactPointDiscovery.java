@@ -24,7 +24,7 @@ public final class ContactPointDiscovery extends ServiceDiscovery {
   private final ActorSystem<?> system;
   private final DiscoverySettings settings;
 
-  /** Creates the method. Akka Discovery calls this constructor. */
+  /** Creates this discovery method. Akka Discovery calls this constructor. */
   public ContactPointDiscovery(ExtendedActorSystem system) {
     this.system = Adapter.toTyped(system);
     this.settings = DiscoverySettings.from(system.settings().config());

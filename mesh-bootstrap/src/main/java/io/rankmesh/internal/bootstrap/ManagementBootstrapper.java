@@ -88,8 +88,9 @@ public final class ManagementBootstrapper implements Bootstrapper {
   }
 
   /**
-   * Makes the probes use Artery's keys, and returns the same for the server. Cluster Bootstrap
-   * probes with the default context of Akka HTTP, which is restored before user actors can run.
+   * Makes Cluster Bootstrap's probes use Artery's TLS keys, and returns a function that does so for
+   * the management server. The probes use Akka HTTP's default client context, so this method
+   * replaces that context until the node is up.
    */
   private static Function<ManagementRouteProviderSettings, ManagementRouteProviderSettings> useTls(
       ActorSystem<?> system) {

@@ -13,7 +13,10 @@ import java.util.stream.Stream;
 
 /** A program that compiles a project. It prints to stderr, and does not read this JVM's stdin. */
 abstract sealed class BuildTool permits Maven, Gradle {
-  /** Maven prints these codes even without a terminal. */
+  /**
+   * Matches ANSI colour codes, to strip them from the output. Maven prints them even without a
+   * terminal.
+   */
   private static final String COLOR = "\u001b\\[[\\d;]*m";
 
   private final String name;

@@ -9,7 +9,7 @@ public final class Examples {
   private Examples() {}
 
   /**
-   * Returns the word count.
+   * Returns the word count example.
    *
    * @throws IllegalStateException if the distribution lacks the examples
    */

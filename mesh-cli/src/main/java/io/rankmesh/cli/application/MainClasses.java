@@ -125,7 +125,10 @@ final class MainClasses implements AutoCloseable {
     }
   }
 
-  /** Recognizes a main class that can't be loaded, so that the user learns why. */
+  /**
+   * Returns whether a class file contains the name and descriptor of a main method. This finds a
+   * main class that can't be loaded, so that the command can report why.
+   */
   private boolean mentionsMain(String file) throws IOException {
     try (InputStream in = loader.getResourceAsStream(file)) {
       String content = new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);

@@ -23,7 +23,7 @@ public final class Await {
     value(events.whenTerminated().handle((done, lost) -> done));
   }
 
-  /** Removes a shutdown hook that handled an interruption of the wait. */
+  /** Removes a shutdown hook, unless the JVM is already shutting down. */
   public static void removeHook(Thread interrupted) {
     try {
       Runtime.getRuntime().removeShutdownHook(interrupted);

@@ -29,8 +29,8 @@ public final class Connection implements AutoCloseable {
   private static final String HOSTNAME = "akka.remote.artery.canonical.hostname";
 
   /**
-   * The JVM exits after the command, so no coordinated shutdown is needed. An interrupted command
-   * may use the connection while the JVM shuts down.
+   * Settings that log only problems and turn off coordinated shutdown. The JVM exits after the
+   * command anyway, and an interrupted command may still use the connection during that exit.
    */
   private static final Config QUIET =
       ConfigFactory.parseString(

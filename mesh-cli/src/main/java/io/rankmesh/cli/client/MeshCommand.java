@@ -79,7 +79,7 @@ public abstract class MeshCommand implements Callable<Integer> {
   /** Returns the configuration of the client. */
   final Config settings() {
     Map<String, Object> defaults = new HashMap<>(NodeOptions.defaults(0, Arguments.DEFAULT_SEED));
-    // A subscription resumes with its first renewal after a takeover, and a user is waiting.
+    // Renew subscriptions often: after a takeover, the user sees no events until the next renewal.
     defaults.put("mesh.client.advanced.subscription-renewal", "3s");
     // A new JVM must first connect to each node, which is slow on a busy machine.
     defaults.put("mesh.client.inspect-timeout", "5s");

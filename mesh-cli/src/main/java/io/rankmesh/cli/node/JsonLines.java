@@ -30,8 +30,10 @@ final class JsonLines extends OutputStream {
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
 
   /**
-   * @param name the logger of the events
-   * @param level that of the node's own lines
+   * Creates a stream that writes the JSON events to {@code target}.
+   *
+   * @param name the logger name in the events
+   * @param level the log level for lines of the node itself, rather than of a proc
    */
   JsonLines(OutputStream target, String name, Level level) {
     this.target = target;

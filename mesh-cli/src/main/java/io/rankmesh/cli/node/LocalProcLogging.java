@@ -74,12 +74,15 @@ public final class LocalProcLogging {
         && new StatusUtil(configured).getHighestLevel(0) >= Status.WARN;
   }
 
-  /** A context whose class only a {@link ContextLoader} instantiates. */
+  /**
+   * A Logback context whose class {@link ContextLoader} loads again, so that it can see the
+   * application's classes.
+   */
   public static final class ApplicationContext extends LoggerContext {}
 
   /**
-   * Logback loads the appenders and encoders of a file with the class loader of the context. This
-   * loader defines the class of a context anew, so that it sees those of the application.
+   * Creates a Logback context that can see the application's classes. Logback loads appenders and
+   * encoders with the context's class loader, so this loader defines the context's class itself.
    */
   private static final class ContextLoader extends ClassLoader {
     ContextLoader(ClassLoader application) {

@@ -19,7 +19,7 @@ record Console(String name, LineWriter writer, Kind kind) {
     return new Console(stream.toString(), new LineWriter(stream.channel()), kind);
   }
 
-  /** Returns the layout for any number of ranks. */
+  /** Returns a {@link Layout} that interleaves the lines of several ranks on this stream. */
   Layout lines(boolean hasPrefixes) {
     return kind == Kind.TERMINAL
         ? new TerminalLines(writer, hasPrefixes)

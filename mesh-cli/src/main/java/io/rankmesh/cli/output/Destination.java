@@ -22,7 +22,7 @@ final class Destination implements AutoCloseable {
   private volatile Layout layout;
   private volatile Optional<Future<?>> ticks = Optional.empty();
 
-  /** Something to do with the layout. */
+  /** An output operation, which the writing thread applies to the {@link Layout}. */
   @FunctionalInterface
   interface Write {
     void to(Layout layout) throws IOException;
@@ -71,7 +71,10 @@ final class Destination implements AutoCloseable {
     return failure;
   }
 
-  /** Stops the ticks, and waits until everything has been written. Writes remain possible. */
+  /**
+   * Stops the periodic calls of {@link Layout#tick}, and waits until everything has been written.
+   * Writes remain possible.
+   */
   @Override
   public void close() {
     ticks.ifPresent(scheduled -> scheduled.cancel(false));

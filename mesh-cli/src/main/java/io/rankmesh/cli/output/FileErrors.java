@@ -7,7 +7,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.Objects;
 
-/** Words for I/O errors. The messages of some exceptions consist of a path alone. */
+/** Describes I/O errors for users. The messages of some exceptions are only a path. */
 final class FileErrors {
   private FileErrors() {}
 

@@ -12,8 +12,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Keeps the command's own messages in order, and holds one about an exited rank back until the last
- * output of that rank has been printed. The two travel on different paths. Thread-safe.
+ * Prints the command's own messages in order, and delays a message about a rank's exit until that
+ * rank's last output is printed. Exit reports can overtake output. Thread-safe.
  */
 final class OrderedMessages {
   private final Consumer<String> print;
@@ -57,12 +57,17 @@ final class OrderedMessages {
     }
   }
 
-  /** A process of this rank has output that has not ended. */
+  /**
+   * Records that a new process of this rank has open output, so a message about its exit must wait.
+   */
   synchronized void onStarted(ProcId proc) {
     ended.remove(proc);
   }
 
-  /** All output of a process of this rank has been printed. */
+  /**
+   * Records that all output of the rank's process is printed, and releases the message about its
+   * exit.
+   */
   synchronized void onEnded(ProcId proc) {
     waiting.stream()
         .filter(report -> report.awaited.equals(Optional.of(proc)))

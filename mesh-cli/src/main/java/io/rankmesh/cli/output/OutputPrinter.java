@@ -232,7 +232,7 @@ public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable 
       stderr.writer().write(line);
       stderr.writer().flush();
     } catch (IOException e) {
-      // There is nowhere to say so, and no output of a rank was lost.
+      // Ignore the error: stderr itself has failed, and this line was not a rank's output.
     }
   }
 

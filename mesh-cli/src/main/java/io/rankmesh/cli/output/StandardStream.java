@@ -34,8 +34,8 @@ public enum StandardStream {
   }
 
   /**
-   * Takes note that {@link System#out} and {@link System#err} lead to the descriptors. Other
-   * streams in their place, as in {@code mesh top}, get the output instead.
+   * Remembers the original {@link System#out} and {@link System#err}. If a command such as {@code
+   * mesh top} replaces them, output goes to the replacements instead of the file descriptors.
    */
   public static void rememberSystemStreams() {
     systemStreams = List.of(System.out, System.err);

@@ -43,7 +43,9 @@ final class TerminalLines implements Layout {
   private long delayedBytes;
   private Optional<Part> lastPrinted = Optional.empty();
 
-  /** The bytes of a source since its last part, and the tick in which the first of them came. */
+  /**
+   * A source's bytes that are not yet queued for printing, and the tick in which the first arrived.
+   */
   private record Unfinished(ByteArrayOutputStream bytes, long tick) {}
 
   /**
@@ -159,7 +161,10 @@ final class TerminalLines implements Layout {
     }
   }
 
-  /** Returns the oldest identical line that follows all delayed output of the same rank. */
+  /**
+   * Returns the oldest queued line into which this identical line can be merged without reordering
+   * its rank's output.
+   */
   private Optional<Part> identical(Part line) {
     Optional<Part> oldest = Optional.empty();
     if (hasPrefixes && line.endsLine() && !line.isContinuation()) {

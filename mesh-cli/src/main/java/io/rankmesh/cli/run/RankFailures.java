@@ -175,7 +175,7 @@ final class RankFailures {
         awaitCause(isCertain ? 0 : GRACES_FOR_CAUSE);
       }
     } else if (verdict instanceof WorldEvent.Unhealthy && causes.first().isPresent()) {
-      // The client logs how long the mesh waits for a silent host.
+      // Omit the other causes: the client already logs how long the mesh waits for a silent host.
       messages.say(causes.with(List.of()) + "; the job continues, because that may be temporary");
     }
   }

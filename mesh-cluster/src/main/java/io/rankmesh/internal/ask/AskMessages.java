@@ -24,9 +24,9 @@ public sealed interface AskMessages<M, R> {
   Prepared prepare(Caller caller);
 
   /**
-   * The messages of a request.
+   * The messages of a request, ready to send.
    *
-   * @param slot as in {@link ReplyAddress}
+   * @param slot index of the message's {@code replyTo} component, as in {@link ReplyAddress}
    */
   record Prepared(Cast cast, int slot) {}
 

@@ -213,7 +213,8 @@ public final class Gather<R> implements WorldWatch.Listener {
     deadlines().onReply(timing.clock().getAsLong());
     if (state.hasHeldBack() && !isAwaitingCauses) {
       isAwaitingCauses = true;
-      // The exit is reported to the control plane, and from there to the watch.
+      // Wait twice as long for the cause of the proc's exit, because it travels via the control
+      // plane.
       schedule(timing.lateReports().multipliedBy(2), () -> enqueue(this::onCausesOverdue));
     }
   }

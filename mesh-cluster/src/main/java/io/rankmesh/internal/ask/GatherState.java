@@ -103,8 +103,8 @@ final class GatherState<R> {
   }
 
   /**
-   * Records the termination of the world, and fails the agents whose failures were held back with
-   * it as the cause.
+   * Records the termination of the world. It becomes the cause of the agents' failures that were
+   * still waiting for one.
    */
   void onWorldTerminated(TerminationCause cause) {
     termination = Optional.of(cause);

@@ -32,10 +32,7 @@ public record Recipients(Receivers group, int[] ranks, IntUnaryOperator position
     return new Recipients(group, sorted, rank -> Arrays.binarySearch(sorted, rank));
   }
 
-  /**
-   * Returns these recipients in the lane of another actor, so that requests to them keep their
-   * order with the casts to that actor.
-   */
+  /** Returns a copy whose requests stay in order with the casts to {@code actor}. */
   Recipients inLaneOf(String actor) {
     return new Recipients(group.inLaneOf(actor), ranks, positions);
   }

@@ -61,7 +61,10 @@ final class ReductionTree<T> {
     return blocks.isEmpty() ? Optional.empty() : Optional.of(combined(blocks));
   }
 
-  /** Combines blocks recursively, and splits them where their lowest common ancestor does. */
+  /**
+   * Combines the values of these blocks in the order of the tree: splits them into the left and the
+   * right subtree, and recurses.
+   */
   private T combined(NavigableMap<Integer, Block<T>> some) {
     int first = some.firstKey();
     int last = some.lastKey();

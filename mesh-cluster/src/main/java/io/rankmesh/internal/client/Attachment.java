@@ -75,7 +75,8 @@ public final class Attachment {
       Duration timeout,
       CompletableFuture<ControlPlaneClient> result,
       Supplier<ControlPlaneClient> attached) {
-    // Akka sends nothing else to a restarted node until it has replied to an actor selection.
+    // Send an Identify first. Akka sends nothing else to a restarted node until that node has
+    // replied to an actor selection.
     NodeActors.receptionists(system, contact).tell(new Identify(contact), ActorRef.noSender());
     ControlPlaneClient client =
         new ControlPlaneClient(system, NodeActors.receptionist(system, contact));

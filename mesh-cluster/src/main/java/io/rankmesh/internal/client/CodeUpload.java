@@ -78,6 +78,8 @@ public final class CodeUpload {
   private record TimedOut() implements Command {}
 
   /**
+   * Creates the actor that uploads the code of one world.
+   *
    * @param spec the specification with the code in its environment
    */
   private CodeUpload(

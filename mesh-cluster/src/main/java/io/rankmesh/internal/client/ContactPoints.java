@@ -69,6 +69,8 @@ final class ContactPoints {
   private record Discovered(List<String> nodes) implements Command, DeadLetterSuppression {}
 
   /**
+   * Creates the state of the forwarding actor, which {@link #behavior} runs.
+   *
    * @param seeds addresses of the nodes; the first one has replied, and is used first
    * @param source where the seeds were looked up
    */
@@ -130,7 +132,7 @@ final class ContactPoints {
   private void onRefresh(ActorContext<Command> context) {
     if (askedForList.isPresent()) {
       search(context);
-      // This node has sent no list. Even if it responds, it may be cut off from the cluster.
+      // Fail over if the current node has sent no contact list. It may be cut off from the cluster.
       if (askedForList.get().equals(current)) {
         failOver(context);
       }

@@ -235,7 +235,10 @@ public final class ControlPlaneClient {
     return request(snapshotRequest(NOTHING, timeout), timeout.dividedBy(10));
   }
 
-  /** Returns this client's copy of a world. The first call for the world subscribes to it. */
+  /**
+   * Returns the watch that caches a world's state on this client. The first call for the world
+   * starts it.
+   */
   WorldWatch watch(WorldRef world) {
     WorldWatch watch = new WorldWatch(this, world);
     WorldWatch existing = watches.putIfAbsent(world, watch);
@@ -404,7 +407,10 @@ public final class ControlPlaneClient {
             replyTo -> new SystemMessage.GetProgress(generation, replyTo)));
   }
 
-  /** Tells the recorders how a job has ended, at most once. */
+  /**
+   * Reports the result of a job to the control plane, for the world's history. Sends one message,
+   * without retries.
+   */
   public void reportResult(WorldRef world, WorldProblems failure) {
     controlPlane.tell(new SystemMessage.ReportResult(world, failure));
   }
@@ -419,7 +425,10 @@ public final class ControlPlaneClient {
         .thenApply(found -> found.worlds().stream().findFirst());
   }
 
-  /** Asks the recorder. Fails with {@link MeshException} if it does not know the world. */
+  /**
+   * Queries the history of worlds through the control plane. Fails with {@link MeshException} if
+   * the world is not in the history.
+   */
   public <T extends HistoryReply> CompletableFuture<T> history(HistoryQuery query, Class<T> type) {
     return request(
             new Request<>(

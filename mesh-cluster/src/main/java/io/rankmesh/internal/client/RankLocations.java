@@ -109,9 +109,8 @@ public record RankLocations(CachedWorld world) {
   }
 
   /**
-   * Returns why the node of a proc is gone, if it has ended with the proc. The node of a host
-   * outlives its procs, and returns their messages itself. A proc that has not rejoined since a
-   * failover may still do so.
+   * Returns why a proc's own node is gone. Empty if the proc uses its host's node, is still
+   * running, or may yet rejoin after a failover.
    */
   Optional<NodeLost> lossOfNode(ProcInfo proc) {
     if (!proc.address().hasOwnNode()) {

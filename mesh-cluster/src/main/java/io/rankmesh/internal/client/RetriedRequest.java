@@ -27,8 +27,8 @@ import java.util.function.Function;
  */
 final class RetriedRequest<T> {
   /**
-   * The request fails when its reply has been undeliverable this often. Once may be due to a
-   * failover. The timeout can't end the retries, because each transfer restarts it.
+   * The number of undeliverable replies after which the request fails; a single one may be due to a
+   * failover. The timeout can't end these retries, because each transfer of a reply restarts it.
    */
   private static final int MAX_RETURNED = 3;
 
@@ -186,7 +186,8 @@ final class RetriedRequest<T> {
 
   private Behavior<Command> onTimedOut() {
     silence = silence.plus(request.timeout());
-    // The control plane has replied, so other requests must not treat it as unreachable.
+    // Report no outage if the control plane has replied that it is unavailable. Other requests must
+    // not treat it as unreachable.
     if (unavailable.isPresent()) {
       if (request.outage().filter(outage -> outage.allows(silence)).isPresent()) {
         return startTimeout();

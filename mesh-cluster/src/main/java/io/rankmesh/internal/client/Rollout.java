@@ -48,7 +48,10 @@ record Rollout(String subject, String noun, String watchCommand, Duration idleTi
     return continues(why, ((Progress.Pending) progress).remaining());
   }
 
-  /** Returns the error for a change whose request has got no reply. */
+  /**
+   * Returns the error text for a restart, move or drain request that the control plane has not
+   * answered.
+   */
   String unanswered(String cause) {
     return "%s: it is unknown whether the %s was accepted; check `%s` before you try again"
             .formatted(subject, noun, watchCommand)

@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /**
- * Sends a {@link Change} and waits until the control plane has reached its generation, like {@code
- * kubectl rollout status}. It decides nothing, so the change does not depend on this client.
+ * Requests a restart, move or drain ({@link Change}), and waits until the control plane has carried
+ * it out, like {@code kubectl rollout status}. The operation continues if this client exits.
  */
 public record Rollouts(ControlPlaneClient client) {
   /** Restarts or moves ranks of the world that has this name now. */
@@ -83,8 +83,8 @@ public record Rollouts(ControlPlaneClient client) {
   }
 
   /**
-   * Returns how long a change of these worlds may make no progress. By default, the control plane
-   * times out first, and gives a more precise error.
+   * Returns how long a restart, move or drain in these worlds may make no progress. By default, the
+   * control plane times out first, and gives a more precise error.
    */
   Duration idleTimeout(List<WorldSnapshot> worlds) {
     return worlds.stream()

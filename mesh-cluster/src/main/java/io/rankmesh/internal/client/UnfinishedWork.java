@@ -19,7 +19,10 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tracks the jobs and return handlers that closing the mesh of a node would cut off unnoticed. */
+/**
+ * Tracks a node's running jobs and handlers of undeliverable messages. Closing the mesh warns of
+ * those jobs, and waits for the handlers.
+ */
 public final class UnfinishedWork implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(UnfinishedWork.class);
   private static final Id ID = new Id();
@@ -51,7 +54,7 @@ public final class UnfinishedWork implements Extension {
 
   /** Logs the warning of each unfinished job or map, once. */
   public void warn() {
-    // Work that has just completed may have woken its caller before it was removed.
+    // Skip completed work. Its caller may close the mesh before the entry is removed.
     warnings.keySet().removeIf(work -> work.toCompletableFuture().isDone());
     warnings
         .keySet()

@@ -47,7 +47,7 @@ final class WorldCreation implements Goal<CachedWorld, Done> {
     } else if (isReady) {
       return new Verdict.Reached<>(Done.getInstance());
     } else if (!causes.isEmpty() && hasLostRank(world)) {
-      // If the error of a rank refers to a peer, that peer may have failed first.
+      // If a rank's error refers to a peer, wait briefly: the peer may have failed first.
       return causes.first().filter(RankFailure::isAboutPeer).isPresent() && !status.isOver()
           ? new Verdict.Failing<>(error(causes.toString()))
           : new Verdict.Failed<>(error(causes.toString()));

@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 /** Finds an existing world. */
 public record WorldLookup(ControlPlaneClient client) {
   /**
-   * The {@link Goal} of a lookup: all ranks run. It waits only for ranks that a planned change is
-   * restarting.
+   * The {@link Goal} of a lookup: all ranks run. It waits only for ranks that are restarting on
+   * request.
    */
   private record Settled(WaitLimits limits) implements Goal<CachedWorld, Done> {
     @Override
@@ -45,8 +45,8 @@ public record WorldLookup(ControlPlaneClient client) {
   }
 
   /**
-   * Returns the watch of the world, after waiting for ranks that a planned change is restarting.
-   * Fails with {@link MeshException} if it does not exist or a proc is not running.
+   * Returns the watch of the world, after waiting for ranks that are restarting on request. Fails
+   * with {@link MeshException} if it does not exist or a proc is not running.
    */
   public CompletableFuture<WorldWatch> live(WorldId world) {
     return find(world).thenCompose(this::settled);

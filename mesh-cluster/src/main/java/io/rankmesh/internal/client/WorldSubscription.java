@@ -33,10 +33,10 @@ import org.slf4j.LoggerFactory;
  * The actor that keeps a {@link WorldCache} current. It subscribes to the control plane, renews the
  * subscription for as long as it runs, and unsubscribes when it stops.
  *
- * <p>The control plane answers each renewal with a bookmark. That detects an unresponsive control
- * plane without death watch, which does not work from outside the cluster. Until the answer
- * arrives, the renewal is repeated at a shorter interval, because the control plane may have failed
- * over.
+ * <p>The control plane answers each renewal with a {@link WorldUpdate.Bookmark}. That detects an
+ * unresponsive control plane without death watch, which does not work from outside the cluster.
+ * Until the answer arrives, the renewal is repeated at a shorter interval, because the control
+ * plane may have failed over.
  */
 public final class WorldSubscription {
   private static final Logger LOG = LoggerFactory.getLogger(WorldSubscription.class);
@@ -73,8 +73,8 @@ public final class WorldSubscription {
     default void onClosed() {}
 
     /**
-     * Returns the actor that gets the control plane's messages for a history recorder; empty for
-     * other subscribers.
+     * Returns the actor to which the subscription forwards history messages, such as queries and
+     * job results. Empty unless this listener records the history of worlds.
      */
     default Optional<ActorRef<Object>> recorder() {
       return Optional.empty();
@@ -187,8 +187,8 @@ public final class WorldSubscription {
 
   /**
    * Applies an update to the cache, and tells the listener. An update that the cache ignores does
-   * not count as an answer, so the renewals continue. After an ignored bookmark, unsubscribes, so
-   * that the next renewal brings the whole state.
+   * not count as a reply to a renewal. If that update is a {@link WorldUpdate.Bookmark}, this actor
+   * unsubscribes, so that the next renewal brings the whole state.
    */
   private Behavior<Command> onUpdate(WorldUpdate update) {
     Optional<WorldCache.Applied> applied = apply(update);
@@ -209,7 +209,7 @@ public final class WorldSubscription {
 
   /**
    * Applies an update to the cache, and logs any exception. The cache then keeps its old version,
-   * so the next bookmark reveals the gap.
+   * so the reply to the next renewal reveals the missed update.
    */
   private Optional<WorldCache.Applied> apply(WorldUpdate update) {
     try {

@@ -92,7 +92,7 @@ public final class WorldWatch implements WorldSubscription.Listener {
     return state;
   }
 
-  /** Adds a listener. Returns the state to which its first change applies. */
+  /** Adds a listener, and returns the current state. The listener receives all later changes. */
   public synchronized CachedWorld add(Listener listener) {
     listeners.add(listener);
     return state;
@@ -211,7 +211,10 @@ public final class WorldWatch implements WorldSubscription.Listener {
         .forEach(broken -> LOG.warn("world {} is waiting for a host; {}", ref.name(), broken));
   }
 
-  /** Closes the link to each node that has ended with its proc, which returns its messages. */
+  /**
+   * Closes the links to the nodes of JVM procs that have ended. Undelivered messages go back to
+   * their senders.
+   */
   private void updateLinks(WorldDiff diff) {
     RankLocations before = new RankLocations(diff.before());
     RankLocations after = new RankLocations(diff.after());

@@ -24,7 +24,10 @@ public record HostLookup(ControlPlaneClient client, ProcId proc) {
   /** A start of the proc, and the node address of its host. */
   public record Found(ProcIncarnation proc, String node) {}
 
-  /** Fails with {@link MeshException} if no host has started the proc for a matching world. */
+  /**
+   * Returns the proc's newest incarnation and its host. Fails with {@link MeshException} if no host
+   * has started the proc for a matching world.
+   */
   public CompletableFuture<Found> find(SnapshotFilter worlds) {
     return client.snapshot(worlds).thenCompose(this::find);
   }

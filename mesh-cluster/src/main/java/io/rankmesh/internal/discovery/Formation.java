@@ -11,9 +11,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Decides which nodes a starting control plane node asks for a cluster, and whether it creates one
- * if they are in none (docs/adr/0023). A node with an empty store needs all control plane nodes for
- * that. A returning node needs a majority, and first waits for its former members. Not thread-safe.
+ * Decides which nodes a starting control plane node tries to join, and whether it may create a
+ * cluster instead (docs/adr/0023). To create one, a node with an empty store needs all control
+ * plane nodes. A node with stored state needs a majority, and first waits for its former members.
+ * Not thread-safe.
  */
 final class Formation {
   /** How long a node waits for each node with a lower address to create the cluster first. */
@@ -44,6 +45,8 @@ final class Formation {
   record Plan(List<String> nodes, boolean mayCreate, Optional<String> waitingReason) {}
 
   /**
+   * Creates the joining policy of the node at the address {@code self}.
+   *
    * @param isReturning whether the node's store has the state of a mesh
    * @param former the other members of its former cluster
    */
@@ -89,8 +92,9 @@ final class Formation {
   }
 
   /**
-   * Returns whether this node may create a cluster. With discovery, a returning node waits one turn
-   * more, because Cluster Bootstrap may be creating one on a node with an empty store.
+   * Returns whether this node may create a cluster. With discovery, a node with stored state waits
+   * one more {@link #TURN}, because Cluster Bootstrap may be creating one on a node with an empty
+   * store.
    */
   private boolean isItsTurn(
       List<String> listed, List<String> present, boolean isNoneSilent, long nowNs) {

@@ -159,8 +159,8 @@ public final class SeedJoiner {
   }
 
   /**
-   * Contacts a waiting node if it is a former member. That is safe because a member calls only the
-   * addresses of its own control plane.
+   * Contacts a node that has reported waiting for a control plane, if it was in this node's former
+   * cluster. That is safe because a node reports only to the addresses of its own control plane.
    */
   private Behavior<Command> onCalled(Called call) {
     if (former.contains(call.node())) {

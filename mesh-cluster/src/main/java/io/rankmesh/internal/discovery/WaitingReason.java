@@ -24,7 +24,8 @@ record WaitingReason(
   }
 
   /**
-   * Returns the reason if a fault is evident.
+   * Returns why this node is waiting, if other nodes do not reply or the discovered list is
+   * incomplete.
    *
    * @param listed the seeds, or the nodes that were discovered
    * @param silence the nodes that do not reply, with cause and remedy

@@ -30,7 +30,7 @@ record ClusterView(Roster roster, Map<String, Member> members, Set<String> unrea
     List<Roster.Node> nodes = new ArrayList<>();
     Map<String, Member> members = new HashMap<>();
     for (Member member : all) {
-      // While no member has been up yet, all count as up, so that a forming cluster can decide.
+      // While no member has been up yet, all count as up, so that a forming cluster can down nodes.
       Roster.Status status = admitted.isEmpty() ? Roster.Status.UP : status(member);
       nodes.add(
           new Roster.Node(name(member), isVoter(member), member.hasRole(MeshRoles.HOST), status));

@@ -271,8 +271,8 @@ final class DowningActor extends AbstractActorWithTimers {
   }
 
   /**
-   * Sends {@link WaitingNode} to the missing voters, the seeds and the discovered nodes. They may
-   * have removed this node, or have restarted in another cluster.
+   * Sends {@link WaitingNode} to the missing control plane nodes, the seeds and the discovered
+   * nodes. They may have removed this node, or have restarted in another cluster.
    */
   private void callControlPlane() {
     var system = getContext().getSystem();
@@ -292,9 +292,10 @@ final class DowningActor extends AbstractActorWithTimers {
   }
 
   /**
-   * Answers a waiting node that is not a member. A serving control plane node tells it to exit if
-   * this cluster has removed it or has hosts of its own. Without either, the MemberRecorder
-   * decides, through a {@link WaitingNode.Call}.
+   * Handles a non-member that is waiting for a control plane. If this cluster has only control
+   * plane nodes and has not removed the sender, publishes a {@link WaitingNode.Call} for the {@code
+   * MemberRecorder}. Otherwise, a control plane node with the mesh's state tells the sender to
+   * exit.
    */
   private void onWaitingNode(WaitingNode node) {
     Collection<Member> members = ClusterView.of(cluster.state()).members().values();

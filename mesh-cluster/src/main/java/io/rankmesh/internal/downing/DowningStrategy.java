@@ -24,13 +24,13 @@ final class DowningStrategy {
   private Set<String> lastControlPlane = Set.of();
 
   /**
-   * What this node knows.
+   * What this node knows about the members of the cluster and their reachability.
    *
    * @param members the nodes of the roster that are not down
    * @param losses the reports of all nodes about the nodes that they can't reach
    * @param silent the members that do not answer this node's {@link LeaseAgent}
    * @param exited the nodes of the roster whose process is known to have exited
-   * @param majority how many voters must grant a lease, as far as this node knows
+   * @param majority how many control plane nodes must grant a lease, as far as this node knows
    */
   record Observation(
       Roster roster,
@@ -43,9 +43,9 @@ final class DowningStrategy {
   /** What a node waits for. */
   enum Wait {
     NOTHING,
-    /** This node reaches too few voters. */
+    /** This node reaches too few control plane nodes. */
     CONTROL_PLANE,
-    /** This node is a voter, and has lost too many hosts to remove them. */
+    /** This control plane node reaches too few hosts for a quorum, so it can't down the others. */
     HOSTS
   }
 
@@ -53,8 +53,8 @@ final class DowningStrategy {
    * The actions to take now.
    *
    * @param down nodes to remove
-   * @param missingVoters the voters of the last sufficient control plane that are now unreachable
-   *     or gone
+   * @param missingVoters the control plane nodes that are unreachable or gone, out of the last set
+   *     that was large enough to grant a lease
    * @param mustExit whether this node has waited for the whole grace period
    */
   record Verdict(Set<String> down, Wait waitsFor, Set<String> missingVoters, boolean mustExit) {}

@@ -48,8 +48,8 @@ final class LeaseAgent {
   private final ActorRef subscriber;
 
   /**
-   * The unanswered rounds of each node. Counting rounds instead of time keeps a paused node from
-   * blaming the others.
+   * The number of consecutive requests that each node has not answered. Counting requests instead
+   * of time keeps this node from blaming the others for its own pause.
    */
   private final Map<String, Integer> missed = new HashMap<>();
 
@@ -73,7 +73,7 @@ final class LeaseAgent {
    * The reply to {@link Confirm}. Loss, repetition and delay only shorten the lease.
    *
    * @param renews false if the reply only shows that the sender is reachable
-   * @param lostVoters the voters that do not reply to the sender
+   * @param lostVoters the control plane nodes that do not reply to the sender
    */
   record Confirmed(
       Confirm request,
@@ -84,8 +84,8 @@ final class LeaseAgent {
       implements Command, ProtocolMessage {}
 
   /**
-   * Tells a control plane node that all ranks of a host have stopped. If this message is lost, the
-   * voter waits for the lease to expire.
+   * Tells a control plane node that all ranks of a host have stopped. If this message is lost, that
+   * node waits for the lease to expire.
    */
   record Released(String host) implements Command, ProtocolMessage {}
 
@@ -204,8 +204,8 @@ final class LeaseAgent {
   }
 
   /**
-   * Sends {@link Confirm} to the voters and, if needed, to other hosts and unreachable nodes.
-   * Returns the recipients.
+   * Sends {@link Confirm} to the control plane nodes and, if needed, to other hosts and unreachable
+   * nodes. Returns the recipients.
    */
   private Set<String> ask() {
     long nowNs = System.nanoTime();

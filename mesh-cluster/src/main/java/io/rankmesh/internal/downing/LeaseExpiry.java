@@ -12,9 +12,10 @@ import java.util.Set;
  * confirm that they have not seen the host downed. A renewal counts from the time when the host
  * sent its request, so delays only shorten it.
  *
- * <p>A majority of the voters grants a lease. More than half of the hosts extend one that has not
- * expired, but only for the grace period after all voters have confirmed it. So each voter knows by
- * itself when a silent host can no longer extend its lease. Not thread-safe.
+ * <p>A majority of the control plane nodes (the voters) grants a lease. More than half of the hosts
+ * extend one that has not expired, but only for the grace period after all voters have confirmed
+ * it. So each voter knows by itself when a silent host can no longer extend its lease. Not
+ * thread-safe.
  */
 final class LeaseExpiry {
   private final Map<String, Confirmation> confirmations = new HashMap<>();
@@ -37,7 +38,8 @@ final class LeaseExpiry {
    * Adds the confirmation of a member, which may be the host itself.
    *
    * @param askedNs when the host sent the request
-   * @param settings the member's settings; a lease never outlasts what a voter will wait for
+   * @param settings the member's settings; a lease never outlasts what a control plane node will
+   *     wait for
    */
   void confirmed(String member, long askedNs, LeaseSettings settings, Roster roster, long nowNs) {
     confirmations.put(member, new Confirmation(askedNs, settings));
@@ -73,7 +75,10 @@ final class LeaseExpiry {
     return expiryNs - nowNs > 0;
   }
 
-  /** Returns whether two renewals have been missed, so that the other hosts must be asked. */
+  /**
+   * Returns whether this host must ask the other hosts to extend its lease: it still holds the
+   * lease, but has missed two renewals.
+   */
   boolean needsHosts(long nowNs) {
     return isHeld(nowNs)
         && expiryNs - nowNs < granted.duration().minus(own.interval().multipliedBy(2)).toNanos();

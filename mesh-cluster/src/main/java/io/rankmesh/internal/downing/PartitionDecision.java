@@ -14,11 +14,12 @@ import java.util.TreeSet;
  * Divides the nodes of a cluster into nodes that continue together and nodes that are lost, based
  * on reports of which node can't reach which.
  *
- * <p>The first step selects the largest set of voters that can all reach each other; ties go to the
- * voters with the fewest broken links to other nodes, and then to the lowest names. Reports from
- * other nodes never exclude a voter, but a spare voter is left out if it alone has lost most other
- * nodes. The second step adds the other nodes, starting with those that have the fewest broken
- * links. A node is left out if it can't reach a selected node or a selected node can't reach it.
+ * <p>The first step selects the largest set of control plane nodes (voters) that can all reach each
+ * other; ties go to the voters with the fewest broken links to other nodes, and then to the lowest
+ * names. Reports from other nodes never exclude a voter, but a spare voter is left out if it alone
+ * has lost most other nodes. The second step adds the other nodes, starting with those that have
+ * the fewest broken links. A node is left out if it can't reach a selected node or a selected node
+ * can't reach it.
  *
  * <p>As a result, earlier reports from a node that has died have no effect, and of two nodes that
  * can reach everyone but each other, one stays. All nodes with the same reports reach the same

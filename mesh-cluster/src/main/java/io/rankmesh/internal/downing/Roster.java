@@ -42,9 +42,9 @@ record Roster(List<Node> nodes) {
   }
 
   /**
-   * Returns whether these nodes are allowed to remove all others. They need most voters and half of
-   * the hosts that may be running. A majority of those hosts alone suffices if too few voters are
-   * left outside to grant a lease.
+   * Returns whether these nodes are allowed to remove all others. They need most control plane
+   * nodes (voters) and half of the hosts that may be running. A majority of those hosts alone
+   * suffices if too few voters are left outside to grant a lease.
    *
    * @param exited nodes whose process is known to have exited
    * @param majority how many voters must grant a lease
@@ -70,19 +70,23 @@ record Roster(List<Node> nodes) {
     return inside(side).hosts > outside(side).hosts;
   }
 
-  /** Returns whether these nodes include all voters, even those that are joining or leaving. */
+  /**
+   * Returns whether these nodes include all control plane nodes, even those that are joining or
+   * leaving.
+   */
   boolean hasAllVoters(Set<String> side) {
     return outside(side).voters == 0;
   }
 
-  /** Returns whether these nodes include more than half of the voters. */
+  /** Returns whether these nodes include more than half of the control plane nodes. */
   boolean hasMostVoters(Set<String> side) {
     return inside(side).voters > outside(side).voters;
   }
 
   /**
-   * Returns the one node of a side that removes others: a voter if there is one. Otherwise two
-   * nodes with different views could each remove a minority of the hosts, and together a majority.
+   * Returns the one node on this side of a partition that downs others, preferably a control plane
+   * node. Two deciders with different views could each down a minority of the hosts, and together a
+   * majority.
    */
   Optional<String> decider(Set<String> side) {
     return nodes.stream()
@@ -94,7 +98,7 @@ record Roster(List<Node> nodes) {
         .map(Node::name);
   }
 
-  /** Returns the voters that have been up and are not gone. */
+  /** Returns the control plane nodes that have been up and are not yet exiting. */
   Set<String> voters() {
     return names(n -> n.isVoter && (n.status == Status.UP || n.status == Status.LEAVING));
   }

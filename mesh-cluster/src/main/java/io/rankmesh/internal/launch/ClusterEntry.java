@@ -96,8 +96,8 @@ public final class ClusterEntry {
   }
 
   /**
-   * Deletes the state of the system that this node has just created, so that the node can continue
-   * the system of the hosts that wait for it. Call this method after the node has terminated.
+   * Empties the store if this node has just created it, so that the node can take over the mesh of
+   * the hosts that wait for it. Call this method after the node has terminated.
    *
    * @throws IllegalStateException if a file can't be deleted
    */
@@ -113,9 +113,9 @@ public final class ClusterEntry {
   }
 
   /**
-   * Forgets the other members, because the mesh was stopped. Hosts that run again at their
-   * addresses wait for this node, so it must not wait for them. Call this method after the node has
-   * terminated.
+   * Deletes the file that lists the other cluster members, after the mesh was stopped. Hosts that
+   * run again at their addresses wait for this node, so it must not wait for them. Call this method
+   * after the node has terminated.
    */
   public void forgetMembers() {
     try {

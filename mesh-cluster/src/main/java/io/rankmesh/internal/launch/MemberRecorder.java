@@ -38,8 +38,9 @@ import org.slf4j.LoggerFactory;
  * members remain valid until the node has caught up. Also answers the waiting nodes of another
  * cluster.
  *
- * <p>A store is used by one process at a time. So this node reports the exit of its predecessors,
- * which would otherwise keep it from being admitted at another address.
+ * <p>A store is used by one process at a time. So this node reports the exit of the earlier
+ * processes that used its store, which would otherwise keep it from being admitted at another
+ * address.
  */
 final class MemberRecorder {
   /**

@@ -96,7 +96,10 @@ public final class NodeTermination {
     return end;
   }
 
-  /** Sets the nodes that this node joins. If they refuse it, the reason may be their version. */
+  /**
+   * Sets the seed nodes of this node. If they refuse its join, this class checks them for a version
+   * conflict.
+   */
   public void joins(List<String> nodes) {
     seeds = nodes;
   }

@@ -146,7 +146,8 @@ public final class ProcMain {
               exitCode.complete(
                   codes.stream().mapToInt(CompletableFuture::join).max().orElseThrow());
               system.terminate();
-              // Actors that do not stop keep an ActorSystem from terminating.
+              // Limit the wait, because an actor that does not stop keeps the ActorSystem from
+              // terminating.
               Background.completeOnTimeout(
                   over, Done.getInstance(), Duration.ofSeconds(TERMINATION_TIMEOUT_S));
             });

@@ -93,8 +93,8 @@ final class ProcNode {
   }
 
   /**
-   * Prints why the proc can't connect to its host, which quotes stderr if the proc does not join.
-   * Akka's own warning may be turned off, or be logged elsewhere.
+   * Prints to stderr why the proc can't connect to its host. The host quotes that text if the proc
+   * does not join. Akka's own warning may be turned off, or be logged elsewhere.
    */
   private static void explainIfUnreachable(ActorSystem<?> system, Address host) {
     Duration timeout = ProcStartTimeout.from(system.settings().config());

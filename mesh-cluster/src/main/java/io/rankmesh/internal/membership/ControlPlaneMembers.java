@@ -28,7 +28,10 @@ public final class ControlPlaneMembers {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneMembers.class);
   private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
 
-  /** Number of intervals for which it is normal to wait for nodes that start or stop in turn. */
+  /**
+   * The number of warning intervals after which a wait for a majority is logged as a warning.
+   * Shorter waits are normal while nodes start or stop in turn.
+   */
   private static final int PATIENCE = 6;
 
   private final Cluster cluster;
@@ -43,7 +46,10 @@ public final class ControlPlaneMembers {
     this.nodes = DiscoverySettings.nodes(system.settings().config());
   }
 
-  /** Returns the members that may take part in the store. */
+  /**
+   * Returns the control plane nodes that are past Joining and WeaklyUp. Only they may replicate the
+   * store.
+   */
   public List<ClusterNode> admitted() {
     return controlPlane().stream()
         .filter(member -> !member.status().equals(MemberStatus.joining()))
@@ -85,8 +91,8 @@ public final class ControlPlaneMembers {
   }
 
   /**
-   * Records an attempt that found no majority. A short wait is not logged, because it is normal on
-   * a busy node and on one that is shutting down.
+   * Logs that a write to the store is still waiting for a majority of the control plane nodes. A
+   * short wait is not logged, because it is normal on a busy node and on one that is shutting down.
    *
    * @param waited time since the first attempt of the same write
    * @param obstacle why a majority of replies does not suffice

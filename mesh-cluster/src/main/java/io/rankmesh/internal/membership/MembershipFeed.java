@@ -48,7 +48,10 @@ final class MembershipFeed {
   private final Leases leases;
   private final LeaseSettings settings;
 
-  /** The time for which Akka's resolver lets the losing side run, and so renew its leases. */
+  /**
+   * Akka's down-removal margin, which is added to the wait for a lost host's lease. The losing side
+   * of a partition may renew its leases for that long.
+   */
   private final Duration margin;
 
   /** Hosts that are down or removed, and may still be running ranks. */
@@ -111,7 +114,10 @@ final class MembershipFeed {
         .build();
   }
 
-  /** Reports lost nodes first, so that nothing starts on them. */
+  /**
+   * Reports the initial cluster state to the control plane. Lost nodes come first, so that it
+   * starts no ranks on them.
+   */
   private Behavior<Command> onState(CurrentClusterState state, Set<ClusterNode> stored) {
     Set<ClusterNode> nodes = new HashSet<>();
     state.getMembers().forEach(member -> nodes.add(node(member)));

@@ -56,13 +56,17 @@ public final class ResolverCheck extends JoinConfigCompatChecker {
     if (differences.isEmpty()) {
       return Valid$.MODULE$;
     }
-    // The programs hide Akka's own report, which advises turning the check off.
+    // Log the differences here. The mesh's programs hide Akka's own report, which advises turning
+    // the check off.
     LoggerFactory.getLogger(ResolverCheck.class)
         .warn("join refused: {}", String.join("; ", differences));
     return new Invalid(CollectionConverters.asScala(differences).toSeq());
   }
 
-  /** Returns equal values for {@code 20s} and {@code 20 seconds}. */
+  /**
+   * Returns a setting as a duration if possible, and otherwise as text, so that {@code 20s} equals
+   * {@code 20 seconds}.
+   */
   private static Object value(Config config, String key) {
     try {
       return config.getDuration(key);

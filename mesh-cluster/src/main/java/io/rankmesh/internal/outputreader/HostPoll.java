@@ -89,7 +89,10 @@ final class HostPoll {
     state = State.READING;
   }
 
-  /** Returns false until the first reply, and after a pause: unknown procs may have started. */
+  /**
+   * Returns whether the host has replied since polling began or was last paused. If not, it may run
+   * procs that this client does not know.
+   */
   boolean isUpToDate() {
     return isUpToDate;
   }
@@ -110,7 +113,10 @@ final class HostPoll {
     return session.isPresent();
   }
 
-  /** Records that a rank runs on this host, which may not have said so yet. */
+  /**
+   * Records that output of a rank is expected from this host, even if the host has not reported the
+   * rank yet.
+   */
   void expect(ProcId proc) {
     expected.add(proc);
   }

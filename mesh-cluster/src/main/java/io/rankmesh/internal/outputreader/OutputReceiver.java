@@ -119,6 +119,8 @@ final class OutputReceiver {
   }
 
   /**
+   * Creates the actor that passes the output in {@code scope} to the consumer.
+   *
    * @param state a recent snapshot of all worlds
    * @param ended completes with true after the last output, and with false if it is closed earlier
    */
@@ -362,8 +364,8 @@ final class OutputReceiver {
   }
 
   /**
-   * Expects output from a proc that has joined at a host's address. A JVM proc has its own address,
-   * so a search must find its host.
+   * Records that output is expected from a new proc, if it has the address of a known host. A JVM
+   * proc has its own address, so {@link #search} must find its host.
    */
   private void onJoined(WorldEvent.ProcJoined joined) {
     if (hosts.containsKey(joined.node())) {
@@ -382,7 +384,10 @@ final class OutputReceiver {
 
   // Ending
 
-  /** Searches once more, for hosts that have joined recently, but does not wait long for that. */
+  /**
+   * Starts to read the remaining output before the subscription ends. Also looks briefly for hosts
+   * that have joined recently.
+   */
   private Behavior<Command> onDrain() {
     if (!isDraining) {
       isDraining = true;

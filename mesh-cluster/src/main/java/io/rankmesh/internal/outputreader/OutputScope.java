@@ -113,8 +113,9 @@ record OutputScope(OutputSelection selection, Optional<FinishedWorld> finished) 
   }
 
   /**
-   * Returns the hosts that may have output. Other hosts may have that of an earlier world of the
-   * same name. If the hosts of a world are unknown, any may have its output.
+   * Returns the hosts to ask for output: those of the selected world if they are known, and
+   * otherwise all. Other hosts are skipped because they may have the output of an earlier world of
+   * the same name.
    */
   Stream<String> hosts(SystemSnapshot state) {
     List<WorldSnapshot> worlds =
@@ -132,7 +133,10 @@ record OutputScope(OutputSelection selection, Optional<FinishedWorld> finished) 
     return worlds.stream().flatMap(world -> world.hosts().stream()).map(HostInfo::node);
   }
 
-  /** Returns how long the end of the output waits for a silent host that the mesh has not lost. */
+  /**
+   * Returns how long the client waits for the remaining output of a host that does not reply, but
+   * is not known to have failed.
+   */
   Duration patience(ClientSettings settings) {
     return selection instanceof OfReader
         ? settings.controlPlaneTimeout()

@@ -91,7 +91,10 @@ final class Archive {
     return entries().mapToLong(Entry::bytes).sum();
   }
 
-  /** Reduces worlds that take more than half of the limit before it drops any world. */
+  /**
+   * Shrinks the archive to {@code max} bytes. First trims the entries that exceed half of that, and
+   * then drops old worlds.
+   */
   void limitBytes(long max) {
     if (bytes() > max) {
       entries.replaceAll(entry -> entry.reducedTo(max / 2));

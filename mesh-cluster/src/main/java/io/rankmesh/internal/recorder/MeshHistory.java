@@ -36,6 +36,8 @@ final class MeshHistory {
   private final Archive archive;
 
   /**
+   * Creates an empty history.
+   *
    * @param onDiscarded called when the history of an existing world is discarded to free memory
    */
   MeshHistory(HistorySettings settings, Consumer<WorldId> onDiscarded) {

@@ -155,7 +155,10 @@ public final class Recorder {
         .build();
   }
 
-  /** Renews at once after a possible failover, so that short jobs are not missed. */
+  /**
+   * Renews the subscription when the membership of a control plane node changes. After a failover,
+   * the recorder could otherwise miss short jobs.
+   */
   private Behavior<Command> onMember(Member member) {
     if (member.hasRole(MeshRoles.SYSTEM)) {
       subscription.tell(new WorldSubscription.Renew());
@@ -163,7 +166,7 @@ public final class Recorder {
     return Behaviors.same();
   }
 
-  /** After a gap, records the missed changes and then the snapshot. */
+  /** Adds an update to the history: first its events, and then its full snapshot, if it has one. */
   private Behavior<Command> onUpdate(WorldCache.Applied update, Instant now) {
     List<WorldEvent.Change> changes = update.changes();
     if (!update.isFirst()) {

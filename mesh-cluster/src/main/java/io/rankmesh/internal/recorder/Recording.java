@@ -141,7 +141,8 @@ final class Recording {
   }
 
   /**
-   * Once all programs have exited, their exit codes determine the outcome, even after an eviction.
+   * Returns how the world has ended. If all programs have exited, their exit codes decide, even
+   * after an eviction.
    */
   private Outcome outcome(boolean isEvicted) {
     if (status.isOver()) {

@@ -29,6 +29,8 @@ final class SamplingRounds {
   private int roundsWithAllHosts;
 
   /**
+   * Creates an instance with no round in progress.
+   *
    * @param onRound receives the samples of each round
    */
   SamplingRounds(Consumer<Map<WorldId, List<Usage>>> onRound) {

@@ -42,7 +42,10 @@ public final class DistributedWorldStore implements WorldStore {
 
   /** What the replica tells its node. The methods must not block. */
   public interface Listener {
-    /** Called for each bucket on the disk, and for each one that arrives later. */
+    /**
+     * Called for each {@link Bucket} of world records that is on the disk at the start, or arrives
+     * later.
+     */
     void onBucket(Bucket bucket);
 
     void onMeshStopped();

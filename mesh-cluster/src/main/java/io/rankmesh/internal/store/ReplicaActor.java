@@ -115,8 +115,8 @@ final class ReplicaActor implements Replica.Context {
   }
 
   /**
-   * Returns the behaviour, which resumes after an exception. That is safe because a bucket is only
-   * ever replaced as a whole.
+   * Returns the behaviour, which resumes after an exception. That is safe because the replica
+   * replaces each bucket of world records as a whole.
    */
   private Behavior<Command> running() {
     Behavior<Command> running =

@@ -10,7 +10,7 @@ interface MemberCalls {
   /** Returns a function that renews the leases of all members for the given time. */
   Consumer<Duration> renewal();
 
-  /** Starts a successor on this incarnation of a proc, and on no other. */
+  /** Spawns a replacement for the member of a proc, but only on this incarnation of the proc. */
   CompletableFuture<MeshMember> restart(ProcId proc, long incarnation);
 
   /** Stops all members. Completes when all reachable ones have stopped. */

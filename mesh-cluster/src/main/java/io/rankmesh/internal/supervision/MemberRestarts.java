@@ -39,7 +39,7 @@ final class MemberRestarts {
     this.calls = settings.calls();
   }
 
-  /** Returns the starts that are in progress. */
+  /** Returns the futures of the member restarts that are in progress. */
   List<CompletableFuture<MeshMember>> inProgress() {
     return List.copyOf(starts.values());
   }

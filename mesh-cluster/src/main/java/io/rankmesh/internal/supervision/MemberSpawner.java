@@ -86,7 +86,10 @@ public record MemberSpawner(
                 .toList());
   }
 
-  /** Keeps the first actors alive while large parameters are still on their way to others. */
+  /**
+   * Renews the members' leases until the spawn completes. The first leases could otherwise expire
+   * while large parameters are still on their way to other ranks.
+   */
   private void renewUntil(CompletableFuture<?> spawned, int[] ranks) {
     ActorSystem<?> system = world.controlPlaneClient().system();
     Duration lease = firstLease();

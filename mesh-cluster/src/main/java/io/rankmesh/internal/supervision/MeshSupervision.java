@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 /**
  * The state of an actor mesh as its owner sees it. Applies the {@link FailurePolicy} to the
  * failures of its {@linkplain SupervisedRank ranks}: decides which members to restart, and when the
- * mesh has failed. Inputs return the new failures of members.
+ * mesh has failed. Methods that record an event return the member failures that it reveals.
  */
 final class MeshSupervision {
   private final String mesh;
@@ -86,7 +86,10 @@ final class MeshSupervision {
     }
   }
 
-  /** Compares the members on these ranks with a new state of the world. */
+  /**
+   * Applies a new state of the world to the members on the changed ranks, and returns their new
+   * failures.
+   */
   List<MemberFailure> observe(CachedWorld state, IntStream changed) {
     world = state;
     return changed.mapToObj(world.id()::proc).flatMap(proc -> observe(proc).stream()).toList();
@@ -123,7 +126,10 @@ final class MeshSupervision {
     return news;
   }
 
-  /** Forgets the failures outside the window of the limit, and counts the others. */
+  /**
+   * Returns how often the member of a proc has failed within the restart window. Forgets older
+   * failures.
+   */
   private int recentDeaths(ProcId proc) {
     long now = nanoTime.getAsLong();
     List<Death> recent = deaths.getOrDefault(proc, new ArrayList<>());
@@ -131,7 +137,10 @@ final class MeshSupervision {
     return recent.size();
   }
 
-  /** Begins the restarts that are due, and returns the incarnation of each of their procs. */
+  /**
+   * Marks the members that can be restarted now as starting. Returns their procs and incarnation
+   * numbers, so that the caller can spawn them.
+   */
   Map<ProcId, Long> takeDue() {
     Map<ProcId, Long> due = new TreeMap<>();
     if (isKeptAlive() && restarts() && givenUp.isEmpty()) {
@@ -143,7 +152,10 @@ final class MeshSupervision {
     return due;
   }
 
-  /** Returns the notification for the member of a proc, before it is {@link #restarted}. */
+  /**
+   * Returns the event that tells the owner of a member's restart. Call it before {@link
+   * #restarted}, which clears the member's failure.
+   */
   MemberReplacement replacement(ProcId proc) {
     SupervisedRank rank = requireNonNull(ranks.get(proc));
     return new MemberReplacement(rank.latest().actor(), rank.failure(), recentDeaths(proc));
@@ -156,7 +168,7 @@ final class MeshSupervision {
   }
 
   /**
-   * Records that a successor did not start.
+   * Records that the restart of a member has failed, and returns any new failures of that member.
    *
    * @param error empty if the proc is stopping
    */
@@ -189,7 +201,10 @@ final class MeshSupervision {
     return news;
   }
 
-  /** Returns the next step after any input. */
+  /**
+   * Applies the failure policy to the failures so far, and returns whether to continue or to stop
+   * the remaining members.
+   */
   Next afterFailures() {
     boolean continues =
         switch (policy) {

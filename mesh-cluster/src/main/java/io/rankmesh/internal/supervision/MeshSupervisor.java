@@ -251,7 +251,10 @@ public final class MeshSupervisor {
     return Behaviors.same();
   }
 
-  /** Returns whether the owner listens for the failures, and tolerates or has planned them. */
+  /**
+   * Returns whether the failures need no warning in the log. That is so if the owner has a failure
+   * listener, and either the policy is {@code FAIL_RANK} or all failures were planned stops.
+   */
   private boolean isExpected() {
     boolean arePlanned =
         mesh.failures().stream()

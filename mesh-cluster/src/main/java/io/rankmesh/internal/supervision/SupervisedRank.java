@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The member on one rank of an actor mesh. Inputs return the failures that they reveal.
+ * The member on one rank of an actor mesh. Methods that record an event return the failures that it
+ * reveals.
  *
  * <pre>
  * RUNNING -- actor failed --> DUE --> STARTING --> RUNNING
@@ -128,7 +129,7 @@ final class SupervisedRank {
         : fail(new WorldTerminated(how), Optional.empty(), lastFailureAt.get());
   }
 
-  /** Begins the start of a member that is due. */
+  /** Records that the supervisor is restarting this member. */
   void beginStart() {
     stage = Stage.STARTING;
   }
@@ -141,8 +142,8 @@ final class SupervisedRank {
   }
 
   /**
-   * Records that a successor did not start. Whether this is a failure is known only after the
-   * backoff, because the proc may have been stopped on request.
+   * Records that the member's replacement did not start. Whether this is a failure is known only
+   * after the backoff, because the proc may have been stopped on request.
    *
    * @param error empty if the proc is stopping, so that its loss will be reported
    */
@@ -151,7 +152,10 @@ final class SupervisedRank {
     stage = Stage.BACKING_OFF;
   }
 
-  /** Counts the failed start if the proc still runs, and makes the member due for another. */
+  /**
+   * Ends the backoff, so that the supervisor retries the restart. Returns the last attempt as a
+   * failure, unless the proc is stopping or lost.
+   */
   List<MemberFailure> backoffElapsed() {
     if (stage != Stage.BACKING_OFF) {
       return List.of();

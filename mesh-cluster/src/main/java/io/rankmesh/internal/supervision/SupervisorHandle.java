@@ -24,8 +24,8 @@ public record SupervisorHandle(
     CompletableFuture<Done> terminated) {
 
   /**
-   * Returns the failures of the members that are down, once the supervisor has handled all that its
-   * watch knows. The list is empty if the supervisor has terminated.
+   * Returns the failures of the members that are down, once the supervisor has handled all updates
+   * of the world that this node has received. The list is empty if the supervisor has terminated.
    */
   public CompletableFuture<List<MemberFailure>> failures() {
     CompletableFuture<List<MemberFailure>> result = new CompletableFuture<>();

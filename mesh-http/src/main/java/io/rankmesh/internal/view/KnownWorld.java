@@ -84,7 +84,9 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
         .toList();
   }
 
-  /** Reads its entry of the overview, which has no findings from stacks. */
+  /**
+   * Reads this world's entry for the {@link Overview}, without sampling the stacks of its ranks.
+   */
   public CompletableFuture<WorldOverview> overview(Mesh mesh) {
     CompletableFuture<SuggestedCommands> commands =
         mesh.snapshot(SnapshotFilter.world(state.world()))

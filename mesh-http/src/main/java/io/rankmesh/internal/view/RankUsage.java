@@ -48,7 +48,10 @@ public record RankUsage(@JsonIgnore Map<Measure, Double> values, Set<Measure> sh
     return Optional.ofNullable(values.get(measure));
   }
 
-  /** Gives the document a key for every measure. */
+  /**
+   * Returns the value of each measure, empty if unknown, so that the JSON has a key for every
+   * measure.
+   */
   @JsonAnyGetter
   Map<Measure, Optional<Double>> byMeasure() {
     Map<Measure, Optional<Double>> all = new EnumMap<>(Measure.class);

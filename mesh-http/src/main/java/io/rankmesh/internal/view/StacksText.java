@@ -25,7 +25,10 @@ record StacksText(boolean full) {
   /** Maximum number of actors in a deadlock that is described step by step. */
   private static final int DEADLOCK_STEPS = 5;
 
-  /** Longer lists of awaited ranks are only counted. These ranks have entries of their own. */
+  /**
+   * The number of characters above which a list of awaited ranks is replaced by their count. These
+   * ranks have entries of their own.
+   */
   private static final int RANKS_LENGTH = 40;
 
   private static final String INDENT = "\n    ";

@@ -78,7 +78,9 @@ public final class Words {
             .collect(Collectors.joining(","));
   }
 
-  /** Returns the type of a value as a constant, for example {@code CONNECTION_FAILURE}. */
+  /**
+   * Returns the name of a value's class in upper snake case, such as {@code CONNECTION_FAILURE}.
+   */
   public static String constant(Object value) {
     return constantOf(value.getClass());
   }

@@ -76,8 +76,8 @@ public record WorldOverview(
   }
 
   /**
-   * Returns what may hold up others. Ranks that have exited are listed as failures instead, and
-   * ranks that have not joined as pending.
+   * Returns the ranks whose stacks suggest that they hold up others. Ranks that have exited are
+   * listed as failures instead, and ranks that have not joined as pending.
    */
   private static List<Outlier> outliers(WorldStacks stacks, WorldSnapshot world) {
     Map<Integer, RankCondition> states = RankCondition.byRank(world);

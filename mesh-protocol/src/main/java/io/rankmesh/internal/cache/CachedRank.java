@@ -89,7 +89,7 @@ public record CachedRank(
   }
 
   /**
-   * Returns the rank after the control plane has listed it as joined.
+   * Returns this rank, updated with the joined proc that the control plane reports.
    *
    * @param missed the failures that may explain a loss that this subscriber has missed
    */
@@ -126,7 +126,7 @@ public record CachedRank(
   }
 
   /**
-   * Returns the rank after the control plane has listed it as pending.
+   * Returns this rank, updated with the control plane's report that it has not joined.
    *
    * @param missed the failures that may explain a loss that this subscriber has missed
    */

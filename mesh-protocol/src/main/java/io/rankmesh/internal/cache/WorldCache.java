@@ -60,7 +60,10 @@ public final class WorldCache {
           .toList();
     }
 
-    /** Returns the first state of a mesh, or else the changes. */
+    /**
+     * Returns the events for the subscriber: {@link WorldEvent.Current} for the first snapshot from
+     * a mesh, otherwise {@link #changes}.
+     */
     public List<? extends WorldEvent> events() {
       return isFirst ? List.of(new WorldEvent.Current(state.orElseThrow())) : changes();
     }

@@ -7,7 +7,8 @@ import java.util.Optional;
  * What the control plane stores about a rank. Most ranks of a world share one value.
  *
  * @param hasHost false for a proc that has joined by itself
- * @param movedTo its host rank, unless that is the one that its number determines
+ * @param movedTo the index of its host in the world; empty for the default, {@code rank /
+ *     procsPerHost}
  * @param incarnation its newest incarnation; 0 if there is none
  * @param lostIncarnation its newest incarnation that was lost, not stopped as planned; 0 if there
  *     is none
@@ -20,7 +21,10 @@ public record Assignment(
     long lostIncarnation,
     Phase phase,
     Optional<ProcHealth> exit) {
-  /** The state of the rank, without what hosts and procs report again after a takeover. */
+  /**
+   * The coarse state of a rank in the store. Hosts and procs report the details again after a
+   * takeover.
+   */
   public enum Phase {
     PENDING,
     ACTIVE,

@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param id the id of the request, by which a repetition is recognized
  * @param change the change; a {@code node} in it is the full address
- * @param ranks the ranks that run anew when the change is complete
+ * @param ranks the ranks that have restarted when the change is complete
  * @param outcome empty while the change is in progress; never {@link Progress.Pending}
  */
 public record ChangeRecord(

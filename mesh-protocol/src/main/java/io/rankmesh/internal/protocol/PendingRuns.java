@@ -22,7 +22,10 @@ public final class PendingRuns {
     this.world = world;
   }
 
-  /** Returns whether nothing has happened to these ranks yet. */
+  /**
+   * Returns whether these ranks are still in their initial state: never started, and waiting for a
+   * host.
+   */
   public static boolean areUntouched(PendingRanks run) {
     return run.equals(new PendingRanks(run.first(), run.count(), WAITING));
   }

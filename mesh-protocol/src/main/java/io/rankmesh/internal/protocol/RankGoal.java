@@ -17,7 +17,10 @@ public record RankGoal(
   public enum Cause {
     RESTART,
     MOVE,
-    /** This rank, or one with which it restarts jointly, was lost. The others are planned. */
+    /**
+     * This rank, or one with which it restarts jointly, was lost. All other causes are planned
+     * restarts.
+     */
     RECOVERY
   }
 

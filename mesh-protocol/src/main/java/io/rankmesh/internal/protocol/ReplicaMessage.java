@@ -18,11 +18,12 @@ import java.util.Optional;
 public sealed interface ReplicaMessage extends ProtocolMessage {
   ClusterNode from();
 
-  /** Only asks for the status. */
+  /** Asks a node for its {@link Status}, and changes nothing. */
   record Probe(ClusterNode from) implements ReplicaMessage {}
 
   /**
-   * Asks a node to promise a term, and to send the buckets that are newer than the known ones.
+   * Asks a node to reject all earlier {@link Term}s, as in Paxos, and to send each {@link Bucket}
+   * that is newer than the sender's.
    *
    * @param known the versions that the leader has, by the index of their bucket
    */
@@ -30,7 +31,7 @@ public sealed interface ReplicaMessage extends ProtocolMessage {
       implements ReplicaMessage {}
 
   /**
-   * Gives a node all buckets that it lacks, once the term is won.
+   * Sent by the elected leader to make a node store the {@link Bucket}s that it lacks.
    *
    * @param hasMeshStopped whether the node is to exit
    */

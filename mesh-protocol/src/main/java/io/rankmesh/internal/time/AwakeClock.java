@@ -65,7 +65,10 @@ public final class AwakeClock {
     return OF_THIS_JVM.paused();
   }
 
-  /** Returns real time minus the pauses, which only grow. So the clock never jumps ahead. */
+  /**
+   * Returns the real time minus all pauses of the JVM, in nanoseconds. Runs an overdue tick first,
+   * so that the clock does not jump ahead after a pause.
+   */
   long read() {
     while (true) {
       long limit = limitNanos; // read first, because a tick writes it last

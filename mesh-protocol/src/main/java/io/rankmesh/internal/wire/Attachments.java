@@ -102,8 +102,9 @@ final class Attachments {
   }
 
   /**
-   * Refuses a second copy of an array, by which a small payload could fill the heap. The index does
-   * not identify the array, because a nested payload could list it many times.
+   * Marks an attachment as copied, and fails if it already was, because a small payload could
+   * otherwise fill the heap. Tracks arrays, not indexes, because a nested payload could list one
+   * array many times.
    */
   private static void claim(byte[] data, DeserializationContext context) throws IOException {
     if (data.length > 0

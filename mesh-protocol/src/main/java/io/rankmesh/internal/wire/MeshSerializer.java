@@ -29,10 +29,13 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class MeshSerializer extends SerializerWithStringManifest {
 
-  /** Part of the wire format. */
+  /** The identifier of this serializer in Akka. It is part of the wire format. */
   static final int ID = 7370617;
 
-  /** The longest array that all JVMs can allocate is a little below 2 GiB. */
+  /**
+   * The upper bound of {@code mesh.max-message-size}. The longest array that all JVMs can allocate
+   * is a little below 2 GiB.
+   */
   private static final long LARGEST_LIMIT = 2047L << 20;
 
   private final long maxMessageSize;

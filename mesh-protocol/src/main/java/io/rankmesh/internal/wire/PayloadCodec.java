@@ -52,7 +52,10 @@ public final class PayloadCodec {
     return payload.orElseThrow();
   }
 
-  /** Returns empty if the output has exceeded its limit. */
+  /**
+   * Serializes a value with the serializer for its class. Returns empty if the mesh's serializer
+   * exceeds the size limit of {@code out}.
+   */
   private Optional<Payload> write(Object value, PayloadOutput out) throws IOException {
     Optional<Serializer> foreign = mesh.types().foreignSerializer(value.getClass());
     return foreign.isPresent()

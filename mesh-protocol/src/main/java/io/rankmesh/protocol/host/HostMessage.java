@@ -217,9 +217,12 @@ public sealed interface HostMessage extends ProtocolMessage {
       FOLLOW,
       /** The rest of the output of the present procs. */
       FINISH,
-      /** No reply, because the client's consumer has fallen behind. */
+      /**
+       * Asks for no output for now, because the client's consumer has fallen behind. The host does
+       * not reply.
+       */
       PAUSE,
-      /** No reply, because the subscription has ended. */
+      /** Ends the subscription. The host does not reply. */
       CLOSE;
 
       public boolean expectsReply() {

@@ -16,7 +16,7 @@ public record AskFailure(int rank, FailureCause cause, boolean isReturned)
   /** Maximum length of an error text. Longer exception messages are truncated. */
   private static final int LONGEST_ERROR = 1000;
 
-  /** Returns the failure for a request whose handling has begun. */
+  /** Returns the failure for a request that the receiver had started to handle. */
   public static AskFailure of(int rank, FailureCause cause) {
     return new AskFailure(rank, cause, false);
   }

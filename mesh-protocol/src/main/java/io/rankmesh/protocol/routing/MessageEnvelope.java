@@ -60,7 +60,7 @@ public record MessageEnvelope(
    */
   public record ReplyAddress(
       String node, String ask, int slot, Duration timeout, boolean isLongRunning) {
-    /** The slot of a request that already contains its receiver's reply reference. */
+    /** The value of {@code slot} if the request already contains its receiver's reply reference. */
     public static final int OWN_REFERENCE = -1;
 
     public ReplyAddress {

@@ -56,7 +56,7 @@ public record WorldRequest(
   /** Maximum size of the labels of all procs together. A snapshot repeats them for each proc. */
   private static final int MAX_PROC_LABEL_BYTES = 256 * 1024 * 1024;
 
-  /** Bytes of a serialized text besides its characters, and of a jar besides its name. */
+  /** The serialization overhead of a string and of a jar entry, in bytes. */
   private static final int TEXT_BYTES = 4;
 
   private static final int JAR_BYTES = 100;

@@ -49,7 +49,10 @@ public sealed interface ControlPlaneCommand extends DeadLetterSuppression {
 
   record RestoreTimeout() implements ControlPlaneCommand {}
 
-  /** A write takes so long that requests must not wait for it. */
+  /**
+   * A write to the store is taking too long, so the control plane stops making requests wait for
+   * it.
+   */
   record WriteOverdue() implements ControlPlaneCommand {}
 
   /** The result of storing records. */

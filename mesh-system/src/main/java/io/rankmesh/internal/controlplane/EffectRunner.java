@@ -29,7 +29,10 @@ import scala.concurrent.ExecutionContext;
 public final class EffectRunner {
   private static final String REASON = "requested by the control plane";
 
-  /** Events of this rank and higher ones are logged at DEBUG, to keep the log short. */
+  /**
+   * The lowest rank whose joins, losses and reachability are logged only at DEBUG, to keep the log
+   * short.
+   */
   private static final int LOGGED = 100;
 
   private final ActorContext<ControlPlaneCommand> context;
@@ -221,8 +224,8 @@ public final class EffectRunner {
   }
 
   /**
-   * Logs an eviction at WARN, and other events at INFO. Checkpoints, changed causes and events of
-   * high ranks go to DEBUG.
+   * Logs an eviction at WARN, and other events at INFO. Checkpoints, changed causes and the events
+   * that {@link #LOGGED} limits go to DEBUG.
    */
   public void log(WorldEvent.Change event) {
     boolean isOneOfMany =

@@ -24,7 +24,9 @@ import java.util.function.Function;
  * <p>Akka's restart would not do: the new epoch would receive the outcomes of the old one's writes.
  */
 public final class Failover {
-  /** The maximum number of messages to remember that have crashed the control plane. */
+  /**
+   * The maximum number of messages that this actor remembers as having crashed the control plane.
+   */
   private static final int MAX_POISONED = 100;
 
   private static final int MAX_FAILURES = 2;
@@ -128,7 +130,10 @@ public final class Failover {
                     .formatted(cause)));
   }
 
-  /** Returns what the repetitions of a message share. Some have a new recipient for the reply. */
+  /**
+   * Returns a key that is equal for all retries of a message, even if their {@code replyTo}
+   * differs.
+   */
   private static Object content(SystemMessage message) {
     if (message instanceof HostReport.AckRequested acknowledged) {
       return acknowledged.report();

@@ -80,7 +80,10 @@ public final class Reports {
     return NO_REPLY;
   }
 
-  /** Handles the reports that hyperactor's {@code system_actor.rs} does not have. */
+  /**
+   * Handles batched joins, checkpoints and {@link HostReport}s, which hyperactor's {@code
+   * system_actor.rs} does not have.
+   */
   public Runnable onExtension(SystemMessage message) {
     if (message instanceof SystemMessage.JoinLocal join) {
       return onJoinLocal(join);

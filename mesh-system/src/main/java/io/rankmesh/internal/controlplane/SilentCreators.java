@@ -42,7 +42,10 @@ final class SilentCreators {
     this.settings = settings;
   }
 
-  /** Probes a creator that has missed another lease. The result is a {@link CreatorProbed}. */
+  /**
+   * Checks whether a world's creator is alive, each time that it fails to renew its subscription.
+   * The result is a {@link CreatorProbed}.
+   */
   void probe(ActorRef<WorldUpdate> subscriber) {
     Creator creator =
         creators.computeIfAbsent(subscriber, first -> new Creator(membership.probe(first)));

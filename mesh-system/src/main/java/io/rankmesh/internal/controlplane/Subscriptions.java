@@ -84,7 +84,10 @@ public final class Subscriptions {
     confirm(request);
   }
 
-  /** Sends a bookmark, unless the subscription has ended. */
+  /**
+   * Acknowledges the request with a {@link WorldUpdate.Bookmark}, unless the subscription has
+   * ended.
+   */
   void confirm(Subscribe request) {
     Subscription known = subscriptions.get(request.subscriber());
     if (known != null) {

@@ -88,8 +88,8 @@ public record SystemSettings(
   }
 
   /**
-   * Returns the default timeout of a change. It outlasts a host's wait for a proc, so that the
-   * error has the cause that the host reports.
+   * Returns the default timeout of a restart, move or drain. It outlasts a host's wait for a proc,
+   * so that the error has the cause that the host reports.
    */
   private static Duration derivedChangeTimeout(Config root) {
     Duration start = ProcStartTimeout.from(root);

@@ -14,7 +14,11 @@ final class Downsampler<T extends Downsampler.Point<T>> {
   static final int MIN_CAPACITY = 3;
 
   interface Point<T> {
-    /** Merges with the next point, which has the given share of the samples of both. */
+    /**
+     * Merges this point with the next one.
+     *
+     * @param share the weight of {@code next}: its fraction of the samples of both points
+     */
     T merge(T next, double share);
   }
 

@@ -48,7 +48,8 @@ final class Entries {
     }
 
     private void absorb(Entry next) {
-      // A period is added again with each window while it lasts.
+      // Count overlapping straggler periods once, because each window reports an ongoing period
+      // again.
       events += kind == Kind.STRAGGLER && next.from < to ? 0 : next.events;
       ranks.or(next.ranks);
       to = Math.max(to, next.to);

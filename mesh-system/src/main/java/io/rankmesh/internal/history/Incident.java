@@ -50,7 +50,10 @@ final class Incident {
     to = Math.max(to, end);
   }
 
-  /** Applies the control plane's latest verdict to the failures that it covers. */
+  /**
+   * Marks the recorded failures as causes or consequences, according to the control plane's latest
+   * analysis.
+   */
   void explain(WorldProblems verdict) {
     for (FailureGroup own : failures.ended()) {
       if (verdict.problems().stream().anyMatch(problem -> covers(problem.cause(), own.first()))) {

@@ -15,7 +15,10 @@ import java.util.Optional;
 final class LeakDetector {
   private static final int SHORTEST_WINDOW_SAMPLES = 4;
 
-  /** More frequent samples are skipped, so that a short burst of allocations is no leak. */
+  /**
+   * The minimum time between samples. The detector skips others, so that a short burst of
+   * allocations does not look like a leak.
+   */
   private static final long MIN_INTERVAL_MILLIS = 1_000;
 
   private static final int RISES = 4;

@@ -30,6 +30,8 @@ final class Timeline {
   private static final int START_BYTES = 80;
 
   /**
+   * One incarnation of a rank.
+   *
    * @param node the node of the rank's host
    */
   private record Start(long number, String node) {}

@@ -139,6 +139,8 @@ final class UsageSeries {
   }
 
   /**
+   * The values of one measure for all ranks at one time.
+   *
    * @param byRank NaN for ranks without a value
    * @param shared the ranks of each shared JVM
    */

@@ -170,7 +170,10 @@ public final class WorldHistory {
     return new Usage(usage.ranks(), usage.isShared(), values);
   }
 
-  /** Adds one sample per rank, unless the ranks share it. */
+  /**
+   * Splits a sample of several ranks into one per rank, and adds them to the list. The sample of a
+   * shared JVM stays whole.
+   */
   private static void split(Usage usage, List<Usage> samples) {
     if (usage.isShared() || RankSets.end(usage.ranks()) - RankSets.first(usage.ranks()) == 1) {
       samples.add(usage);

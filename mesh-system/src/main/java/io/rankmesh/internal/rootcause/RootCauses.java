@@ -45,7 +45,10 @@ public final class RootCauses {
   /** How long after an actor's failure the exit of a proc may count as its consequence. */
   private static final Duration ACTOR_EFFECT = Duration.ofMinutes(1);
 
-  /** Minimum ratio at which the more frequent of two kinds of errors may follow from the other. */
+  /**
+   * The factor by which an error must hit more ranks than another to count as its possible
+   * consequence.
+   */
   private static final int CROWD = 3;
 
   private RootCauses() {}

@@ -33,8 +33,8 @@ import java.util.Optional;
  */
 public final class Child {
   /**
-   * Limits the size of the reply to ListProcs, because error texts of the operating system can be
-   * long.
+   * Maximum length of the description of an exit in the reply to ListProcs. Error texts of the
+   * operating system can be long.
    */
   private static final int MAX_EXIT_CHARS = 200;
 
@@ -65,7 +65,10 @@ public final class Child {
     return sharing;
   }
 
-  /** Returns whether this is the first of those procs, which stands for their process. */
+  /**
+   * Returns whether this is the first of the procs {@link #sharing} a process, and so represents
+   * it.
+   */
   public boolean isFirst() {
     return sharing.ranks().stream().findFirst().orElseThrow() == rank();
   }
@@ -78,7 +81,10 @@ public final class Child {
     }
   }
 
-  /** Records that the proc has joined. Returns false if it was given up. */
+  /**
+   * Records that the proc has joined. Returns false if the host has already given up waiting for
+   * it.
+   */
   boolean joined() {
     if (state != STOPPING) {
       state = READY;
@@ -104,7 +110,7 @@ public final class Child {
     return isLate;
   }
 
-  /** Records the exit to report, however the child stops. */
+  /** Marks the child as stopping, and sets the exit to report in place of its actual one. */
   void failWith(ProcExit how) {
     state = STOPPING;
     givenUp = Optional.of(how);

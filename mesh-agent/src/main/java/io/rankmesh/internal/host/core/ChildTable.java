@@ -44,7 +44,7 @@ public final class ChildTable {
   private final Map<Long, Stop> stops = new LinkedHashMap<>();
   private long nextStop;
 
-  /** The starts of each world until it is stopped. */
+  /** The incarnations that this host has started, by world. Kept until the world is stopped. */
   private final Map<WorldId, IncarnationHistory> histories = new HashMap<>();
 
   /** A stop of one world, or of all worlds, and the procs whose exit it waits for. */
@@ -75,7 +75,7 @@ public final class ChildTable {
 
   /**
    * Registers a proc that can start now. Returns false if the proc is still running, or if this or
-   * a newer incarnation of it has begun before.
+   * a newer incarnation of it was registered before.
    */
   public boolean begin(Launch launch, Instant now) {
     ProcIncarnation proc = launch.proc();
@@ -87,7 +87,9 @@ public final class ChildTable {
     return true;
   }
 
-  /** Divides procs of a world that have just begun into those that share a JVM, in rank order. */
+  /**
+   * Groups newly registered procs of a world by the process that they will share, in rank order.
+   */
   public List<List<Launch>> divide(List<Launch> begun) {
     Map<List<Number>, List<Launch>> jvms = new LinkedHashMap<>();
     for (Launch launch : begun) {
@@ -120,7 +122,7 @@ public final class ChildTable {
     Map<WorldUid, MemoryShare> granted = history(world).memory;
     MemoryShare known = granted.get(launch.uid());
     if (known != null) {
-      // Ranks that start separately need more JVMs than planned.
+      // Divide the world's heap among more JVMs than planned if its ranks have started separately.
       int jvms =
           Math.max(
               known.jvms(),
@@ -159,8 +161,8 @@ public final class ChildTable {
   }
 
   /**
-   * Returns whether this or a newer incarnation of the proc has begun. That start may have exited
-   * since.
+   * Returns whether {@link #begin} has registered this or a newer incarnation of the proc, even if
+   * it has exited since.
    */
   boolean hasBegun(ProcIncarnation proc) {
     return history(proc.proc().world()).contains(proc)
@@ -174,13 +176,18 @@ public final class ChildTable {
     return Optional.ofNullable(children.get(proc));
   }
 
-  /** Returns this incarnation of the proc; empty if it never began or is no longer kept. */
+  /**
+   * Returns this incarnation of the proc; empty if it was never registered or is no longer kept.
+   */
   public Optional<Child> find(ProcIncarnation proc) {
     return running(proc)
         .or(() -> exited.stream().filter(child -> child.proc().equals(proc)).findFirst());
   }
 
-  /** Returns the newest incarnation of the proc; empty if it never began or is no longer kept. */
+  /**
+   * Returns the newest incarnation of the proc; empty if it was never registered or is no longer
+   * kept.
+   */
   public Optional<Child> find(ProcId proc) {
     return running(proc)
         .or(() -> exited.stream().filter(child -> child.proc().proc().equals(proc)).findFirst());
@@ -361,7 +368,7 @@ public final class ChildTable {
 
     private record Start(long number, int localRank) {}
 
-    /** Returns whether this or a newer incarnation of the proc has begun. */
+    /** Returns whether this or a newer incarnation of the proc was added to this history. */
     boolean contains(ProcIncarnation proc) {
       Start start = newest.get(proc.proc());
       return start != null && start.number() >= proc.incarnation();

@@ -17,7 +17,10 @@ public final class HostLifecycle {
   private final String node;
   private final ChildTable table;
 
-  /** The agents of LOCAL procs that will terminate. The proc's exit may have been reported. */
+  /**
+   * The LOCAL procs whose agents have yet to terminate, which the host's shutdown waits for. Their
+   * exits may already have been reported.
+   */
   private final Set<ProcIncarnation> agents = new HashSet<>();
 
   /** The agents of LOCAL procs whose actors may never stop. */
@@ -51,7 +54,10 @@ public final class HostLifecycle {
     }
   }
 
-  /** Returns false if the agent is not that of a LOCAL proc. */
+  /**
+   * Records that a proc's agent has terminated. Returns false if the agent is not that of a LOCAL
+   * proc.
+   */
   public boolean agentTerminated(ProcIncarnation proc) {
     return agents.remove(proc) || abandoned.remove(proc);
   }
@@ -72,14 +78,16 @@ public final class HostLifecycle {
     return isExiting;
   }
 
-  /** Records that the host's agent has stopped, which an actor does after its children. */
+  /**
+   * Records that the host's agent has stopped, and with it its children, the agents of LOCAL procs.
+   */
   public void stopped() {
     isExiting |= stop.isPresent();
     agents.clear();
     abandoned.clear();
   }
 
-  /** Returns whether the process exits and has no proc left that it could wait for. */
+  /** Returns whether the host's process is exiting and has no procs left to wait for. */
   public boolean isShutDown() {
     return isExiting && table.isEmpty() && agents.isEmpty();
   }

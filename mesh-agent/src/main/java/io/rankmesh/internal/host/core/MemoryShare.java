@@ -14,7 +14,7 @@ public record MemoryShare(int jvms, long heapBytes, Optional<String> shortage) {
   /** What a JVM needs in addition to its heap: classes, compiled code, stacks and buffers. */
   private static final long OVERHEAD_BYTES = 200L << 20;
 
-  /** HotSpot chooses no smaller heap from a percentage. */
+  /** The minimum heap of a JVM. HotSpot derives no smaller heap from a percentage of the memory. */
   private static final long SMALLEST_HEAP_BYTES = 128L << 20;
 
   /**

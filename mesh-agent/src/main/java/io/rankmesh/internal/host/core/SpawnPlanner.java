@@ -18,8 +18,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Decides how to handle each proc of a SpawnProc. A proc starts immediately, or after an older
- * start of it has exited. If the requested start has begun before, its state is reported again.
+ * Decides how to handle each proc of a SpawnProc. A proc starts immediately, or after its older
+ * incarnation has exited. If the host has already started the requested incarnation, it reports its
+ * state again.
  */
 public final class SpawnPlanner {
   private final ChildTable table;
@@ -78,7 +79,7 @@ public final class SpawnPlanner {
   /** A proc that was started before and is still running. */
   public record Running(ProcIncarnation proc, long pid) {}
 
-  /** A start that has exited or will never begin. */
+  /** An incarnation that has exited or will never start, and the exit to report for it. */
   public record Exited(ProcIncarnation proc, ProcExit exit) {}
 
   /**
@@ -137,7 +138,10 @@ public final class SpawnPlanner {
         .ifPresent(child -> plan.running().add(new Running(proc, child.pid())));
   }
 
-  /** Begins the start, if any, that waited for the exit of this proc, and returns it. */
+  /**
+   * Registers and returns the launch of a newer incarnation that waited for this proc's exit, if
+   * any.
+   */
   public Optional<Launch> exited(ProcId proc, Instant now) {
     Optional<Launch> next =
         Optional.ofNullable(waiting.get(proc)).filter(launch -> table.begin(launch, now));

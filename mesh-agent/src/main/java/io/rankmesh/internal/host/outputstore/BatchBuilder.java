@@ -26,7 +26,7 @@ final class BatchBuilder {
     count(proc.proc(), 0);
   }
 
-  /** Adds an event. Events with the same place keep their order. */
+  /** Adds an event. {@code place} is its sort key; events with equal keys keep their order. */
   void add(long place, RankOutput event) {
     placed.add(new Placed(place, event));
     if (event instanceof Bytes some) {
@@ -48,7 +48,10 @@ final class BatchBuilder {
     return begun;
   }
 
-  /** Returns the events in the order of their places. Adjacent bytes of a stream are joined. */
+  /**
+   * Returns the events sorted by the keys passed to {@link #add}. Adjacent bytes of a stream are
+   * joined.
+   */
   List<RankOutput> events() {
     List<RankOutput> sorted =
         placed.stream().sorted(Comparator.comparingLong(Placed::place)).map(Placed::event).toList();

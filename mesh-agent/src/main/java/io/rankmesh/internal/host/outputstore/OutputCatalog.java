@@ -24,7 +24,10 @@ final class OutputCatalog {
   private final Map<ProcIncarnation, StoredOutput> outputs = new LinkedHashMap<>();
   private final Set<WorldId> worlds = new HashSet<>();
 
-  /** A proc that starts under one of these names belongs to a new world. */
+  /**
+   * The names of stopped worlds. A proc that starts under one of these names belongs to a new
+   * world.
+   */
   private final Set<WorldId> stopped = new HashSet<>();
 
   /**
@@ -79,7 +82,9 @@ final class OutputCatalog {
     }
   }
 
-  /** Unlists the output of the forgotten procs of a stopped world. */
+  /**
+   * Removes a stopped world, and hides the output of those procs that the host no longer remembers.
+   */
   void remove(WorldId world) {
     stopped.remove(world);
     worlds.remove(world);

@@ -33,7 +33,10 @@ final class OutputServer {
   /** Time after which the host warns that a reader has not contacted it. */
   private static final Duration READER_OVERDUE = Duration.ofMinutes(1);
 
-  /** Limits the sessions that killed clients leave behind, other than those of readers. */
+  /**
+   * Maximum number of sessions, not counting those of a world's output reader. The limit is needed
+   * because killed clients leave their sessions behind.
+   */
   private static final int MAX_SESSIONS = 256;
 
   /** A reader that sends no request for this many timeouts of its requests counts as gone. */

@@ -73,7 +73,7 @@ public final class OutputStore {
         launch.environment() instanceof Exec ? launch.gracePeriod() : Duration.ZERO);
   }
 
-  /** Handles the start of a proc inside this JVM. */
+  /** Registers empty output for a LOCAL proc, which has no stdout or stderr of its own. */
   public void beginInHost(Launch launch) {
     server.tell(
         new OutputServer.Begun(
@@ -91,7 +91,10 @@ public final class OutputStore {
     server.tell(new OutputServer.WorldStopped(world));
   }
 
-  /** Handles the loss of the creator of a world with this reader. */
+  /**
+   * Reports that the client that created a world is gone. The host then keeps output for {@code
+   * reader} only while that reader stays in contact.
+   */
   public void abandon(WorldId world, String reader) {
     server.tell(new OutputServer.Abandoned(world, reader));
   }

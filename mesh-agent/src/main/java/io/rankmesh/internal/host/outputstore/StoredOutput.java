@@ -9,7 +9,10 @@ import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId.WorldUid;
 import java.util.Optional;
 
-/** The output of one start of a proc. It is needed while it is listed, or owed to its reader. */
+/**
+ * The output of one incarnation of a proc. The host keeps it while clients can select it, or while
+ * its designated reader has yet to fetch it.
+ */
 final class StoredOutput {
   private final ProcIncarnation proc;
   private final WorldUid uid;

@@ -39,7 +39,9 @@ final class ProcessSampler {
   /** Time after which a request counts as lost. Exceeds the pauses that a proc survives. */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** A thrashing JVM rarely replies, so these values are kept until its next reply. */
+  /**
+   * The measures that keep their values until a JVM's next reply. A thrashing JVM rarely replies.
+   */
   private static final Set<Measure> RETAINED = Set.of(Measure.HEAP, Measure.GC);
 
   private final ActorSystem<?> system;

@@ -3,9 +3,10 @@ package io.rankmesh.internal.link.core;
 import io.rankmesh.internal.link.core.Destinations.Destination;
 
 /**
- * The receiver's limit on the messages that are sent and have not begun, in bytes. The message that
- * reaches the limit may exceed it, so any size fits. Beyond the limit, each destination can still
- * use a small share, so that a slow or large message to one destination does not stop the others.
+ * Flow control: the receiver's limit on the bytes of sent messages that it has not started to
+ * handle. The message that reaches the limit may exceed it, so any size fits. Beyond the limit,
+ * each destination can still use a small share, so that a slow or large message to one destination
+ * does not stop the others.
  */
 final class Credit {
   private static final int SHARES = 64;
@@ -48,7 +49,10 @@ final class Credit {
         && (envelopes < MAX_ENVELOPES || destination.sent < shareOfEnvelopes);
   }
 
-  /** Charges the payload of a transfer once, until all of its envelopes are released. */
+  /**
+   * Counts an envelope against the limit until {@link #release}. Envelopes that are sent together
+   * count their shared payload once.
+   */
   void charge(Outgoing message) {
     used += message.transfer().charged++ == 0 ? message.size() : 0;
     add(message, 1);

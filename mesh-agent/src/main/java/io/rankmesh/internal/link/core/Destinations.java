@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Destinations {
   static final int TABLE = 65_536;
 
-  /** From this size, a new destination replaces one without messages in transit. */
+  /** The table size from which a new destination replaces one that has no messages in transit. */
   static final int REUSED_FROM = 2048;
 
   private static final int PROBES = 8;

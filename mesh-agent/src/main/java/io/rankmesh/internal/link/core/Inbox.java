@@ -75,7 +75,7 @@ public final class Inbox {
     return false;
   }
 
-  /** Returns true if the lease allows a message to begin now. */
+  /** Returns true if the lease allows the actor to start handling a message now. */
   boolean isLeased(long now) {
     return target.isForReplies() || lease.holds(now);
   }
@@ -89,12 +89,16 @@ public final class Inbox {
     taken++;
   }
 
-  /** Prevents all further messages from beginning. */
+  /**
+   * Makes {@link #begin} return false from now on, so that the actor skips the remaining messages.
+   */
   void seal() {
     BEGUN.getAndBitwiseOr(this, SEALED);
   }
 
-  /** Returns true on the first call after {@link #deactivate}. */
+  /**
+   * Marks this inbox as having messages to handle or to report. Returns true if it was inactive.
+   */
   boolean activate() {
     boolean first = !active;
     active = true;
@@ -132,8 +136,8 @@ public final class Inbox {
   }
 
   /**
-   * Returns true if no message is left to begin or to report. The inbox is then skipped until more
-   * messages arrive.
+   * Marks this inbox as inactive and returns true if no message is left to handle or to report.
+   * Acks then skip the inbox until more messages arrive.
    */
   boolean deactivate(long confirmed) {
     boolean idle = (count() == taken || endReported) && !mustReport(confirmed);
@@ -161,7 +165,8 @@ public final class Inbox {
     /**
      * Creates an empty table.
      *
-     * @param wake called on any thread when a message has begun that the sender waits for
+     * @param wake called on any thread when an actor starts to handle a message that the sender
+     *     waits for
      */
     Inboxes(DeliveryLease lease, Runnable wake) {
       this.wake = wake;
@@ -191,7 +196,7 @@ public final class Inbox {
       return next;
     }
 
-    /** Counts a message that is waiting or has already begun. */
+    /** Counts a message that was passed to the inbox's port, and marks the inbox as active. */
     void taken(Inbox inbox) {
       inbox.taken();
       if (inbox.activate()) {
@@ -204,7 +209,9 @@ public final class Inbox {
       confirmed = Math.max(confirmed, ackNumber);
     }
 
-    /** Returns the number of messages that are delivered to their ports and have not begun. */
+    /**
+     * Returns the number of messages that have reached their ports and still wait to be handled.
+     */
     long waiting() {
       return active.stream().mapToLong(inbox -> inbox.taken - inbox.count()).sum();
     }
@@ -214,7 +221,11 @@ public final class Inbox {
       return !active.isEmpty();
     }
 
-    /** Returns whether there is progress that was never reported, or only such that is awaited. */
+    /**
+     * Returns whether an inbox has progress that no ack has reported yet.
+     *
+     * @param onlyAwaited whether to consider only inboxes with a message that the sender waits for
+     */
     boolean hasNewProgress(boolean onlyAwaited) {
       for (Inbox inbox : active) {
         if ((!onlyAwaited || inbox.reported < inbox.awaited) && inbox.hasNewProgress()) {
@@ -236,7 +247,7 @@ public final class Inbox {
       return progress;
     }
 
-    /** Prevents all further messages from beginning. */
+    /** Revokes the lease, so that actors handle no further messages of this epoch. */
     void seal() {
       lease.revoke();
       active.forEach(Inbox::seal);

@@ -49,7 +49,7 @@ final class Lanes {
   private @Nullable ActorId lastSender;
   private @Nullable Headers lastHeaders;
 
-  /** The envelopes that one head describes. */
+  /** Envelopes that share a payload, and are sent together under one message header. */
   static final class Transfer {
     private final List<Outgoing> envelopes = new ArrayList<>(1);
     private int named; // index of the first envelope whose destination may lack a name
@@ -84,7 +84,7 @@ final class Lanes {
     /** The messages to procs that lack credit. All are older than those in the queue. */
     private final Map<ProcId, Deque<Outgoing>> parked = new LinkedHashMap<>();
 
-    // The transfer that has begun, or null.
+    // The transfer that is being sent, or null.
     private @Nullable Transfer transfer;
     private boolean isGranted;
     private int array;
@@ -226,10 +226,10 @@ final class Lanes {
   }
 
   /**
-   * Takes the oldest message that has credit, with the other envelopes of its cast that have.
-   * Returns false if there is none. Messages that lack credit are parked, so that those to the
-   * other procs of the lane can pass. A stop for the agent therefore stays behind the messages for
-   * its actor.
+   * Starts sending the oldest message that the {@link Credit} admits, with the admitted envelopes
+   * of the same cast. Returns false if there is none. Messages without credit are parked per proc,
+   * so that those to other procs can pass, but a request to stop an actor can't overtake its
+   * messages.
    */
   private boolean beginTransfer(Lane lane) {
     Outgoing first = oldestWithCredit(lane);
@@ -327,7 +327,7 @@ final class Lanes {
             isNewType ? Optional.of(type) : Optional.empty(),
             unlessEqual(envelope.sender(), lastSender),
             unlessEqual(envelope.headers(), lastHeaders),
-            // A prompt ack frees a large one's credit.
+            // Request a prompt ack for a large message too, to free its credit sooner.
             message.isLarge(limits) || message.isAwaited());
     lastSender = envelope.sender();
     lastHeaders = envelope.headers();

@@ -15,12 +15,12 @@ import java.util.Optional;
  * @param lostIn the {@linkplain Frame#round round} in which the next frame was lost; 0 if the
  *     receiver has seen no gap
  * @param lease the state of the receiver's lease
- * @param credit total size of the messages that may be sent and not have begun, in bytes
+ * @param credit total size of the messages that may be sent before their handling starts, in bytes
  * @param grants the announced messages whose fragments may be sent
  * @param rejects accepted messages that cannot be delivered, and the reasons
- * @param progress the number of messages begun, by destination
+ * @param progress the number of messages whose handling has started, by destination
  * @param exit present in the final ack of a node that exits: the reason for all messages without an
- *     outcome, and for later ones. The node begins none of them.
+ *     outcome, and for later ones. The node handles none of them.
  */
 public record LinkAck(
     long from,
@@ -52,7 +52,9 @@ public record LinkAck(
     ECHO_DUE,
     /** Messages are held until the sender sends an echo. */
     EXPIRED,
-    /** The epoch has ended. No further frame is accepted, and no waiting message will begin. */
+    /**
+     * The epoch has ended. No further frame is accepted, and no waiting message will be handled.
+     */
     SEALED
   }
 
@@ -60,11 +62,12 @@ public record LinkAck(
   public record Reject(int destination, long number, FailureCause reason) {}
 
   /**
-   * The number of messages to a destination that have begun since its number was first used.
+   * The number of messages to a destination whose handling has started, since the destination got
+   * its number.
    *
    * @param begun includes the messages that were dropped by earlier ports of the same name
-   * @param dropped the number of messages after those, which will not begin because their port has
-   *     closed
+   * @param dropped the number of messages after those, which will not be handled because their port
+   *     has closed
    * @param reason why the port has closed
    */
   public record Progress(

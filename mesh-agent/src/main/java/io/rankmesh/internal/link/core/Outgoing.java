@@ -50,7 +50,10 @@ public final class Outgoing {
     }
   }
 
-  /** What the envelopes of a cast share. It is counted once, and crosses a link once. */
+  /**
+   * The payload that the envelopes of a cast share. It counts once towards the memory limit, and
+   * crosses a link once.
+   */
   static final class Content {
     final @Nullable Payload payload; // null if the message is not serialized
     final long size;
@@ -156,13 +159,16 @@ public final class Outgoing {
     return lane == null;
   }
 
-  /** Records that the epoch was sealed before the message had begun. */
+  /** Marks the message as unsent, because the receiver has ended the epoch without handling it. */
   void onSealed() {
     sent = false;
     restarts += transfer == null ? 0 : 1;
   }
 
-  /** Records that the other node has had no lease under which the message could begin. */
+  /**
+   * Marks the message as unsent, because the receiver never held the lease that it needs to handle
+   * it. Has no effect on replies, which need no lease.
+   */
   void onUnleased() {
     sent &= target.isForReplies();
   }

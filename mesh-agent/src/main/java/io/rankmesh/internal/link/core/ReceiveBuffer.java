@@ -48,7 +48,7 @@ final class ReceiveBuffer {
   private @Nullable Headers headers;
   private boolean hasNewGrant;
 
-  /** A message from its head to the delivery of its last envelope. */
+  /** A received message, from the arrival of its header to the delivery of its last envelope. */
   private final class Incoming {
     private final long number = ++messages;
     private final Head head;
@@ -111,7 +111,7 @@ final class ReceiveBuffer {
     this.wake = wake;
   }
 
-  /** Returns the number of envelopes whose head has arrived. */
+  /** Returns the number of envelopes whose message header has arrived. */
   long envelopes() {
     return envelopes;
   }
@@ -214,7 +214,10 @@ final class ReceiveBuffer {
     return true;
   }
 
-  /** Looks the name of a closed port up again. */
+  /**
+   * Returns the inbox, or a replacement if its port has closed and the name now resolves to
+   * another.
+   */
   @SuppressWarnings("ReferenceEquality") // asks whether the lookup has found another port
   private Inbox current(Inbox inbox) {
     InboundPort port = inbox.port.isClosed() ? node.ports().find(inbox.target) : inbox.port;
@@ -254,7 +257,9 @@ final class ReceiveBuffer {
         inbox);
   }
 
-  /** Returns true if a message was granted since the last call of {@link #grants}. */
+  /**
+   * Returns true if memory was granted to a large message since the last call of {@link #grants}.
+   */
   boolean hasNewGrant() {
     return hasNewGrant;
   }

@@ -279,8 +279,8 @@ public final class Receiver {
   }
 
   /**
-   * Seals the epoch if an actor tried to handle a message after the lease had expired (see the
-   * package documentation).
+   * Ends the epoch and schedules an ack if an actor tried to handle a message after the lease had
+   * expired (see the package documentation).
    */
   private void sealIfRevoked() {
     if (lease.isOver() && !sealed) {

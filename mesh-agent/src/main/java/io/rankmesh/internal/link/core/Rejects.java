@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** The rejects of an epoch. Each is reported in every ack until the sender has received one. */
+/**
+ * The receiver's reports of the messages of an epoch that it can't deliver. Every ack repeats a
+ * report until the sender has confirmed an ack that contains it.
+ */
 final class Rejects {
   /** No further message is delivered while this many rejects are unconfirmed. */
   private static final int MAX = 1000;

@@ -125,7 +125,8 @@ public final class Sender {
     Window window = buffer.window();
     long number = window.next();
     boolean wasIdle = window.isEmpty();
-    // Until the other node has responded, only one frame risks an unknown outcome.
+    // Keep only one frame in flight until the other node has responded, so that few messages risk
+    // an unknown outcome.
     Batch batch = isAcknowledged || wasIdle ? buffer.send(now) : null;
     if (batch != null) {
       if (wasIdle) {
@@ -414,7 +415,7 @@ public final class Sender {
   }
 
   /**
-   * Retransmits all messages in a new epoch after the receiver has sealed the current one. The
+   * Retransmits all messages in a new epoch after the receiver has ended the current one. The
    * receiver has handled none of them in the old epoch, and never will.
    */
   private void retransmitAll(long now) {

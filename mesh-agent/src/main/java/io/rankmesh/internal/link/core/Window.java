@@ -14,10 +14,16 @@ import org.jspecify.annotations.Nullable;
  * time: it grows while that is short, and shrinks when it exceeds a tenth of the lease.
  */
 final class Window {
-  /** Far below the capacity of Artery's outbound queue, which drops what does not fit. */
+  /**
+   * Maximum number of frames in flight. It is far below the capacity of Artery's outbound queue,
+   * which drops what does not fit.
+   */
   private static final int MAX_FRAMES = 256;
 
-  /** The window holds at least this many frames, and an ack is requested as often per window. */
+  /**
+   * The number of parts of the window. A frame is sized to fit one part, and the sender requests an
+   * ack after each part.
+   */
   private static final int PARTS = 4;
 
   private static final int MAX_TO_MIN = 256;

@@ -170,7 +170,8 @@ public final class AddressBook {
     }
     LinkedProc here = links.local(to);
     if (here != null || message.envelope().body().payload().isEmpty()) {
-      // If the receiver has gone since the send, its incarnation number determines the reason.
+      // If the receiver has terminated since the send, keep its incarnation number. That determines
+      // the reason with which the message is returned.
       long incarnation =
           here == null ? message.target().incarnation() : here.incarnation().number();
       return Optional.of(new Located(new Route.ToNode(links.self()), incarnation));

@@ -21,9 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What a proc does in addition when it stops for a planned change, so that no message is lost. It
- * closes the inboxes, and stops each actor when that has finished its mailbox and replied to its
- * asks. After half of the grace period it stops the others, which leaves them time to clean up.
+ * The extra steps with which a proc avoids losing messages when it stops for a planned restart or
+ * move. The proc closes its inboxes, and stops each actor once it has finished its mailbox and
+ * replied to its asks. After half of the grace period, it stops the remaining actors, which leaves
+ * them time to clean up.
  */
 public final class Handover {
   /** Interval of the checks for outstanding replies and messages. */
@@ -80,15 +81,18 @@ public final class Handover {
     actors.running().forEach(actor -> context.stop(actor.ref()));
   }
 
-  /** Returns true while the proc should stay for messages that wait for their destinations. */
+  /**
+   * Returns true while the proc should delay its exit, because outgoing messages wait for
+   * addresses.
+   */
   boolean isSending() {
     return isWaiting && messaging.addresses().isBuffering();
   }
 
   /**
-   * Returns the messages of the actors that have not stopped. Completes when the proc may exit: if
-   * it is the last proc of its JVM, that is when the other nodes know the outcomes of their
-   * messages.
+   * In a planned stop, closes the ports of the actors that still run, so that their unhandled
+   * messages go back to the senders. Completes when the proc may exit: if it is the last proc of
+   * its JVM, that is when the other nodes know the outcomes of their messages.
    */
   CompletionStage<?> end() {
     if (reason.isEmpty()) {

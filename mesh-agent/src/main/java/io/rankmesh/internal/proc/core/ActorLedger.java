@@ -123,7 +123,7 @@ public final class ActorLedger {
     }
   }
 
-  /** Replaces the previous actor of this name. */
+  /** Creates the entry for a new actor, and forgets a terminated actor of the same name. */
   private Entry successor(String name, Origin origin, Instant now) {
     Entry entry = new Entry(actor(name), origin, now);
     ended.remove(entry.actor);

@@ -24,7 +24,8 @@ final class ActorEntries {
             .max(Comparator.naturalOrder());
     List<RankActivity> entries = new ArrayList<>(tasks);
     if (peerWait.isPresent() && isWaitingOrFree(handlers)) {
-      // A task without user code only waits on behalf of the handlers, whose entry shows the call.
+      // Omit waiting tasks without user code. They only wait on behalf of the handlers, whose entry
+      // shows the call.
       entries.removeIf(task -> actor(task).frames().isEmpty() && isWaitingOrFree(task));
     }
     boolean hasLiveTask =

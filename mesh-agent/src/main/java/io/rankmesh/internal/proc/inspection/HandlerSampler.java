@@ -20,7 +20,10 @@ final class HandlerSampler {
 
   private HandlerSampler() {}
 
-  /** Returns the frames of the actors that were caught. */
+  /**
+   * Samples the actors' threads, and returns the stack frames of each actor seen in the user's
+   * code.
+   */
   static Map<ActorThread, List<String>> frames(List<ActorThread> actors) {
     Map<ActorThread, List<String>> frames = new HashMap<>();
     for (int round = 0; round < ROUNDS && frames.size() < actors.size(); round++) {
@@ -36,7 +39,8 @@ final class HandlerSampler {
           ManagementFactory.getThreadMXBean().getThreadInfo(ids, Integer.MAX_VALUE);
       for (int i = 0; i < threads.length; i++) {
         Observation before = running.get(i);
-        // A very short handler never outlasts a dump, so later rounds accept the same thread.
+        // A very short handler ends before the dump does. Later rounds therefore only require that
+        // the actor last ran on the dumped thread.
         boolean isSameActor =
             round < ROUNDS / 2
                 ? before.isCurrent()

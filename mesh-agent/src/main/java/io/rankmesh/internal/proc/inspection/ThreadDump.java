@@ -22,7 +22,10 @@ final class ThreadDump {
   private final Map<Long, Observation> actorOn;
   private final Function<ThreadInfo, String> ranOn;
 
-  /** Threads with a lock that actors wait for, and when the first of these became busy. */
+  /**
+   * For the ID of each thread whose lock actors wait for, when the earliest of these actors became
+   * busy.
+   */
   private final Map<Long, Long> holders = new HashMap<>();
 
   /**

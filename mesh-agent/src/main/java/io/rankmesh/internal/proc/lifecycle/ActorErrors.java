@@ -23,8 +23,9 @@ final class ActorErrors {
   private static final int RESERVE_BYTES = 2 * 1024 * 1024;
 
   /**
-   * Released when memory has run out. The actor's memory can be garbage-collected only after its
-   * failure has been handled, and handling the failure needs memory, too.
+   * Spare memory that is released after an OutOfMemoryError. The actor's memory can be
+   * garbage-collected only after its failure has been handled, and handling the failure needs
+   * memory, too.
    */
   private static byte @Nullable [] reserve = new byte[RESERVE_BYTES];
 
@@ -45,8 +46,8 @@ final class ActorErrors {
   }
 
   /**
-   * Throws a replacement for a failure that would affect more than its actor: an error, or an
-   * exception that throws when its message is read, as Akka does in the actor's parent.
+   * Throws an {@link ActorFailure} in place of a failure that would affect more than its actor: an
+   * Error, or an exception that throws when Akka reads its message in the actor's parent.
    */
   static void replace(Throwable failure) {
     if (failure instanceof OutOfMemoryError) {

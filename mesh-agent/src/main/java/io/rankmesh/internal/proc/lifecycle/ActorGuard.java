@@ -56,7 +56,8 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   public Behavior<M> aroundReceive(
       TypedActorContext<Object> context, Object message, ReceiveTarget<M> target) {
     if (!mayRun.getAsBoolean()) {
-      // A dead letter, as for a stopped actor. A Delivery is returned when its port closes.
+      // Send the message to dead letters, as for a stopped actor. A Delivery goes back to its
+      // sender when its port closes.
       context.asJava().getSystem().deadLetters().tell(message);
       return Behaviors.same();
     }

@@ -23,7 +23,9 @@ public final class ActorThread {
   private static final Thread INTERRUPTING = new Thread();
   private static final Thread INTERRUPTED = new Thread();
 
-  /** What each thread entered most recently, for {@link #forEachThread}. */
+  /**
+   * The tracker of the actor code that each thread ran most recently, for {@link #forEachThread}.
+   */
   private static final Map<Thread, Entered> THREADS =
       Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -76,7 +78,10 @@ public final class ActorThread {
         : Optional.empty();
   }
 
-  /** Visits each thread that has run code of an actor, with what it entered most recently. */
+  /**
+   * Visits each thread that has run code of an actor, with the tracker of the code that it ran
+   * last.
+   */
   public static void forEachThread(BiConsumer<Thread, ActorThread> visitor) {
     THREADS.forEach(
         (thread, entered) -> {
@@ -141,7 +146,7 @@ public final class ActorThread {
     return thread == INTERRUPTING || thread == INTERRUPTED ? null : thread;
   }
 
-  /** Begins code that handles no message. */
+  /** Records that the calling thread starts to run actor code other than a message handler. */
   void enter() {
     enter(null);
   }

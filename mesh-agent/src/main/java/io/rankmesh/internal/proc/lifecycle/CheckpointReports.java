@@ -40,7 +40,7 @@ final class CheckpointReports {
     }
   }
 
-  /** Sends the latest checkpoint without waiting for the end of the pause. */
+  /** Sends the latest unreported checkpoint now, regardless of the throttling. */
   synchronized void flush() {
     unsent.ifPresent(send);
     unsent = Optional.empty();

@@ -78,7 +78,7 @@ public final class GuardedRuntime implements ActorRuntime {
     }
   }
 
-  /** Logs what the code throws, because few callers read the result. */
+  /** A blocking task that logs its exception, because few callers read its result. */
   private final class LoggedTask extends FutureTask<Void> {
     private final String name;
 

@@ -10,7 +10,8 @@ import java.util.OptionalLong;
  * its {@link ActorGuard} sends {@code reached} to the agent.
  *
  * @param unlessSkippedSince a time of the awake clock, in nanoseconds. The marker has no effect if
- *     the actor has since left a message to its link, which will send it again or return it.
+ *     the actor has since skipped a message, which the sender's node will retransmit or report as
+ *     undelivered.
  */
 public record MailboxMarker(
     ActorRef<ProcAgentCommand> agent, ProcAgentCommand reached, OptionalLong unlessSkippedSince)

@@ -10,7 +10,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A call of {@link io.rankmesh.actor.ActorRuntime#reportProgress}. Thread-safe. */
+/**
+ * The supplier that an actor has registered with {@link
+ * io.rankmesh.actor.ActorRuntime#reportProgress}. Thread-safe.
+ */
 final class ProgressReport {
   private static final Logger LOG = LoggerFactory.getLogger(GuardedRuntime.class);
 

@@ -22,7 +22,7 @@ public final class WaitedTime {
     reports.remove(report);
   }
 
-  /** Removes a report, and keeps its last waits for the next sample. */
+  /** Removes a report, and adds its not yet counted waiting time to the next sample. */
   void withdraw(ProgressReport report) {
     remove(report);
     report.takeWaitedNanos().ifPresent(rest -> withdrawn.updateAndGet(sum -> plus(sum, rest)));

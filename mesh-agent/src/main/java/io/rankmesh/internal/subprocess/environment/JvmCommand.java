@@ -57,10 +57,13 @@ public record JvmCommand(
   private static final List<String> HEAP_SIZES =
       List.of("-XX:MaxRAMPercentage=", "-XX:InitialRAMPercentage=");
 
-  /** A JVM that can't start prints the reason to stdout by default, but exits report stderr. */
+  /**
+   * Makes a JVM that can't start print the reason to stderr instead of stdout. The report of an
+   * exit quotes only stderr.
+   */
   private static final String ERRORS_TO_STDERR = "-XX:+DisplayVMOutputToStderr";
 
-  /** Linux accepts arguments of up to 128 KiB. */
+  /** Maximum size of an argument on the command line. Linux accepts arguments of up to 128 KiB. */
   private static final int LONGEST_ARGUMENT_BYTES = 100_000;
 
   /** The encoding of arguments. */

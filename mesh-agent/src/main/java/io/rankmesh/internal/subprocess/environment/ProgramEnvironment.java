@@ -42,7 +42,8 @@ public record ProgramEnvironment(Rank rank, Shape shape, int localRank, ProcessG
     variables.put(
         "TORCHELASTIC_RESTART_COUNT", Integer.toString(group.restarts().of(rank.value())));
     variables.put("TORCHELASTIC_MAX_RESTARTS", Integer.toString(group.maxRestarts()));
-    // Rank 0 serves the store. With "True" from an outer torchrun, all ranks would wait for one.
+    // Make rank 0 serve PyTorch's rendezvous store. With "True" inherited from an outer torchrun,
+    // all ranks would wait for a store that nobody starts.
     variables.put("TORCHELASTIC_USE_AGENT_STORE", "False");
     // Python flushes output to a pipe only every 8 KiB, or on exit.
     variables.put("PYTHONUNBUFFERED", ofHost.getOrDefault("PYTHONUNBUFFERED", "1"));

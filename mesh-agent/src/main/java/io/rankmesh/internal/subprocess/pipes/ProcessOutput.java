@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
  */
 public final class ProcessOutput {
   /**
-   * Even at 6 bytes per character (an escaped control character), the report of an exit fits in
-   * Artery's frame of 256 KiB.
+   * How much of the end of stderr is kept. Even at 6 bytes per character (an escaped control
+   * character), the report of an exit fits in Artery's frame of 256 KiB.
    */
   private static final int STDERR_TAIL_BYTES = 16 * 1024;
 
@@ -70,8 +70,9 @@ public final class ProcessOutput {
   }
 
   /**
-   * Passes on what another proc of this JVM writes, in {@link RankFrames}. Output of no known rank
-   * stays here. Call it before the process starts.
+   * Registers the output of another proc in the same JVM, which gets the bytes that {@link
+   * RankFrames} tags with its rank. Output of no known rank stays here. Call it before the process
+   * starts.
    */
   public void addOutputOf(ProcessOutput other) {
     others.put(other.proc.rank().value(), other);

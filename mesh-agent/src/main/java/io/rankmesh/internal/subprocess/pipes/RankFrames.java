@@ -22,7 +22,10 @@ public final class RankFrames {
 
   private static final int HEADER_BYTES = MARKER.length + Integer.BYTES + Character.BYTES;
 
-  /** POSIX guarantees that a write of this size to a pipe is not interleaved with others. */
+  /**
+   * Maximum size of a frame, including its header. POSIX guarantees that a write of this size to a
+   * pipe is not interleaved with others.
+   */
   private static final int FRAME_BYTES = 512;
 
   private RankFrames() {}
@@ -34,7 +37,7 @@ public final class RankFrames {
     private final OutputStream pipe;
     private final Supplier<Optional<Integer>> currentRank;
 
-    /** The pipe must not be buffered. */
+    /** Creates a stream that writes to {@code pipe}, which must not be buffered. */
     public Writer(OutputStream pipe, Supplier<Optional<Integer>> currentRank) {
       this.pipe = pipe;
       this.currentRank = currentRank;
@@ -99,7 +102,7 @@ public final class RankFrames {
       return bytes.length;
     }
 
-    /** Returns what is held back at the end of the stream. */
+    /** Returns and clears the bytes of an incomplete frame, at the end of the stream. */
     synchronized List<Piece> rest() {
       List<Piece> rest = held.length == 0 ? List.of() : List.of(new Piece(UNKNOWN, held));
       held = new byte[0];

@@ -29,7 +29,10 @@ public final class Spool {
   /** Maximum size of a chunk. */
   public static final int MAX_CHUNK_BYTES = BLOCK_BYTES / 2 - HEADER_BYTES;
 
-  /** Room in a held spool for what is left in the pipes when the process exits. */
+  /**
+   * Extra blocks in a spool that waits for its reader. They take what is left in the pipes when the
+   * process exits.
+   */
   private static final int RESERVE_BLOCKS = 32;
 
   private final SpoolDirectory directory;
@@ -78,7 +81,10 @@ public final class Spool {
     this.isHeld = isHeld;
   }
 
-  /** Appends bytes, unless the spool is closed. Blocks while a held spool is full. */
+  /**
+   * Appends bytes, unless the spool is closed. Blocks while the spool is full of bytes that it must
+   * keep for a reader.
+   */
   public synchronized void append(Stream stream, byte[] bytes) throws InterruptedException {
     int from = 0;
     while (from < bytes.length && !isClosed) {

@@ -29,7 +29,10 @@ record PySpy(Path program) {
   private static final int ROOT = 0;
   private static final int WRITABLE_BY_ALL = 02;
 
-  /** In a sticky directory, such as /tmp, only the owner of a file can replace it. */
+  /**
+   * The sticky bit of a file mode. In a sticky directory, such as /tmp, only the owner of a file
+   * can replace it.
+   */
   private static final int STICKY = 01000;
 
   /**

@@ -18,7 +18,10 @@ final class PythonSamples {
   /** Minimum number of samples to classify a rank as busy or waiting. */
   private static final int ENOUGH = 4;
 
-  /** This many waiting samples suffice, because a rank works between its waits for a straggler. */
+  /**
+   * Number of waiting samples that suffice to classify a rank as waiting. Not all are required,
+   * because a rank works between its waits for a straggler.
+   */
   private static final int ENOUGH_WAITS = 5;
 
   /**

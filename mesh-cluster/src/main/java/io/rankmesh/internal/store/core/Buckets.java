@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The newest known version of each bucket of one mesh. */
+/**
+ * The world records of one mesh, hashed by name into {@link Bucket}s. Keeps the newest known
+ * version of each bucket.
+ */
 final class Buckets {
   private final Map<Integer, Bucket> byIndex = new TreeMap<>();
 

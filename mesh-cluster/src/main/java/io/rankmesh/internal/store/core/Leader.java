@@ -116,8 +116,8 @@ public final class Leader {
   }
 
   /**
-   * Tells all nodes to exit, and deletes the record that the mesh is being stopped. Those of the
-   * stopped worlds remain for the next start. Completes like {@link #save}.
+   * Tells all nodes to exit, and deletes the record that the mesh is being stopped. The records of
+   * the stopped worlds remain for the next start. Completes like {@link #save}.
    */
   public CompletableFuture<Void> stopMesh() {
     hasMeshStopped = true;
@@ -201,8 +201,8 @@ public final class Leader {
   }
 
   /**
-   * Returns the newest voters that this leader or any node knows. Includes the current promise of
-   * its own replica, because all replies may be outdated.
+   * Returns the newest {@link Voter}s that this leader or any node knows. Also reads the term that
+   * the local replica has promised, because all replies may be outdated.
    */
   private Quorum known() {
     List<Term> terms =
@@ -394,7 +394,10 @@ public final class Leader {
         : node.promised().equals(term) && !buckets.lacksAnyOf(node.versions());
   }
 
-  /** Returns whether a write waits, or a member lacks a part of the state. */
+  /**
+   * Returns whether this leader still needs replies: to win its term, to commit a write, or to
+   * bring a node up to date.
+   */
   boolean isWaiting() {
     return !hasResigned
         && (won.isEmpty()

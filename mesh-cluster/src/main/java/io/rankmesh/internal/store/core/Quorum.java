@@ -13,7 +13,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * The voters of a mesh, and the rules for whose replies suffice.
+ * The stores that count towards a majority (the voters), and the rules for which replies a {@link
+ * Leader} needs.
  *
  * <p>A new store replaces a lost voter at its index. It receives the state only after a majority
  * has promised the term that names it, and no node promises a term that undoes a replacement. So
@@ -69,9 +70,10 @@ record Quorum(int size, List<Voter> voters) {
   }
 
   /**
-   * Returns whether a complete set of nodes may continue without a majority of the voters. That is
-   * so for a new or restored mesh, and if the missing voters had their state in memory. Half of the
-   * voters suffice if they have served since their start, and so can't have been replaced.
+   * Returns whether a leader that has replies from all nodes may continue without a majority of the
+   * {@link Voter}s. It may if no missing voter had its state on disk, as in a new or restored mesh.
+   * Half of the voters also suffice if they have caught up since their start, and so can't have
+   * been replaced.
    */
   boolean mayContinueWith(List<Status> nodes) {
     return nodes.size() >= size

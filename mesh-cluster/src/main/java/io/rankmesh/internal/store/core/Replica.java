@@ -33,7 +33,10 @@ import java.util.stream.Stream;
  * bucket is valid by itself, and also counts as a promise of its epoch.
  */
 public final class Replica {
-  /** The number of buckets. The nodes and their files must agree on it. */
+  /**
+   * The number of {@link Bucket}s into which the world records are hashed. The nodes and their
+   * files must agree on it.
+   */
   public static final int BUCKETS = 16;
 
   static final String RESIZE =
@@ -166,7 +169,7 @@ public final class Replica {
     return files;
   }
 
-  /** Starts to take over. An earlier leader on this node is superseded. */
+  /** Starts a takeover, and returns its leader. An earlier leader on this node resigns. */
   public Leader lead(Leader.Takeover takeover) {
     leader.ifPresent(Leader::resign);
     replies.clear();
@@ -215,7 +218,7 @@ public final class Replica {
     context.reply(message.from(), status(requested));
   }
 
-  /** Returns whether this node takes part in a term. Logs a refusal once. */
+  /** Returns whether this replica accepts a leader's Paxos term. Logs a refusal once. */
   private boolean admits(Term term, boolean isWon) {
     Optional<String> objection = objection(term, isWon);
     if (objection.isPresent() && !rejected.equals(Optional.of(term))) {

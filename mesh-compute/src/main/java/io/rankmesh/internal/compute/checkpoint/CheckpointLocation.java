@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param provenance the digests of the program's code and inputs, keyed by a description for the
  *     user
- * @param acceptedChanges the codes with which the user accepts a change; see {@link ProvenanceFile}
+ * @param acceptedChanges the values of {@code MESH_ACCEPT_CHANGE}, with which the user keeps the
+ *     work of a changed program; see {@link ProvenanceFile}
  */
 public record CheckpointLocation(
     String path,

@@ -37,7 +37,8 @@ public final class Checkpoints {
    * The first rank's connection to the driver of the job.
    *
    * @param known the number of the last checkpoint that an earlier attempt has reported
-   * @param report tells the driver a number; the latch opens when the driver has it
+   * @param report sends a checkpoint number to the driver, and returns a latch that opens when the
+   *     driver confirms it
    * @param onCommitted gets the directory of each checkpoint after its commit
    */
   public record Driver(

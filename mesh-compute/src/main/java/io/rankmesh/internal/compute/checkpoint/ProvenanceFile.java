@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
  * The file that records which program has written a checkpoint directory. It is written before the
  * first checkpoint or result. All methods may block, and throw {@link CheckpointException}.
  *
- * <p>It has a random id, and a digest for each input, which is salted with that id. The code that
- * accepts a change is derived from the id too. So it works once, and is harmless if it stays set.
+ * <p>It has a random id, and a digest for each input, which is salted with that id. The value of
+ * {@code MESH_ACCEPT_CHANGE}, with which the user accepts a changed program, depends on the id too.
+ * Accepting replaces the id, so each value works only once.
  */
 final class ProvenanceFile {
   private static final Logger LOG = LoggerFactory.getLogger(ProvenanceFile.class);
@@ -98,8 +99,8 @@ final class ProvenanceFile {
   }
 
   /**
-   * Returns the inputs that differ between two records: the modified ones, and then those that were
-   * added or removed. A jar that was only renamed does not count.
+   * Returns the inputs whose digests differ between the stored file and this program: the modified
+   * ones, and then those that were added or removed. A jar that was only renamed does not count.
    */
   private static List<String> changes(Properties stored, Properties own) {
     return Stream.of(stored, own)

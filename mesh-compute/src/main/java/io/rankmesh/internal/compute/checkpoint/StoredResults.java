@@ -173,9 +173,9 @@ public final class StoredResults {
   }
 
   /**
-   * Adds a result.
+   * Appends the result of an item to this run's file.
    *
-   * @param watermark no later call has a lower index
+   * @param watermark a lower bound for the {@code index} of all later calls
    * @return a supplier that reads the result back, valid after {@link #flush}
    */
   public synchronized Supplier<byte[]> add(long index, long digest, long watermark, byte[] result) {

@@ -33,7 +33,10 @@ import org.objectweb.asm.ClassWriter;
  * block.
  */
 final class ClassDigests {
-  /** The JDK, the mesh and its libraries, whose versions may differ between nodes. */
+  /**
+   * Matches the classes that a rank does not compare with the driver's: those of the JDK, the mesh
+   * and its libraries. Their versions may differ between nodes.
+   */
   private static final Pattern NOT_COMPARED =
       Pattern.compile(
           "(java|akka|scala|picocli|spray|io.(rankmesh(?![.]examples)|micrometer|prometheus)|ch.qos|net.jpountz"

@@ -56,9 +56,9 @@ public final class RankScope implements TaskContext, AutoCloseable {
     private volatile @Nullable CompletableFuture<byte[]> bytes; // the serialized function
 
     /**
-     * Creates a site without blocking.
+     * Gets the proc's {@link Session} and class loader for a function, without blocking.
      *
-     * @param index of the rank among the {@code size} ranks of the job
+     * @param index the position of this rank among the {@code size} ranks of the job
      * @throws IllegalStateException if the node does not accept code
      */
     public Site(ActorSystem<?> system, SpawnContext spawn, Closure function, int index, int size) {
@@ -104,7 +104,10 @@ public final class RankScope implements TaskContext, AutoCloseable {
     }
   }
 
-  /** Begins a call, during which the JShell variables of the function have their values. */
+  /**
+   * Opens the scope of a call, and sets the JShell variables to the values that were sent with the
+   * function.
+   */
   public RankScope(Site site, Received function) {
     this.site = site;
     this.variables = function.variables();

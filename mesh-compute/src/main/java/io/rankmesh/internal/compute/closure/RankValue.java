@@ -50,9 +50,9 @@ final class RankValue {
     }
 
     /**
-     * Returns the index or size that the value was created with, and records the dependency. Throws
-     * if the value was already used where that number differs, which happens if it keeps its
-     * initializer's context and reads it later.
+     * Returns the rank index or size with which the value was created, and records that the value
+     * depends on it. Throws if the value was already used on a slice where that number differs.
+     * This can happen if the value keeps its initializer's context.
      */
     int read() {
       if (hasDiffered) {

@@ -15,8 +15,9 @@ import org.objectweb.asm.Type;
  * The JShell variables that a rank has received with a function or an initializer. Thread-safe.
  *
  * <p>{@link ShellVariables} can't find the code that a function reaches through an interface, such
- * as that of an item or of the rank's state. So the class of each variable counts the running calls
- * that have brought its value, and each access checks that there is one.
+ * as that of an item or of the rank's state. Such code may read a variable that the driver has not
+ * sent. So the rank counts the running calls that have set each variable, and an access throws if
+ * there are none.
  */
 public final class ReceivedVariables {
   private static final String CALLS = "$calls";
@@ -42,9 +43,10 @@ public final class ReceivedVariables {
   }
 
   /**
-   * Sets the variables in the rank's own copy of their classes, until {@link #release}.
+   * Assigns the received values to the static fields of the rank's JShell classes, and allows
+   * access to them until {@link #release}.
    *
-   * @return the values that this replaces for calls that are still running
+   * @return the previous values of the variables that other running calls have set
    */
   Map<Field, Object> assign() {
     Map<Field, Object> replaced = new HashMap<>();
@@ -88,8 +90,8 @@ public final class ReceivedVariables {
   }
 
   /**
-   * Throws if no running call has brought a value for a JShell variable. {@code guard} inserts this
-   * check before each access.
+   * Throws if no running call has received a JShell variable's value from the driver. {@code guard}
+   * inserts this check before each access.
    */
   public static void require(int calls, String name) {
     if (calls == 0) {

@@ -56,7 +56,10 @@ final class Session {
     return last.loader();
   }
 
-  /** After an edit, discards the values that have objects of changed classes. May block. */
+  /**
+   * Discards the RankLocal values that contain instances of classes which an edit in JShell has
+   * affected, and tells the driver. May block.
+   */
   void discardOutdated(Closure function, ShellClassLoader shell) throws ClassNotFoundException {
     synchronized (sweeping) {
       if (sweptVersion >= function.version()) {

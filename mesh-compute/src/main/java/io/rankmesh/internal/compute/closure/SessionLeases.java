@@ -60,8 +60,8 @@ public final class SessionLeases {
   }
 
   /**
-   * Starts renewing the sessions on these ranks, and returns the length of their lease. That is
-   * twice the lease of actors, because lost state costs more than a lost call.
+   * Starts renewing the sessions on these ranks, and returns the length of their lease. It is twice
+   * as long as an actor's lease, because RankLocal values cost more to recreate than a call.
    */
   Duration add(WorldSlice ranks) {
     List<?> key = List.of(ranks.ref(), ranks.slice());

@@ -1,5 +1,6 @@
 /**
- * How a function reaches a rank, and what it finds there: its classes, and the state of the rank.
+ * Sends a driver's functions and classes to the ranks, and keeps the ranks' RankLocal values
+ * between calls.
  */
 @InternalApi
 package io.rankmesh.internal.compute.closure;

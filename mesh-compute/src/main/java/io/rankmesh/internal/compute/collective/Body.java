@@ -14,7 +14,10 @@ import java.util.function.Consumer;
  * @param shared the source array, if a rank in the same JVM may receive it without a copy
  */
 record Body(long size, Consumer<ByteBuffer> writer, Optional<Object> shared) {
-  /** The longest array that all JVMs can allocate is a little below 2 GiB. */
+  /**
+   * The size limit of {@link #toBuffer}, in bytes. Not all JVMs can allocate an array of a full 2
+   * GiB.
+   */
   private static final long LARGEST = 2047L << 20;
 
   Body(long size, Consumer<ByteBuffer> writer) {

@@ -25,7 +25,10 @@ import java.util.stream.Stream;
  * different calls still talk to each other, and none of them completes its call.
  */
 public final class Collective {
-  /** Data up to this size travels in the exchange that starts each collective. */
+  /**
+   * The most bytes that a collective sends within its initial {@link #exchange}. It sends larger
+   * data afterwards.
+   */
   public static final int SMALL_BYTES = 112 << 10;
 
   /** The largest number of ranks that take part in the recursive doubling; a power of two. */
@@ -54,9 +57,10 @@ public final class Collective {
 
   /**
    * Combines the values of all ranks by recursive doubling. If the size is not a power of two, the
-   * first ranks form pairs, and the odd one of each acts for both. In a large group, only the first
-   * rank of each block doubles. It collects the values of its block in a binomial tree, and sends
-   * the result back down, so the number of messages grows linearly.
+   * first ranks form pairs, and the odd one of each acts for both. A large group is divided into
+   * {@link #MAX_DOUBLING} blocks, and only the first rank of each takes part in the doubling. That
+   * rank collects the values of its block in a binomial tree, and sends the result back down, so
+   * the number of messages grows linearly.
    */
   private <S> S exchange(S own, Fold<S> fold) {
     int index = group.index();
@@ -204,7 +208,8 @@ public final class Collective {
       new Ring(endpoint, call, type, array, bounds).reduceScatter(op);
       return false;
     }
-    // The user's array is never shared, and an array that is shared is never changed.
+    // Work on copies. Ranks in this JVM get each partial result by reference, so it must never
+    // change.
     Fold<Object> fold =
         new Fold<>(
             partial -> Body.shared(type, partial),

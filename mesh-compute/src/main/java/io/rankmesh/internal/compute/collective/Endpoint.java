@@ -53,8 +53,9 @@ public final class Endpoint {
   private static final long LONGEST_PROBE_NANOS = Duration.ofSeconds(1).toNanos();
 
   /**
-   * A group waits one {@link #FIRST_PROBE_NANOS} for every this many members before it probes.
-   * Otherwise the probes of a large job on few cores slow it down, which causes more probes.
+   * Scales the probe delay: a blocked call waits {@link #FIRST_PROBE_NANOS} per this many ranks
+   * before it probes its peer. Otherwise probes slow down a large job on few cores, which causes
+   * more probes.
    */
   private static final int RANKS_PER_INTERVAL = 8;
 
@@ -65,8 +66,8 @@ public final class Endpoint {
   private static final int FIRST_CHASE = 4;
 
   /**
-   * A send blocks while more than this is in flight. Each packet counts an extra {@link
-   * #PACKET_BYTES}, which also limits their number.
+   * The number of bytes in flight above which a send blocks. Each packet counts an extra {@link
+   * #PACKET_BYTES}, which also limits the number of packets.
    */
   private static final long BACKLOG_BYTES = 8 << 20;
 
@@ -97,7 +98,10 @@ public final class Endpoint {
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
   private long backlogBytes;
 
-  /** The sequence number of an admitted packet, and its backlog cost in bytes. */
+  /**
+   * The permission to send a packet: its sequence number, and the bytes that it counts toward
+   * {@link #BACKLOG_BYTES}.
+   */
   private record Admission(int number, long cost) {}
 
   private Endpoint(
@@ -158,7 +162,7 @@ public final class Endpoint {
   }
 
   /**
-   * Returns where this endpoint receives.
+   * Returns the {@link Location} to which peers send this endpoint's packets.
    *
    * @param needsPort whether it has peers on other nodes
    * @throws io.rankmesh.MeshException if the port can't be opened
@@ -172,7 +176,10 @@ public final class Endpoint {
     peers.use(table);
   }
 
-  /** Counts a collective, and returns its number in its group, from 1. */
+  /**
+   * Records that this rank enters a collective. Returns how many it has entered in the call's
+   * group, including this one.
+   */
   long enter(Call call) {
     return locked(
         () -> {
@@ -182,9 +189,11 @@ public final class Endpoint {
   }
 
   /**
-   * Sends a packet to an index of the call's group. Blocks while too much is in flight.
+   * Sends a packet to the member at {@code index} in the call's group. Blocks while too much data
+   * is in flight.
    *
-   * @param isChecked whether the packet carries the text of the call
+   * @param isChecked whether to include the text of the call, for the receiver to compare with its
+   *     own
    */
   void send(Call call, int index, boolean isChecked, Body body) {
     int rank = call.group().rank(index);
@@ -194,7 +203,8 @@ public final class Endpoint {
       Packet packet = Packet.of(stream, admitted.number(), isChecked ? call.text() : "", body);
       peers.send(rank, packet, loss -> onOutcome(admitted.cost(), loss));
     } catch (RuntimeException | Error e) {
-      // The packet already has a sequence number, so the peer may be waiting for it.
+      // Fail the peers too. The packet has a sequence number, so its receiver may be waiting for
+      // it.
       fail(Fault.threw(self, e));
       throw e;
     }
@@ -219,7 +229,9 @@ public final class Endpoint {
         });
   }
 
-  /** Blocks until the next packet from an index of the call's group has arrived. */
+  /**
+   * Blocks until the next packet from the member at {@code index} in the call's group has arrived.
+   */
   Content receive(Call call, int index) {
     Stream stream = new Stream(call.group().rank(index), call.group().id(), call.tag());
     return locked(
@@ -248,7 +260,8 @@ public final class Endpoint {
       return;
     }
     Wait wait = matching.begin(call, ranks, isReceive, isOver, System.nanoTime());
-    // An actor keeps working during a receive, so that does not count as waiting time.
+    // Don't count an actor's sends and receives as waiting time, because it keeps working
+    // meanwhile.
     boolean isHeldUp = isSingleThreaded || call.isCollective();
     if (isHeldUp) {
       waitTime.begin(wait.sinceNanos());

@@ -64,7 +64,7 @@ public class GroupCommunicator implements Communicator {
     synchronize("barrier()");
   }
 
-  /** A barrier that appears as the given call in errors and stacks. */
+  /** Runs a barrier. Error messages and diagnostics show it under the name {@code call}. */
   public void synchronize(String call) {
     collective(
         call,

@@ -35,7 +35,10 @@ final class Matching {
    */
   private static final long DISCARDED_BYTES = 64 << 20;
 
-  /** Number of peers that are notified of a return or a failure without probing. */
+  /**
+   * How many peers a rank notifies when its function returns or fails. The others find out when
+   * they wait for it.
+   */
   private static final int NOTIFIED = 16;
 
   /** What a buffered message costs in addition to its body. */
@@ -150,8 +153,8 @@ final class Matching {
   }
 
   /**
-   * Reserves room for a message at its destination, and asks for credit if necessary. The result
-   * tells when the message may be sent.
+   * Reserves room for a message in its receiver's {@link ReceiveBudget}, and asks the receiver for
+   * more if necessary. Returns a condition that holds once the message may be sent.
    */
   BooleanSupplier reserve(int destination, Stream stream, long bytes) {
     Peer peer = peer(destination);
@@ -208,7 +211,10 @@ final class Matching {
     }
   }
 
-  /** Receives the next packet of a stream. Collectives need no credit, because they synchronize. */
+  /**
+   * Removes the next packet of a stream from the mailbox, and frees its room in the {@link
+   * ReceiveBudget}. Collectives bypass that budget, because their senders can't run ahead.
+   */
   Content take(Stream stream) {
     Content content = mailbox.take(stream);
     if (stream.tag() != Packet.COLLECTIVE) {
@@ -262,7 +268,8 @@ final class Matching {
 
   /**
    * Adds this rank's wait to the chain of a deadlock probe. Returns empty if the chain would exceed
-   * the number of ranks, because it is then circling without its first rank.
+   * the number of ranks, because the probe is then in a cycle that does not include the rank that
+   * started it.
    */
   private Optional<Chain> extend(Chain chain, Wait wait) {
     if (chain.length() >= wait.call().group().members().base().size()) {
@@ -296,8 +303,9 @@ final class Matching {
   }
 
   /**
-   * Records whether a signal has reached a peer. A lost probe fails this rank only if it waits for
-   * that peer. A lost {@code Left} or {@code Failed} is sent again when the peer probes.
+   * Records whether a control message has reached a peer. A lost probe fails this rank only if it
+   * waits for that peer. This rank repeats a lost {@code Left} or {@code Failed} when the peer
+   * probes.
    */
   void onOutcome(int rank, PeerMessage signal, Optional<Loss> returned) {
     Peer peer = peer(rank);

@@ -77,7 +77,10 @@ record Operand(Primitive type, Object array, Object data) {
     return Array.getLength(array);
   }
 
-  /** Returns an operand whose reduction leaves the data as it is. It has no {@link #result}. */
+  /**
+   * Returns an operand with a copy of the elements, so that reducing it leaves the user's data
+   * unchanged. Do not call {@link #result} on it.
+   */
   Operand copy() {
     return new Operand(type, Ranges.copy(array, 0, length()), data);
   }

@@ -7,8 +7,8 @@ import java.util.Optional;
 /** A control message between two {@linkplain Endpoint endpoints}. Ranks are those of the world. */
 sealed interface PeerMessage extends MeshSerializable {
   /**
-   * The sender is waiting for the receiver. Repeated while it waits. There is no reply, unless the
-   * receiver has left or failed; if it is gone, the probe is returned with the cause.
+   * A blocked rank's periodic check on the peer that it waits for. The peer replies only with
+   * {@link Left} or {@link Failed}. If the peer is gone, {@link Peers} reports the probe as lost.
    *
    * @param received number of packets that the sender has got from the receiver
    * @param sent number of packets that the sender has sent to the receiver
@@ -17,7 +17,7 @@ sealed interface PeerMessage extends MeshSerializable {
   record Probe(long received, long sent, Optional<Chain> chain) implements PeerMessage {}
 
   /**
-   * Ranks of which each waits for the next.
+   * The path of a probe that looks for a deadlock: a sequence of ranks, each waiting for the next.
    *
    * @param waitId identifies the wait of the first rank
    * @param length number of ranks

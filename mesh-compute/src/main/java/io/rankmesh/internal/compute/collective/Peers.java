@@ -106,7 +106,7 @@ final class Peers implements Connections.Receiver {
   }
 
   /**
-   * Returns where this endpoint receives.
+   * Returns the {@link Location} to which peers send this endpoint's packets.
    *
    * @param needsPort whether it has peers on other nodes
    * @throws MeshException if the port can't be opened

@@ -126,8 +126,9 @@ final class Ring {
   }
 
   /**
-   * Visits the segments as they pass this rank. A window of each block travels around the whole
-   * ring before the next, while it is in the processor's cache.
+   * Visits the segments as they pass this rank. The ranks pass {@link #WINDOW} segments of each
+   * block around the whole ring before they start the next ones, so that the data stays in the
+   * processor's cache.
    *
    * @param distance the offset from this rank's block to the block of step 0; each further step
    *     goes back one block

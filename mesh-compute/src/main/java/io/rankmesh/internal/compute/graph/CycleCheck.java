@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Deserialization creates such an object after its content, so the back reference would silently
  * become null or a proxy.
  *
- * <p>The JDK does not show a stream the references to objects that it has begun to write. So this
- * stream walks the graph a second time, and visits the content of a record before it begins.
+ * <p>The JDK does not call {@code replaceObject} for a back reference. So this stream walks the
+ * graph a second time, and visits a record's components before the JDK marks the record as written.
  */
 final class CycleCheck extends ObjectOutputStream {
   private final Set<Object> unfinished = Collections.newSetFromMap(new IdentityHashMap<>());

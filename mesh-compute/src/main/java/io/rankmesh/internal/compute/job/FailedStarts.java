@@ -58,7 +58,8 @@ public final class FailedStarts {
     duration = Duration.ofNanos(nowNanos - sinceNanos);
     backoff =
         Collections.min(List.of(backoff.multipliedBy(2).plus(FIRST_BACKOFF), LONGEST_BACKOFF));
-    // Keep the first refusal. After an actor has failed, its proc refuses all further spawns.
+    // Keep the first error reply. Later ones say less, as a proc with a failed actor refuses all
+    // spawns.
     cause = refusals == 0 ? why : cause;
     refusals += isUnavailable ? 0 : 1;
   }

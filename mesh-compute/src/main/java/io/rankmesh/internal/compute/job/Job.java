@@ -45,9 +45,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Drives a job on its caller's node. For each attempt, it has a {@link JobLaunch} spawn the {@link
- * JobMember}s, starts them, and collects their outcomes. {@link JobState} decides, from these and
- * from the client's copy of the world.
+ * The actor that runs a job from its caller's node. For each attempt, it spawns the {@link
+ * JobMember}s through a {@link JobLaunch}, starts them, and collects their outcomes. {@link
+ * JobState} decides whether the job succeeds, fails or tries again.
  */
 public final class Job {
   /**
@@ -56,7 +56,10 @@ public final class Job {
    */
   private static final Duration POLL = Duration.ofMinutes(10);
 
-  /** How long an abort waits for the exceptions of the survivors, and for the cause of a loss. */
+  /**
+   * How long the job waits, after aborting an attempt, for both the members' exceptions and the
+   * control plane's report of a lost rank. After that, either is enough.
+   */
   private static final Duration GRACE = JobMember.INTERRUPT_AFTER.multipliedBy(2);
 
   private static final Duration LONG_WAIT = Duration.ofSeconds(30);
@@ -242,7 +245,12 @@ public final class Job {
     return advance();
   }
 
-  /** Starts the function on consecutive members, or asks for their outcomes again. */
+  /**
+   * Sends {@link JobMember.Run} to some members, which start the function unless they have done so,
+   * and reply with its outcome.
+   *
+   * @param firstIndex the index in the job of the first of these members, which must be consecutive
+   */
   private void run(ActorMesh<JobMember.Command> some, int firstIndex) {
     int attempt = state.attempt();
     require(

@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One try to get the members of an attempt ready. Waits until all ranks are running, spawns a
+ * Prepares the ranks for one attempt of a {@link Job}. Waits until all ranks are running, spawns a
  * {@link JobMember} on each, and collects their addresses. A member answers only when the function
  * of the previous attempt has ended on its rank.
  */
@@ -39,8 +39,8 @@ final class JobLaunch {
   private static final Logger LOG = LoggerFactory.getLogger(Job.class);
 
   /**
-   * Makes the members' supervisor only log failures. {@link Job} finds them in the client's copy of
-   * the world.
+   * Makes the members' supervisor only log failures. {@link Job} detects failures itself, from its
+   * requests and the {@link CachedWorld}.
    */
   private static final Ownership OWNERSHIP =
       Ownership.continueOnFailure().withFailureListener(failure -> LOG.debug("{}", failure));
@@ -75,7 +75,10 @@ final class JobLaunch {
     this.result = running.thenCompose(done -> spawn(params));
   }
 
-  /** Returns the result. It fails if the job can't continue, such as when a rank can't return. */
+  /**
+   * Returns the result of the launch. The future fails if the job can't continue, such as when a
+   * lost rank won't be restarted.
+   */
   CompletableFuture<Result> result() {
     return result;
   }

@@ -140,7 +140,9 @@ public final class JobState {
     return causes.containsKey(Kind.LOST);
   }
 
-  /** Returns whether a planned change, and no loss, has ended the attempt. */
+  /**
+   * Returns whether a requested restart, move or drain has ended the attempt, and no rank was lost.
+   */
   boolean isPlanned() {
     return causes.containsKey(Kind.PLANNED) && !hasLostRank();
   }
@@ -152,7 +154,8 @@ public final class JobState {
 
   /**
    * Returns the number of consecutive attempts without a new checkpoint, including the latest. An
-   * attempt does not count if a planned change or the removal of a silent rank has ended it.
+   * attempt does not count if a requested restart, move or drain, or the removal of an unreachable
+   * rank, has ended it.
    */
   private int countWithThisAttempt() {
 
@@ -279,8 +282,8 @@ public final class JobState {
   }
 
   /**
-   * Records the checkpoint that the attempt has found or committed. All ranks have taken part, so
-   * an earlier silence has done no harm.
+   * Records the checkpoint that the attempt has found or committed. Unless the attempt has failed,
+   * forgets that a rank was unreachable, because all ranks took part in the checkpoint.
    */
   void onCheckpoint(long number) {
     hasProgressed |= number > checkpoint.orElse(number);
@@ -308,8 +311,9 @@ public final class JobState {
   }
 
   /**
-   * Returns whether the cause of an aborted attempt can be named. All members must have answered,
-   * and a suspected loss must be confirmed. After the grace period, either condition is enough.
+   * Returns whether the job knows why it has aborted the attempt. All members must have answered
+   * the abort, and the control plane must have confirmed any suspected loss. After {@link
+   * #onGraceExpired}, all answers or a confirmation suffice.
    */
   private boolean isCauseKnown() {
     boolean haveAllAnswered = aborted.cardinality() == procs.size();

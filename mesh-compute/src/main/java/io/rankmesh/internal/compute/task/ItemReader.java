@@ -19,7 +19,10 @@ final class ItemReader {
   private final Semaphore room = new Semaphore(AHEAD_BYTES);
   private volatile boolean isClosed;
 
-  /** Starts to read. {@code failure} gives the last task if the stream throws. */
+  /**
+   * Starts the thread that reads the items. If the stream throws, {@code failure} turns the
+   * exception into a final task.
+   */
   ItemReader(Spliterator<?> items, Function<Object, Task> read, Function<Throwable, Task> failure) {
     Runnable readAll =
         () -> {

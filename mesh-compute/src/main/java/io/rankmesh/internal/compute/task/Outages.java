@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The workers of a {@link TaskFarm} that are down, by index. Compares them with the client's copy
- * of the world, which tells when a rank is back and whether it can return. Not thread-safe.
+ * Tracks the workers of a {@link TaskFarm} that are down, by index. Decides from the {@link
+ * CachedWorld} when to respawn each, and when the map must give up. Not thread-safe.
  */
 final class Outages {
   private final List<ProcId> procs;
@@ -75,7 +75,7 @@ final class Outages {
     return ready;
   }
 
-  /** Returns why the map can't continue, if no worker is running and none can return. */
+  /** Returns why the map can't continue, if no worker is running and none can be respawned. */
   Optional<String> deadEnd(CachedWorld world) {
     boolean isNoRankLeft =
         down.size() == procs.size()

@@ -50,9 +50,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The stream stage that drives a map on its caller's node: it sends the requests of the {@link
- * TaskScheduler} to the {@link TaskWorker}s. It restarts them itself, as {@link Outages} decides,
- * because an actor mesh starts on all ranks or on none, whereas a map uses whichever ranks are
- * there.
+ * TaskScheduler} to the {@link TaskWorker}s. It respawns failed workers one by one, when {@link
+ * Outages} says so. An actor mesh starts on all ranks or on none, but a map must run on whichever
+ * ranks are available.
  */
 final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
   private static final Logger LOG = LoggerFactory.getLogger(TaskFarm.class);

@@ -34,8 +34,8 @@ import java.util.function.Function;
  */
 final class TaskScheduler {
   /**
-   * How often an item is tried. With three attempts, an item that kills its rank spares one of four
-   * ranks and stays within the restart limit.
+   * The most attempts for one item. With three, an item that crashes every rank it runs on leaves
+   * one of four ranks alive, and stays within the world's restart limit.
    */
   static final int MAX_ATTEMPTS = 3;
 
@@ -133,7 +133,7 @@ final class TaskScheduler {
     }
   }
 
-  /** Takes the next result out of the window, if it is there. */
+  /** Removes and returns the next task to emit, or returns empty if its result is not ready. */
   Optional<Task> poll() {
     if (output.isEmpty() || output.element().result == null) {
       return Optional.empty();

@@ -62,7 +62,8 @@ final class TaskWorker {
    *
    * @param isBusy whether an item is still running. The farm requeues those that have not started.
    * @param elapsed time since the start of the batch
-   * @param fatal why no task can succeed on this rank. That ends the map, unless it is a loss.
+   * @param fatal why no task can succeed on this rank. That ends the map, unless the cause is a
+   *     failed transfer.
    */
   record Report(List<Outcome> outcomes, boolean isBusy, Duration elapsed, Optional<Fault> fatal)
       implements MeshSerializable {

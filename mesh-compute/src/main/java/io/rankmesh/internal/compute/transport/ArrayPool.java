@@ -17,7 +17,10 @@ public final class ArrayPool {
   /** The size of the shortest pooled array. Shorter arrays are cheap to allocate. */
   private static final int MIN_BYTES = 128 << 10;
 
-  /** The pool holds at most 32 MiB, and at most a sixteenth of the heap. */
+  /**
+   * The most arrays that the pool holds. Together they take at most 32 MiB, and at most a sixteenth
+   * of the heap.
+   */
   private static final long CAPACITY =
       Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16) / MAX_BYTES;
 

@@ -207,7 +207,8 @@ public final class Connections implements Extension {
 
   /** Returns whether frames for an address go to this connection. */
   boolean uses(DataAddress to, Outbound connection) {
-    // Unlike get, this waits for a computeIfAbsent that is adding the connection.
+    // Read with computeIfPresent. Unlike get, it waits if another thread is still adding the
+    // connection.
     return connection.equals(outbound.computeIfPresent(to.text(), (same, current) -> current));
   }
 

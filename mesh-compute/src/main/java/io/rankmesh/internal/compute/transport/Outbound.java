@@ -133,7 +133,7 @@ final class Outbound {
     int attempts = 0;
     boolean hasWarned = false;
     while (true) {
-      // Not a SocketChannel, which an interrupt would close.
+      // Use a plain Socket, because interrupting a sending thread would close a SocketChannel.
       Socket socket = new Socket(Proxy.NO_PROXY);
       Wire wire = null;
       try {
@@ -148,7 +148,8 @@ final class Outbound {
         Wire.close(socket);
         Duration waited = AwakeClock.since(startNanos);
         boolean isOver = waited.compareTo(node.timeout()) >= 0 || !node.uses(address, this);
-        // Only a peer can refuse or drop a connection. Any other error may be an outage.
+        // Retry a possible network outage until the timeout, but a refused or dropped connection
+        // only a few times.
         boolean isOutage =
             e instanceof IOException && !(e instanceof ConnectException) && !socket.isConnected();
         if (isOver || (!isOutage && ++attempts == OPENING_ATTEMPTS)) {

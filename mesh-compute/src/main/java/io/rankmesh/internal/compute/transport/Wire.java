@@ -160,7 +160,7 @@ final class Wire {
     try {
       socket.close();
     } catch (IOException e) {
-      // It is closed anyway.
+      // Ignore the error, because the socket is closed anyway.
     }
   }
 

@@ -22,7 +22,10 @@ import java.util.stream.Stream;
  * show only {@link StoredWorlds} may then {@link #bypass} it.
  */
 public final class DurableCommits {
-  /** Bounds the replies to repeated reports that pile up behind an overdue write. */
+  /**
+   * The maximum number of replies that queue behind an overdue write. Further replies to reports
+   * may be dropped, because their senders retry.
+   */
   private static final int MAX_WAITING = 100_000;
 
   private final Worlds worlds;
@@ -94,9 +97,9 @@ public final class DurableCommits {
   }
 
   /**
-   * Passes on an expired deadline. An overdue write may have held back what the deadline waits for,
-   * such as a restart. The deadline then starts again after the write, unless a waiting effect
-   * cancels or replaces it.
+   * Passes an expired deadline to {@link Worlds}. If a write is overdue, restarts the deadline
+   * after that write instead, because the write may have delayed the awaited action. A queued
+   * effect can still cancel or replace the deadline.
    */
   public void expired(Effect.StartDeadline start, Instant now) {
     if (isOverdue) {

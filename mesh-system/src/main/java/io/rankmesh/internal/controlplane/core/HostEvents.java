@@ -37,7 +37,10 @@ public record HostEvents(
     Supervision supervision,
     Shutdowns shutdowns,
     Routing routing) {
-  /** The guard of a lost host kills its programs within 4 s. JVM procs exit immediately. */
+  /**
+   * How long to wait until a lost host's programs are dead. Its guard process kills them within 4
+   * s; JVM procs exit immediately.
+   */
   private static final Duration PROGRAMS_KILLED_WITHIN = Duration.ofSeconds(5);
 
   /** Returns the nodes of all hosts that may be running procs. */
@@ -206,8 +209,8 @@ public record HostEvents(
   }
 
   /**
-   * Begins or ends the time in which the programs of a lost host are being killed. No rank starts
-   * then, neither of their world nor of the next one with its name.
+   * Blocks or unblocks the start of ranks in any world of this name. The block lasts while the
+   * programs of a lost host are being killed.
    */
   void hold(WorldId id, boolean isHeld) {
     Optional.ofNullable(state.unconfirmedStops().get(id))

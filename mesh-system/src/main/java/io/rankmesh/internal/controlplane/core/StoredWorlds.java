@@ -23,7 +23,8 @@ import java.util.function.Predicate;
 
 /**
  * The worlds as the next control plane would know them, for queries that can't wait for a write. A
- * world with unstored changes is shown as it was last published, because only stored changes are.
+ * world with unstored changes is shown as it was last published, because the control plane
+ * publishes only stored changes.
  */
 public final class StoredWorlds {
   private final Worlds worlds;
@@ -38,14 +39,17 @@ public final class StoredWorlds {
   public record View(
       List<WorldSnapshot> worlds, List<String> idleHosts, List<String> drainingHosts) {}
 
-  /** The hosts of some worlds and the draining hosts, which updates do not include. */
+  /**
+   * The hosts of some worlds, and the draining hosts. They are kept here because published updates
+   * omit them.
+   */
   private record Hosts(Map<WorldId, List<HostInfo>> ofWorlds, List<String> draining) {}
 
   StoredWorlds(Worlds worlds) {
     this.worlds = worlds;
   }
 
-  /** Notes the state that an earlier control plane has stored. */
+  /** Fills the cache with the worlds that were restored from the store after a takeover. */
   public void restored() {
     for (WorldSnapshot world : worlds.snapshot(SnapshotFilter.all())) {
       published.apply(
@@ -53,12 +57,15 @@ public final class StoredWorlds {
     }
   }
 
-  /** Notes a change that is stored. Returns its events. */
+  /** Applies a stored update to the cached worlds, and returns the resulting events. */
   List<WorldEvent.Change> published(Effect.Publish change) {
     return published.apply(change.delta()).changes();
   }
 
-  /** Notes the state that these records hold. The first state after a takeover is noted whole. */
+  /**
+   * Marks the worlds of these records as being written, and captures their hosts for {@link
+   * #saved}. The first time after a completed takeover, captures the hosts of all worlds.
+   */
   void saving(List<WorldRecord> records) {
     records.forEach(record -> writing.add(record.world()));
     if (worlds.isRestored() && !(isKnown && records.isEmpty())) {

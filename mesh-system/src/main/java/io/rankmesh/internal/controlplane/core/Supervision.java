@@ -185,8 +185,8 @@ public record Supervision(
   }
 
   /**
-   * Handles starts that have ended together, by the word of their host or because it is gone. A
-   * proc's own cluster node is downed without waiting for the failure detector.
+   * Handles procs that have ended together, because their host has reported their exit or is gone.
+   * A proc's own cluster node is downed without waiting for the failure detector.
    */
   void ended(List<ProcSlot> slots, ProcHealth health, Instant now) {
     List<ProcSupervisionState> gone = new ArrayList<>();
@@ -226,7 +226,10 @@ public record Supervision(
     return world.respawns() || !(health instanceof ProcHealth.Expired);
   }
 
-  /** Records a planned stop, which is the reason for returned messages until the rank is back. */
+  /**
+   * Records in a rank's goal that its proc has stopped for a planned restart. Until the rank
+   * rejoins, messages to it are returned with that reason.
+   */
   private static void handOver(WorldState world, ProcSlot slot, ProcHealth health) {
     if (isStopped(world, health)) {
       world.goal().edit(slot.rank(), goal -> goal.isPlanned() ? goal.handedOver() : goal);
@@ -234,8 +237,8 @@ public record Supervision(
   }
 
   /**
-   * Handles the exit of a proc that was asked to stop, which is no failure. In a joint recovery,
-   * though, the proc may have failed on its own before, and be the cause of the loss.
+   * Makes a rank pending after its proc has exited on request. Still records a failure if the proc
+   * had failed by itself, because that may be why all ranks are restarting.
    */
   private void stopped(WorldState world, ProcSlot slot, ProcHealth health, Instant now) {
     world.ranks().transition(slot, new Pending());
@@ -270,8 +273,8 @@ public record Supervision(
   }
 
   /**
-   * Handles an incarnation that has ended unasked, or with its world. A removed node has failed
-   * when it became silent.
+   * Marks a rank as completed or lost when its proc has ended by itself or with its world, and
+   * records any failure. For a removed node, the failure dates from when it became unreachable.
    */
   private void lost(WorldState world, ProcSlot slot, ProcHealth health, Instant now) {
     boolean isCausedByStop = !isFailure(world, slot, health);

@@ -52,8 +52,10 @@ final class Takeover {
   }
 
   /**
-   * @param replaced removes a host that a newer record knows to have been replaced. Records are
-   *     stored one by one, so an older one may still name it.
+   * Loads the stored records, and resumes their eviction deadlines and stops.
+   *
+   * @param replaced removes a host that a newer record has replaced. Records are stored one by one,
+   *     so an older one may still name it.
    */
   void restore(List<WorldRecord> records, Consumer<ClusterNode> replaced, Instant now) {
     isOver = false;
@@ -98,7 +100,7 @@ final class Takeover {
           .ifPresent(ending -> shutdowns.restore(record.world(), ending));
     }
 
-    // Last, because its deadline depends on the worlds.
+    // Resume the stop of the whole mesh last, because its deadline depends on those of the worlds.
     everything.ifPresent(ending -> shutdowns.restore(WorldId.SYSTEM, ending));
   }
 
@@ -131,7 +133,10 @@ final class Takeover {
     world.ranks().in(Starting.class).forEach(slot -> miss(world, slot));
   }
 
-  /** Runs the eviction deadline until the newest incarnation of the rank has joined. */
+  /**
+   * Marks a rank as recovering, unless it already has a goal. The world's eviction deadline then
+   * runs until the rank's newest incarnation joins.
+   */
   private static void miss(WorldState world, ProcSlot slot) {
     if (world.goal().of(slot.rank()).isEmpty()) {
       world.goal().set(slot.rank(), new RankGoal(slot.incarnation(), Cause.RECOVERY));

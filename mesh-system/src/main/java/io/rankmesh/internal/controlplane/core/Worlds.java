@@ -187,12 +187,12 @@ public final class Worlds {
 
   // Hosts and procs
 
-  /** Returns the inputs about hosts and their nodes. */
+  /** Returns the handler of events about hosts and their nodes. */
   public HostEvents hosts() {
     return hosts;
   }
 
-  /** Returns the inputs about the starts, health and exits of procs. */
+  /** Returns the handler of reports about the starts, health and exits of procs. */
   public Supervision procs() {
     return supervision;
   }
@@ -226,12 +226,14 @@ public final class Worlds {
     return joining.join(request, now);
   }
 
-  /** Checks a change and, if it is admitted, edits the desired state. */
+  /**
+   * Validates a {@link Change}, such as a restart or drain, and applies it to the desired state.
+   */
   public ChangeReply apply(String id, Change change, Instant now) {
     return admission.apply(id, change, now);
   }
 
-  /** Returns the progress towards a generation. */
+  /** Returns the progress of the {@link Change} that was accepted with this generation. */
   public Progress progress(Generation generation) {
     return admission.progress(generation);
   }
@@ -304,12 +306,12 @@ public final class Worlds {
 
   // Queries
 
-  /** Returns the subscriber with which a world stops, also while it is stopping. */
+  /** Returns the subscriber whose loss evicts the world, even if the world is already stopping. */
   public Optional<ProcAddress> ownerOf(WorldId world) {
     return state.world(world).flatMap(WorldState::request).flatMap(WorldRequest::owner);
   }
 
-  /** Returns whether a world stops with this subscriber. */
+  /** Returns whether the loss of this subscriber would evict any world. */
   public boolean hasOwner(ProcAddress subscriber) {
     return state.worlds().stream().anyMatch(world -> world.isOwnedBy(subscriber));
   }

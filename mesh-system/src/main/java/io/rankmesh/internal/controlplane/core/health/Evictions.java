@@ -127,8 +127,8 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
   }
 
   /**
-   * Returns how long a world may lack a rank, or is kept after its programs have exited. Before a
-   * joint restart, the other ranks stop.
+   * Returns how long a world may lack a rank, or is kept after its programs have exited. If all
+   * ranks restart together, adds the grace period in which they stop.
    */
   public Duration timeout(WorldState world) {
     if (world.status().isOver()) {

@@ -45,12 +45,17 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
   }
 
   /**
-   * @param change the change as it is stored
-   * @param ranks the ranks that run anew when it is complete
+   * An accepted request.
+   *
+   * @param change the {@link Change} as it is stored
+   * @param ranks the ranks that it restarts
    */
   record Applied(Change change, RankSet ranks) implements Verdict {}
 
-  /** Applies a change, or returns the generation that an earlier request with this id has got. */
+  /**
+   * Validates and applies a {@link Change}. A retry with the same id changes nothing, and gets the
+   * {@link Generation} of the accepted request.
+   */
   public ChangeReply apply(String id, Change change, Instant now) {
     WorldId subject = change.world().name();
     Optional<ChangeRecord> earlier = state.changes(subject).flatMap(log -> log.withId(id));
@@ -71,7 +76,7 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
     return new ChangeReply.Accepted(new Generation(subject, generation));
   }
 
-  /** Returns the outcome of a change, or what it waits for. */
+  /** Returns the outcome of a {@link Change}, or what it waits for. */
   public Progress progress(Generation generation) {
     WorldId id = generation.world();
     Optional<ChangeLog.Open> open = state.changes(id).flatMap(log -> log.open(generation.value()));

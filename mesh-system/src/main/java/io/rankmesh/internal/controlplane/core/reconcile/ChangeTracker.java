@@ -25,12 +25,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides when the changes of a world are complete or have failed. An outcome is stored and never
- * changes.
+ * Decides when the requested restarts and moves of a world are complete or have failed. An outcome
+ * is stored and never changes.
  */
 public record ChangeTracker(MeshState state) {
 
-  /** Begins to track a change that was admitted. */
+  /** Queues the ranks of an accepted restart or move for the reconciler, and starts its timeout. */
   void begin(WorldState world, RankSet ranks) {
     if (!ranks.isEmpty()) {
       world
@@ -45,7 +45,7 @@ public record ChangeTracker(MeshState state) {
     restartDeadline(world);
   }
 
-  /** Gives the changes of the world their whole timeout. */
+  /** Resets the timeout within which the world's restarts and moves must make progress. */
   public void restartDeadline(WorldState world) {
     state.emit(new Effect.StartDeadline(new Deadline.Stalled(world.id()), timeout(world)));
   }
@@ -70,7 +70,10 @@ public record ChangeTracker(MeshState state) {
     }
   }
 
-  /** Completes the changes whose ranks run anew. */
+  /**
+   * Completes each restart or move whose ranks have all restarted. Cancels the timeout if none is
+   * left.
+   */
   void complete(WorldState world) {
     for (ChangeLog.Open change : world.changes().open()) {
       if (change.awaited().isEmpty()) {
@@ -102,7 +105,9 @@ public record ChangeTracker(MeshState state) {
     }
   }
 
-  /** Returns the change if it moves this rank, and does not only restart it jointly. */
+  /**
+   * Returns the request if it is a move that selects this rank; empty if the rank merely restarts.
+   */
   private static Optional<Change.Move> moveOf(ChangeRecord change, int rank) {
     return change.change() instanceof Change.Move move
             && (move.ranks().isEmpty() || move.ranks().contains(rank))
@@ -127,7 +132,10 @@ public record ChangeTracker(MeshState state) {
 
   // Failures
 
-  /** Fails the changes of a world that have made no progress. The goals of its ranks remain. */
+  /**
+   * Fails a world's restart and move requests after a timeout without progress, unless it is being
+   * debugged. The ranks still restart when they can.
+   */
   public void stalled(WorldState world) {
     if (world.isDebugged()) {
       return;
@@ -146,7 +154,9 @@ public record ChangeTracker(MeshState state) {
 
   // Progress
 
-  /** Returns what a change waits for: a line for each of the first ranks, or for adjacent ones. */
+  /**
+   * Describes what a restart or move waits for: the missing hosts, and the first unfinished ranks.
+   */
   List<String> remaining(WorldState world, ChangeLog.Open change) {
     List<String> lines = new ArrayList<>();
     int unplaced = world.ranks().countUnplaced();
@@ -170,7 +180,7 @@ public record ChangeTracker(MeshState state) {
     return lines;
   }
 
-  /** Returns what a rank is doing for a change. */
+  /** Returns a rank's line in a progress report, such as {@code train[3]: waiting to stop}. */
   static String line(WorldState world, ProcSlot slot) {
     if (world.isStopping()) {
       return slot.proc() + ": its world is being stopped";

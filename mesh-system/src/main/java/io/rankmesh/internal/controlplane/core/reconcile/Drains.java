@@ -177,7 +177,10 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
         .toList();
   }
 
-  /** Shuts down the hosts whose ranks run elsewhere. By force, ranks that can't move are lost. */
+  /**
+   * Shuts down each draining host whose ranks have left. A forced drain terminates the ranks that
+   * can't move.
+   */
   void shutDownDrainedHosts() {
     for (HostNode host : state.hosts().drains().keySet()) {
       if (!shutdowns.isShuttingDown(host)

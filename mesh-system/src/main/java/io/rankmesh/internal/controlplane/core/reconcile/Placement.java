@@ -49,14 +49,17 @@ final class Placement {
     this.spares = state.hosts().spareFor(world).iterator();
   }
 
-  /** Returns the targets of those of the ranks for which there is room. */
+  /** Chooses a host for each of these ranks. Omits the ranks for which no host has room. */
   static Map<Integer, Target> of(MeshState state, WorldState world, Collection<Integer> ranks) {
     Placement placement = new Placement(state, world);
     ranks.forEach(placement::place);
     return placement.plan;
   }
 
-  /** Returns targets for the ranks that were never placed, up to the first without room. */
+  /**
+   * Chooses hosts for the ranks that never had one. Stops at the first rank for which no host has
+   * room.
+   */
   static Map<Integer, Target> ofUnplaced(MeshState state, WorldState world) {
     Placement placement = new Placement(state, world);
     Iterator<Integer> ranks = world.ranks().unplaced().iterator();
@@ -68,7 +71,7 @@ final class Placement {
   }
 
   /**
-   * Returns targets other than their current hosts, among the permitted ones. A joint restart
+   * Chooses a permitted host for each of these ranks, other than its current one. A joint restart
    * includes the completed ranks, so the plan leaves room for those whose hosts are gone.
    */
   static Map<Integer, Target> ofMove(
@@ -172,7 +175,7 @@ final class Placement {
     return Optional.empty();
   }
 
-  /** Returns the lowest host rank that no rank has by its number or otherwise. */
+  /** Returns the lowest unused host index after those that the world's initial layout needs. */
   private int freeHostRank() {
     int next = world.request().orElseThrow().hostsNeeded();
     while (hostAt(next).isPresent() || load(next) > 0) {

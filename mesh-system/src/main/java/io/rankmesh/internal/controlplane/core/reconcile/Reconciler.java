@@ -93,7 +93,7 @@ public record Reconciler(
   /** What the reconciler does next for a rank. */
   private enum Step {
     NONE,
-    /** The goal is reached, or can't be. */
+    /** Removes the rank's goal, which is reached or can't be reached. */
     FORGET_GOAL,
     /** The rank was lost: it gets a new goal, or has failed. */
     RECOVER,
@@ -146,7 +146,7 @@ public record Reconciler(
             || ended.health() instanceof ProcHealth.ConnectionFailure);
   }
 
-  /** Applies the recovery policy to a lost rank: it becomes outdated, or it has failed. */
+  /** Applies the recovery policy to a lost rank: marks it for a restart, or else as failed. */
   private void recover(WorldState world, ProcSlot slot, Instant now) {
     if (world.respawns() && world.goal().isOutdated(slot)) {
       return; // lost together with another rank, whose joint restart includes it

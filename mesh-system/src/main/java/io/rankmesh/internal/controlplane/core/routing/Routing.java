@@ -155,7 +155,9 @@ public final class Routing {
   }
 
   /**
-   * @param gone the last states of the procs under the name
+   * Tells the recipients to forget the addresses of a world or proc.
+   *
+   * @param gone the last states of the procs that {@code prefix} covers
    */
   private void unbind(Set<ProcId> recipients, MeshName prefix, List<ProcSupervisionState> gone) {
     Set<Long> ended = nodes(gone, this::hasProcessExited);

@@ -11,11 +11,15 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The recent changes of a world or of the hosts, with their outcomes. The log of a world is passed
- * on to the next world of its name, so that a late request or poll finds its change.
+ * The recent restarts and moves of a world, or the recent drains of hosts, with their outcomes. The
+ * log of a world is passed on to the next world of its name, so that a late request or poll finds
+ * its change.
  */
 public final class ChangeLog {
-  /** Limits the size of the record. Further changes are refused while so many are in progress. */
+  /**
+   * The maximum number of entries, which bounds the stored record. The control plane refuses
+   * further requests while this many are in progress.
+   */
   public static final int MAX_CHANGES = 256;
 
   private static final int MAX_REASON_CHARACTERS = 2_000;
@@ -33,14 +37,16 @@ public final class ChangeLog {
   private final Runnable changed;
 
   /**
-   * A change in progress.
+   * A restart, move or drain in progress.
    *
-   * @param awaited those of its ranks that do not run anew yet
+   * @param awaited its ranks that have not restarted yet
    */
   public record Open(ChangeRecord record, RankRuns awaited) {}
 
   /**
-   * @param changed marks the record that contains the log
+   * Creates an empty log.
+   *
+   * @param changed called after each edit, so that the control plane stores the log
    */
   ChangeLog(Runnable changed) {
     this.changed = changed;
@@ -68,7 +74,10 @@ public final class ChangeLog {
     return open.containsKey(change.record().generation());
   }
 
-  /** Adds a change. Its generation is a time in milliseconds. */
+  /**
+   * Adds an accepted request, and discards old finished ones. Their generations, which are times in
+   * milliseconds, give their ages.
+   */
   public void add(ChangeRecord change) {
     all.put(change.generation(), change);
     if (change.outcome().isEmpty()) {

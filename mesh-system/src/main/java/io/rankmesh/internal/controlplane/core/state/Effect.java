@@ -45,7 +45,7 @@ public sealed interface Effect {
     /** Returns the longest grace period that one of the procs may have. */
     Duration longest();
 
-    /** Returns whether it stops the procs of a world that has this newest incarnation number. */
+    /** Returns whether this request stops all procs of the world, up to this incarnation number. */
     default boolean covers(WorldId world, long newestIncarnation) {
       return !(this instanceof StopWorldOnHost stop)
           || (stop.world().equals(world) && stop.newestIncarnation() >= newestIncarnation);

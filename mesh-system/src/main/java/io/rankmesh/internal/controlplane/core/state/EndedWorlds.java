@@ -14,12 +14,18 @@ import java.util.Map;
 
 /** The worlds that this control plane has removed last, so that the state shows how they ended. */
 public final class EndedWorlds {
-  /** Bounds the memory. The newest world is kept even if it has more procs. */
+  /**
+   * The maximum number of procs in all remembered worlds, which bounds the memory. The newest world
+   * is kept even if it has more procs.
+   */
   private static final int MAX_PROCS = 10_000;
 
   private final Map<WorldId, EndedWorld> byName = new LinkedHashMap<>();
 
-  /** Returns the end of a world, without the procs that have ended as they should. */
+  /**
+   * Returns the entry for a removed world. Omits the procs that stopped with it, and all procs if
+   * it has completed.
+   */
   public static EndedWorld of(WorldSnapshot last, WorldEvent.Change event) {
     List<ProcInfo> ended =
         last.status() instanceof WorldStatus.Completed

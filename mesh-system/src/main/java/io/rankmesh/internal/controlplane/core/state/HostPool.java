@@ -262,7 +262,10 @@ public final class HostPool {
     usedSpares.remove(world, 0);
   }
 
-  /** Returns the health of the procs on an unreachable node, which names the host on it. */
+  /**
+   * Returns the health for the procs of an unreachable node. If the node is a host, the result
+   * names it as the cause.
+   */
   public ProcHealth unreachableHealth(ClusterNode node) {
     return new ProcHealth.Unreachable(on(node).map(HostNode::node));
   }

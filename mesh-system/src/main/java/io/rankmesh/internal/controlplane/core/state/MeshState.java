@@ -95,7 +95,10 @@ public final class MeshState {
     return limits;
   }
 
-  /** Returns how long the procs of a world may take to stop, or have in its current stop. */
+  /**
+   * Returns how long a world's procs may take to stop. A stop in progress may override the world's
+   * own value.
+   */
   public Duration gracePeriod(WorldState world) {
     return shutdown(world.id())
         .flatMap(shutdown -> shutdown.ending().gracePeriod())
@@ -169,7 +172,8 @@ public final class MeshState {
   // Subscribers
 
   /**
-   * Marks a rank for subscribers, unless it is stopping and is therefore expected to fall silent.
+   * Includes a proc's new health in the next update to subscribers. Skips a stopping proc, which is
+   * expected to fall silent.
    */
   private void onHealthChanged(ProcId proc) {
     if (slot(proc).filter(slot -> !(slot.state() instanceof RankState.Stopping)).isPresent()) {
@@ -242,7 +246,10 @@ public final class MeshState {
     needHosts.forEach(id -> requireNonNull(worlds.get(id)).queue().retryPlacement());
   }
 
-  /** Wakes the worlds that may have planned with this host. */
+  /**
+   * Makes the reconciler check the waiting ranks of this host's worlds again, because they may need
+   * another host.
+   */
   public void hostUnusable(HostNode host) {
     worldsOn(host).forEach(world -> world.queue().retryAll());
   }
@@ -292,7 +299,10 @@ public final class MeshState {
     return world(proc.world()).flatMap(world -> world.slot(proc));
   }
 
-  /** Returns the slots whose newest incarnations are these. */
+  /**
+   * Returns the {@link ProcSlot} of each of these procs, unless its rank now has another
+   * incarnation.
+   */
   public Stream<ProcSlot> slots(ProcIncarnations procs) {
     return procs.stream()
         .flatMap(proc -> slot(proc.proc()).stream())
@@ -304,7 +314,10 @@ public final class MeshState {
     return hosts.worldsOn(host).stream().map(worlds::get).toList();
   }
 
-  /** Returns the changes of the worlds with this name or, for {@code system}, of the hosts. */
+  /**
+   * Returns the {@link ChangeLog} of the worlds with this name or, for {@code system}, of the
+   * hosts.
+   */
   public Optional<ChangeLog> changes(WorldId id) {
     return id.equals(WorldId.SYSTEM)
         ? Optional.of(hostChanges)
@@ -372,7 +385,7 @@ public final class MeshState {
     return requireNonNull(unconfirmedStops.get(world));
   }
 
-  /** Sets what is left of a stopped world. It is forgotten when no proc can be running. */
+  /** Records where procs of a stopped world may still run. Removes the entry once none can. */
   public void unconfirmedStop(WorldId world, UnconfirmedStop left) {
     unconfirmedStops.put(world, left);
     if (left.hosts().isEmpty() && !left.isHeld()) {

@@ -51,7 +51,7 @@ public record ProcSlot(
     return new ProcSlot(proc, Optional.of(other), incarnation, host, lostIncarnation, state);
   }
 
-  /** Returns the stored form. */
+  /** Returns what the control plane stores about this rank. */
   Assignment toAssignment(int procsPerHost) {
     Optional<ProcHealth> exit = Optional.empty();
     Assignment.Phase phase =
@@ -75,7 +75,10 @@ public record ProcSlot(
     return state.joined();
   }
 
-  /** Returns whether a process may run that is not known to be lost. */
+  /**
+   * Returns whether the rank may have a process: it is starting, running, stopping or expected to
+   * rejoin.
+   */
   public boolean hasProcess() {
     return state.isActive() || state instanceof Stopping;
   }
@@ -91,7 +94,10 @@ public record ProcSlot(
         && joined().filter(proc -> proc.ownNode().equals(host.get().clusterNode())).isPresent();
   }
 
-  /** Returns the request to join on behalf of a started program whose agent can't. */
+  /**
+   * Builds a join request for a program that has exited before its agent could join. Empty unless
+   * the rank is starting and its host has reported a process.
+   */
   public Optional<JoinRequest> lateJoin() {
     if (host.isEmpty() || !(state instanceof Starting) || awaitsProcess()) {
       return Optional.empty();

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 
 /**
  * The observed state of the ranks of one world. Each change marks the rank for the reconciler. A
- * rank has a slot once it was placed or has joined, so a world that lacks hosts takes no memory.
+ * rank has a {@link ProcSlot} once it was placed or has joined, so a world that lacks hosts takes
+ * no memory.
  */
 public final class RankTable {
   /** Maximum number of different exits in one record, so that the record fits into a message. */
@@ -52,7 +53,10 @@ public final class RankTable {
     return Optional.ofNullable(slots.get(rank));
   }
 
-  /** Returns the slots of those of the ranks that have one. */
+  /**
+   * Returns the {@link ProcSlot}s of these ranks. Skips ranks that were never placed and have not
+   * joined.
+   */
   public List<ProcSlot> get(RankSet ranks) {
     return ranks.stream().mapToObj(slots::get).filter(slot -> slot != null).toList();
   }
@@ -77,7 +81,7 @@ public final class RankTable {
     return byState.count(state);
   }
 
-  /** Returns the ranks that have no slot, lazily. */
+  /** Returns the ranks that were never placed on a host and have not joined, lazily. */
   public IntStream unplaced() {
     return IntStream.iterate(
         present.nextAbsent(0), rank -> rank < size(), rank -> present.nextAbsent(rank + 1));
@@ -96,7 +100,7 @@ public final class RankTable {
     return world.request().isPresent() ? world.shape().size() : Integer.MAX_VALUE;
   }
 
-  /** Returns the slots that belong to a host rank. */
+  /** Returns the {@link ProcSlot}s of the ranks that are assigned to the host with this index. */
   public List<ProcSlot> on(int hostRank) {
     return get(byHostRank.ranks(hostRank));
   }
@@ -110,7 +114,10 @@ public final class RankTable {
     return byHostRank.count(hostRank);
   }
 
-  /** Returns whether a rank does not belong to the host that its number determines. */
+  /**
+   * Returns whether any rank is assigned to another host index than its default, {@code rank /
+   * procsPerHost}.
+   */
   boolean hasMoved() {
     return moved > 0;
   }
@@ -218,7 +225,10 @@ public final class RankTable {
     }
   }
 
-  /** Returns the stored form, at a cost that depends on its size, not on the number of ranks. */
+  /**
+   * Returns the ranks for the store, grouped by {@link Assignment}. The cost depends on the size of
+   * the result, not on the number of ranks.
+   */
   public List<WorldRecord.Ranks> toRecord() {
     List<WorldRecord.Ranks> groups = new ArrayList<>();
     RankIndex<Assignment> others = new RankIndex<>();

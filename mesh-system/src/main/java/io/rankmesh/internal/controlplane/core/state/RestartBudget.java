@@ -15,12 +15,15 @@ import java.util.TreeMap;
  * are not among them.
  */
 public final class RestartBudget {
-  /** Limits the size of the record. A takeover forgets older losses. */
+  /** The maximum number of losses in the world's stored record. A takeover forgets older losses. */
   private static final int MAX_STORED = 500;
 
   private final Deque<Death> stored = new ArrayDeque<>();
 
-  /** By rank; the ranks of a world that restarts jointly share one list. */
+  /**
+   * The losses that count toward the restart limit, by rank. Ranks of a world that restarts jointly
+   * share one list.
+   */
   private final Map<Integer, List<Death>> deaths = new TreeMap<>();
 
   private final WorldState world;

@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The parts of one world that have changed since its last update. Changes during a stop are not
- * marked: most are its effects, and the failures among them are part of the world's end.
+ * The parts of one world that have changed since the last update to subscribers. Ignores changes
+ * while the world stops: the stop causes most of them, and the world's final state reports any
+ * failures.
  */
 public final class Unpublished {
   private final MeshState mesh;
@@ -29,7 +30,7 @@ public final class Unpublished {
     }
   }
 
-  /** Marks the status and the problems of the world. */
+  /** Includes the world's status and problems in the next update to subscribers. */
   public void status() {
     hasStatus |= mesh.markUnpublished(world);
   }

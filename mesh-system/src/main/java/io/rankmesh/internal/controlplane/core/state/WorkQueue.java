@@ -19,7 +19,10 @@ public final class WorkQueue {
     this.wake = wake;
   }
 
-  /** Marks a rank whose state or goal has changed. It no longer waits. */
+  /**
+   * Queues a rank for the reconciler after its state or goal has changed, and removes it from the
+   * waiting sets.
+   */
   public void add(int rank) {
     needHost.remove(rank);
     readyToStop.remove(rank);
@@ -28,14 +31,14 @@ public final class WorkQueue {
     wake.run();
   }
 
-  /** Marks the ranks that lack a host, because one may have room now. */
+  /** Queues the ranks that lack a host for the reconciler, because a host may have room now. */
   public void retryPlacement() {
     mayHaveRoom = true;
     needHost.take().stream().forEach(dirty::add);
     wake.run();
   }
 
-  /** Marks all waiting ranks, because a host may no longer be usable. */
+  /** Queues all waiting ranks for the reconciler, because a host may no longer be usable. */
   void retryAll() {
     retryPlacement();
     readyToStop.take().stream().forEach(dirty::add);
@@ -58,7 +61,7 @@ public final class WorkQueue {
     return needHost;
   }
 
-  /** Returns the outdated ranks whose next incarnation has a host. */
+  /** Returns the ranks that must stop for a restart, and whose next incarnation has a host. */
   public RankRuns readyToStop() {
     return readyToStop;
   }

@@ -79,8 +79,8 @@ public final class WorldGoal {
   // Edits
 
   /**
-   * Outdates the newest incarnations of these ranks, or of all ranks if they restart jointly. A
-   * planned change that interrupts a recovery gives it the whole eviction timeout again.
+   * Marks these ranks for a restart, with all ranks that must restart together with them. A planned
+   * restart that interrupts a recovery resets the world's eviction timeout.
    */
   public void outdate(Collection<ProcSlot> slots, Cause cause) {
     for (ProcSlot slot : world.restartingWith(slots)) {

@@ -98,7 +98,10 @@ public final class WorldHosts {
     return mayHaveRoom.stream().map(byRank::get);
   }
 
-  /** Returns whether no rank has left, or is leaving, the host that its number determines. */
+  /**
+   * Returns whether every rank has its default host index, {@code rank / procsPerHost}, and none is
+   * moving.
+   */
   public boolean isRegular() {
     return !world.ranks().hasMoved() && !world.goal().isMoving();
   }
@@ -157,7 +160,10 @@ public final class WorldHosts {
     }
   }
 
-  /** Offers the room that a rank has left to others. A drain releases its host itself. */
+  /**
+   * After a rank has left a host, retries the placement of waiting ranks. Calls {@link
+   * #removeIfEmpty} for that host, unless it is draining.
+   */
   void vacate(Optional<Integer> before, Optional<Integer> after) {
     if (before.isPresent() && !before.equals(after)) {
       mayHaveRoom.add(before.get());

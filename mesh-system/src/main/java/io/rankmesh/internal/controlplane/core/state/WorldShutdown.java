@@ -96,7 +96,7 @@ public final class WorldShutdown {
     return ending.evictedFor().isPresent();
   }
 
-  /** Returns why a change that is in progress fails. */
+  /** Returns the error message for a restart, move or drain that this stop interrupts. */
   public String interruption() {
     if (world.equals(WorldId.SYSTEM)) {
       return "mesh: it was stopped before the drain was complete";
@@ -122,7 +122,10 @@ public final class WorldShutdown {
     awaitedHosts.put(node.address(), node);
   }
 
-  /** Lets a restored stop of the system complete. The records do not name its idle hosts. */
+  /**
+   * Records that the cluster's members are known. After a takeover, a stop of the whole mesh waits
+   * for that, because the store does not list idle hosts.
+   */
   public void membersAreKnown() {
     awaitsMembers = false;
   }
