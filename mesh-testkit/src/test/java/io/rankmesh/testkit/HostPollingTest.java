@@ -15,6 +15,7 @@ import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.internal.controlplane.SystemSettings;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
+import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.HostId;
@@ -96,6 +97,18 @@ class HostPollingTest {
     assertThat(spawn.procs())
         .isEqualTo(new ProcIncarnations(TRAIN, RankSet.range(0, 2), plane.incarnation()));
     plane.expectNoMessage(agent);
+  }
+
+  @Test
+  @DisplayName("HA-35: a host whose first announcement has a fault gets no ranks")
+  void spawnsNothingOnABrokenHost() {
+    plane.create(TRAIN, 2);
+    hostIsUp("h");
+    HostNode host = plane.announcement("h", Optional.empty(), agent).host();
+
+    poll().replyTo().tell(new HostMessage.Announcement(host, List.of(), Optional.of("no fork")));
+
+    assertThat(plane.snapshot().idleHosts()).containsExactly("h");
   }
 
   @Test

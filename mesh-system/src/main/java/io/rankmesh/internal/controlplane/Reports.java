@@ -241,8 +241,8 @@ public final class Reports {
     if (poll != null) {
       timers.startTimerWithFixedDelay(
           host.clusterNode(), poll, setup.settings().hostReportInterval());
-      worlds.hosts().hasFault(host, announcement.fault());
       worlds.hosts().reported(host, announcement.procs(), setup.now());
+      worlds.hosts().hasFault(host, announcement.fault());
     }
   }
 }

@@ -82,6 +82,32 @@ class BrokenHostsTest {
     assertThat(scene.cachedWorld().summary().problems().others()).isEmpty();
   }
 
+  @Test
+  void aWorldNamesTheLatestFaultOfAHost() {
+    scene.poolHosts("p");
+    announces(Optional.of("no fork"));
+    scene.create(TRAIN, 1, 1);
+
+    announces(Optional.of("no space"));
+
+    assertThat(scene.cachedWorld().summary().problems().others())
+        .containsExactly(new WorldCause.BrokenHost("p", "no space"));
+  }
+
+  @Test
+  void theLateAnnouncementOfADrainedHostLeavesNoFault() {
+    scene.poolHosts("p");
+    scene.drain("p");
+    scene.hostAnswers("p", Optional.empty());
+
+    scene.lists("p");
+    announces(Optional.of("no fork"));
+    scene.removed("p");
+    scene.create(TRAIN, 1, 1);
+
+    assertThat(scene.snapshot(TRAIN).problems().others()).isEmpty();
+  }
+
   private void announces(Optional<String> fault) {
     scene.effectsOf(worlds -> worlds.hosts().hasFault(Given.poolHost("p"), fault));
   }

@@ -74,11 +74,10 @@ public final class HostPool {
   }
 
   /** Removes the host of a node that is gone, or one that was asked to shut down. */
-  public void remove(String node) {
+  void remove(String node) {
     Entry entry = byNode.remove(node);
     if (entry != null) {
       versions.remove(entry.host.clusterNode());
-      faults.remove(entry.host);
       delist(entry);
     }
   }
@@ -147,7 +146,9 @@ public final class HostPool {
 
   /** Sets why a host can't start processes, or that it can. Returns whether that is a change. */
   boolean fault(HostNode host, Optional<String> fault) {
-    return fault.isPresent() ? faults.put(host, fault.get()) == null : faults.remove(host) != null;
+    return fault.isPresent()
+        ? contains(host) && !fault.get().equals(faults.put(host, fault.get()))
+        : faults.remove(host) != null;
   }
 
   /**
