@@ -13,9 +13,11 @@ import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -163,5 +165,23 @@ class HostEndTest {
     assertThat(host.exits.receiveMessage().exit().outcome())
         .isEqualTo(new Outcome.HostShutDown(TestHost.NODE, 143));
     left.complete(Done.getInstance());
+  }
+
+  @Test
+  @DisplayName("HA-16: an exiting host starts no rank, because it is about to release its lease")
+  void startsNothingWhileItExits() {
+    var agent = host.probe(ProcMessage.class);
+    ProcessHandle process = host.joinedJvm(TRAIN, agent.getRef());
+    kit.system().terminate();
+    agent.expectMessageClass(ResourceMessage.StopAll.class);
+
+    var reply =
+        host.requestSpawn(
+            TestHost.EPOCH, new Environment.Local(), List.of(TestHost.proc(TRAIN, 1)));
+    List<ProcIncarnation> running = host.procs();
+    process.destroyForcibly();
+
+    assertThat(running).containsExactly(TestHost.proc(TRAIN, 0));
+    reply.expectNoMessage(Duration.ZERO);
   }
 }

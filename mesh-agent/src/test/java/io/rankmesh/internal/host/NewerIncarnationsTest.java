@@ -3,6 +3,7 @@ package io.rankmesh.internal.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
@@ -13,7 +14,11 @@ import io.rankmesh.admin.ProcExit.Outcome.Signaled;
 import io.rankmesh.admin.ShutdownReport.ProcTermination;
 import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
 import io.rankmesh.internal.os.ProcessState;
+import io.rankmesh.internal.proc.lifecycle.LocalProc;
+import io.rankmesh.internal.proc.lifecycle.LocalProcs;
+import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
@@ -21,6 +26,7 @@ import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.io.IOException;
 import java.time.Duration;
@@ -167,6 +173,22 @@ class NewerIncarnationsTest extends HostTest {
     host.exits.expectTerminated(older.agent());
     assertThat(host.procs()).containsExactly(incarnation(NEXT));
     host.exits.expectNoMessage(Duration.ZERO);
+  }
+
+  @Test
+  @DisplayName("SA-21: late requests to stop an older incarnation spare the newer one")
+  void lateStopsSpareTheNewerIncarnation() {
+    spawn(NEXT, LOCAL);
+    LocalProc newer = LocalProcs.get(kit.system()).find(nextJoin(NEXT).proc()).orElseThrow();
+    ProcIncarnations older = new ProcIncarnations(TRAIN, RankSet.range(0, 1), TestHost.START);
+
+    host.agent.tell(new HostMessage.StopProcs(TestHost.EPOCH, older, TestHost.LONG, "a test"));
+    host.agent.tell(
+        new HostMessage.TerminateProcs(TestHost.EPOCH, older, kit.system().ignoreRef()));
+
+    host.exits.expectMessage(TestHost.exited(TRAIN.proc(0), new Outcome.Forgotten()));
+    assertThat(Waiting.get(newer.spawn("next", String.class, Behaviors.<String>ignore())))
+        .isNotNull();
   }
 
   /** Returns how the older process ended. It was terminated and killed; either signal can win. */

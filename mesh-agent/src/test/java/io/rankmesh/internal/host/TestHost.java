@@ -223,14 +223,16 @@ final class TestHost implements AutoCloseable {
   }
 
   SpawnProcReply spawn(Epoch epoch, Environment environment, WorldId world, int... ranks) {
-    return spawn(epoch, environment, IntStream.of(ranks).mapToObj(r -> proc(world, r)).toList());
+    List<ProcIncarnation> procs = IntStream.of(ranks).mapToObj(r -> proc(world, r)).toList();
+    return requestSpawn(epoch, environment, procs).receiveMessage();
   }
 
   SpawnProcReply spawn(ProcIncarnation proc, Environment environment) {
-    return spawn(EPOCH, environment, List.of(proc));
+    return requestSpawn(EPOCH, environment, List.of(proc)).receiveMessage();
   }
 
-  private SpawnProcReply spawn(Epoch epoch, Environment environment, List<ProcIncarnation> procs) {
+  TestProbe<SpawnProcReply> requestSpawn(
+      Epoch epoch, Environment environment, List<ProcIncarnation> procs) {
     TestProbe<SpawnProcReply> caller = probe(SpawnProcReply.class);
     ProcIncarnations starts = ProcIncarnations.of(procs).get(0);
     agent.tell(
@@ -247,7 +249,7 @@ final class TestHost implements AutoCloseable {
             outputReader,
             RankSet.none(),
             caller.getRef()));
-    return caller.receiveMessage();
+    return caller;
   }
 
   TestProbe<HostStopResult> stopWorld(WorldId world, Duration timeout) {

@@ -7,49 +7,43 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.internal.link.FailingLinks;
 import io.rankmesh.internal.proc.TestCaster.Answers;
 import io.rankmesh.protocol.routing.AskFailure;
 import io.rankmesh.testing.Waiting;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the caller of an ask learns about failed transfers. */
 class AskTransfersTest {
-  @AutoClose private static final TestNode HERE = new TestNode(TestNode.SLOW_LINKS);
+  @AutoClose private static final TestNode HERE = new TestNode();
 
-  @AutoClose
-  private static final TestNode THERE =
-      new TestNode(TestNode.SLOW_LINKS, "mesh.link.advanced.queue-bytes = 400 KiB");
+  @AutoClose private static final TestNode THERE = new TestNode("mesh.link.advanced.queue = 1");
 
   private final TestProbe<Request> asked = HERE.probe(Request.class);
 
   record Request(byte[] data, ActorRef<Object> replyTo) implements MeshSerializable {}
 
   @Test
-  @Tag("slow")
-  @DisplayName("a reply that the link returns fails its member with the reason")
+  @DisplayName("a reply that a full link returns fails its member, even if the report does not fit")
   void aReturnedReplyIsAFailure() {
     CastWorld world = world(THERE);
-    AskFailure failure =
-        Waiting.present(
-            "a reply that does not fit into the queue behind another one",
-            () -> {
-              List<Answers> asks = List.of(ask(world), ask(world));
-              for (Request request : asked.receiveSeveralMessages(2)) {
-                request.replyTo().tell(new byte[TestNode.SLOW_BYTES]);
-              }
-              return asks.stream()
-                  .map(ask -> ask.next(1).get(3))
-                  .filter(AskFailure.class::isInstance)
-                  .map(AskFailure.class::cast)
-                  .findAny();
-            });
+    List<Answers> asks = List.of(ask(world), ask(world), ask(world));
+    List<Request> requests = asked.receiveSeveralMessages(3);
 
-    assertThat(failure.cause()).isInstanceOf(FailureCause.ReplyLost.class);
-    assertThat(failure.message()).contains("its reply could not be delivered", "queue-bytes");
+    FailingLinks.stallDuring(
+        THERE.links,
+        HERE.address(),
+        () -> requests.forEach(request -> request.replyTo().tell("reply")));
+
+    assertThat(asks.get(0).next(1)).containsValue("reply");
+    for (Answers overflowed : asks.subList(1, 3)) {
+      AskFailure failure = (AskFailure) overflowed.next(1).get(3);
+      assertThat(failure.cause()).isInstanceOf(FailureCause.ReplyLost.class);
+      assertThat(failure.message()).contains("its reply could not be delivered", "advanced.queue");
+    }
   }
 
   @Test

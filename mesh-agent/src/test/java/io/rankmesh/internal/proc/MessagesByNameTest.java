@@ -370,6 +370,20 @@ class MessagesByNameTest {
     return after.returned().getOrDefault(reason, 0L) - none.getOrDefault(reason, 0L);
   }
 
+  @Test
+  @DisplayName("RT-5: the queue of a blocked actor on the sender's node is limited too")
+  void theQueueOnTheSameNodeIsLimited() {
+    CountDownLatch released = new CountDownLatch(1);
+    near.spawn("stuck", Integer.class, stuck(released));
+
+    try {
+      send(0, 5002, near.actor("stuck").inbox());
+      assertThat(back().cause()).isInstanceOf(Overflow.class);
+    } finally {
+      released.countDown();
+    }
+  }
+
   private void send(int from, int to, PortId port) {
     for (int i = from; i < to; i++) {
       client.send(port, i);

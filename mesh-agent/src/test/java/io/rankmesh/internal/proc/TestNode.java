@@ -28,13 +28,8 @@ final class TestNode implements AutoCloseable {
   /** Settings for a lease that expires soon. Messages that miss it are resent, not returned. */
   static final String SHORT_LEASE = "mesh.link.advanced.lease = 400ms";
 
-  /** Settings with which a node takes hundreds of round trips to send {@link #SLOW_BYTES}. */
-  static final String SLOW_LINKS = "mesh.link.advanced { frame-bytes = 1 KiB, window = 2 KiB }";
-
   /** Settings with which a node ends without closing its links, as if it had crashed. */
   static final String CRASHES = "akka.coordinated-shutdown.run-by-actor-system-terminate = off";
-
-  static final int SLOW_BYTES = 500_000;
 
   /**
    * Akka quarantines the address of a node that has ended after this time, until a new node there

@@ -96,4 +96,36 @@ class GracePeriodsTest {
     assertThat(scene.recordOf(SLOW).ending().orElseThrow().gracePeriod())
         .contains(Scene.PROC_TIMEOUT);
   }
+
+  @Test
+  @DisplayName("SA-16: procs get their world's grace period, even on a host that missed the stop")
+  void aLateHostGetsTheWholeGracePeriod() {
+    scene.stopWithOwnGracePeriods(scene.scope(SLOW));
+    assertThat(scene.all(Effect.StopProc.class))
+        .extracting(Effect.StopProc::timeout)
+        .containsOnly(HOUR);
+    scene.graceIsOver(SLOW);
+    scene.forgetEffects();
+
+    scene.poolHosts("q");
+
+    assertThat(scene.all(Effect.StopWorldOnHost.class))
+        .extracting(Effect.StopWorldOnHost::gracePeriod)
+        .containsExactly(HOUR);
+  }
+
+  @Test
+  @DisplayName("SA-17: a shutdown waits for the whole grace period after a host has returned")
+  void aReturningHostRestartsTheDeadlines() {
+    scene.unreachable("q");
+    scene.stopWithOwnGracePeriods(new StopScope.Everything());
+    scene.forgetEffects();
+
+    scene.reachable("q");
+
+    assertThat(scene.all(StartDeadline.class))
+        .contains(
+            new StartDeadline(new Deadline.StopTimeout(SLOW), WAIT),
+            new StartDeadline(new Deadline.StopTimeout(WorldId.SYSTEM), WAIT));
+  }
 }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Environment;
 import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.protocol.host.HostMessage.HostStopResult;
 import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
@@ -186,6 +187,17 @@ class UnconfirmedStopTest {
     scene.removed(Given.ownNode(lost.proc()));
 
     assertThat(scene.lists("q", lost)).hasAtLeastOneElementOfType(Effect.TerminateProcs.class);
+  }
+
+  @Test
+  @DisplayName("SA-26: a host that has ignored a stop has not confirmed it")
+  void anIgnoredStopStaysUnconfirmed() {
+    stopsDuringAPartition();
+
+    HostStopResult ignored = new HostStopResult("p", List.of(), Optional.of("an older epoch"));
+    scene.worlds.hosts().stopped(stop, ignored, scene.now);
+
+    assertThat(refusal()).contains("have not confirmed its stop: p");
   }
 
   private void stopsDuringAPartition() {
