@@ -93,9 +93,9 @@ class CollectivesTest {
         });
   }
 
-  /** In the long array, only two blocks have more than the 16 segments of a ring's window. */
+  /** In the long array, only two blocks have more than a ring's window of 4 × 504 KiB. */
   @ParameterizedTest
-  @ValueSource(ints = {1000, 5 * 16 * Collective.SMALL_BYTES / Long.BYTES + 2})
+  @ValueSource(ints = {1000, 5 * 4 * (504 << 10) / Long.BYTES + 2})
   void aRankMayOverwriteItsArrayAsSoonAsTheCallReturns(int length) {
     on(
         5,
@@ -110,6 +110,12 @@ class CollectivesTest {
 
           assertEqual(received, sum(5, length));
         });
+  }
+
+  /** From 32 ranks on, the exchange also uses a tree. */
+  @Test
+  void combinesInRankOrderInATree(TestMesh mesh) {
+    combinesInRankOrderInLargeGroups(35, mesh);
   }
 
   @ParameterizedTest

@@ -2,6 +2,7 @@ package io.rankmesh.compute;
 
 import static io.rankmesh.compute.Failures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
@@ -62,6 +63,22 @@ class MismatchTest {
     assertThat(failureOf(start(5, rank -> rank.broadcast("b", 5), fromZero)))
         .hasMessageContainingAll("w[5] called broadcast(root 5)", "broadcast(root 0)");
     assertThat(COMPLETED).hasValue(0);
+  }
+
+  @Test
+  @DisplayName("CO-6: calls are compared even if their data fits together")
+  void comparesCallsBeforeTheirDataMoves() {
+    List<Integer> values = List.of(0, 1, 2, 3, 4, 5);
+    var reduction =
+        start(
+            1,
+            rank -> rank.allReduce(new float[99_999], Op.MAX),
+            rank -> rank.allReduce(new float[99_999], Op.SUM));
+    var scatter = start(1, rank -> rank.scatter(values, 1), rank -> rank.scatter(values, 0));
+
+    assertAll(
+        () -> assertThat(failureOf(reduction)).hasMessageContainingAll("MAX", "SUM"),
+        () -> assertThat(failureOf(scatter)).hasMessageContainingAll("root 1", "root 0"));
   }
 
   @Test

@@ -168,6 +168,10 @@ final class Peers implements Connections.Receiver {
     return accepts;
   }
 
+  static boolean givesUpLookup(Throwable failure, boolean wasReturned, boolean isOverdue) {
+    return wasReturned && (isOverdue || !Route.isOutage(failure));
+  }
+
   private MemberState answer(FindMember request) {
     Fault disconnection = route(request.sender()).disconnection;
     if (disconnection != null) {
@@ -297,7 +301,7 @@ final class Peers implements Connections.Receiver {
                   settle(
                       lost(
                           spawn.meshName() + " was not spawned within mesh.link.delivery-timeout"));
-                } else if (failure != null && wasReturned && (isOverdue || !isOutage(failure))) {
+                } else if (failure != null && givesUpLookup(failure, wasReturned, isOverdue)) {
                   settle(returned(failure));
                 } else {
                   Duration next = Collections.min(List.of(retry.multipliedBy(2), LONGEST_RETRY));

@@ -4,7 +4,13 @@ import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.internal.compute.transport.Connections;
+import io.rankmesh.internal.messaging.Router;
+import io.rankmesh.protocol.routing.MessageBody;
+import io.rankmesh.protocol.routing.MessageEnvelope;
+import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testkit.TestRank;
 import java.nio.ByteBuffer;
@@ -75,6 +81,24 @@ class PeersTest {
 
     assertThat(get(loss)).isPresent();
     assertThat(received).isEmpty();
+  }
+
+  @Test
+  @DisplayName("a peer on an unreachable node is looked up until the timeout, and others twice")
+  void aLookupOutlastsAnOutage() {
+    Throwable outage = returned(new FailureCause.NodeUnreachable("node"));
+    Throwable loss = returned(new FailureCause.NodeRemoved("node"));
+
+    assertThat(Peers.givesUpLookup(outage, true, false)).isFalse();
+    assertThat(Peers.givesUpLookup(outage, true, true)).isTrue();
+    assertThat(Peers.givesUpLookup(loss, false, false)).isFalse();
+    assertThat(Peers.givesUpLookup(loss, true, false)).isTrue();
+  }
+
+  private static Throwable returned(FailureCause cause) {
+    MessageEnvelope lookup =
+        MessageEnvelope.of(Router.CLIENT, Router.CLIENT.inbox(), MessageBody.of("lookup"));
+    return new UndeliverableException(List.of(new ReturnedMessage(lookup, cause)));
   }
 
   private Peers open() {
