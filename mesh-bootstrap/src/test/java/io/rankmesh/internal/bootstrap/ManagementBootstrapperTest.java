@@ -8,6 +8,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Join;
 import akka.http.javadsl.server.Directives;
 import akka.http.javadsl.server.Route;
 import akka.management.javadsl.ManagementRouteProvider;
@@ -97,6 +98,21 @@ class ManagementBootstrapperTest {
 
     Waiting.get(mesh.admin().shutdown());
     assertThat(exits).allSatisfy(exit -> assertThat(Waiting.get(exit)).isZero());
+  }
+
+  @Test
+  @DisplayName("SY-8: the management port lists a node as a seed only after it has joined")
+  void listsTheSeedNodes() throws Exception {
+    assertThat(request(tls(true), "GET", SEED_NODES)).contains("\"seedNodes\":[]");
+
+    Cluster cluster = Cluster.get(controlPlane);
+    cluster.manager().tell(Join.create(controlPlane.address()));
+    Waiting.until(
+        "the node", () -> cluster.state().members().exists(it -> it.status() == MemberStatus.up()));
+
+    assertThat(request(tls(true), "GET", SEED_NODES))
+        .startsWith("HTTP/1.1 200")
+        .contains("\"node\":\"" + controlPlane.address() + "\"");
   }
 
   @Test

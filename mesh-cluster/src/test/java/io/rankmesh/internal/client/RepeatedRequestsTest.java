@@ -150,6 +150,21 @@ class RepeatedRequestsTest {
   }
 
   @Test
+  @DisplayName("SA-16: a stop waits for a grace period of any length")
+  void aStopInProgressDoesNotTimeOut() {
+    var stopped = calls.stop(new WorldRef(TRAIN, WorldUid.random()));
+    var replyTo = system.expectMessageClass(SystemMessage.Stop.class).replyTo();
+
+    for (int i = 0; i < 100; i++) {
+      ManualTime.get(kit.system()).timePasses(calls.settings().controlPlaneTimeout().dividedBy(2));
+      replyTo.tell(new StopReply.Stopping(List.of(TRAIN)));
+    }
+    replyTo.tell(new StopReply.Stopped(ShutdownReport.join(List.of())));
+
+    assertThat(get(stopped).unresponsive()).isEmpty();
+  }
+
+  @Test
   @DisplayName("SA-21: a stop by name looks the world up once, and its repetitions keep the uid")
   void aStopByNameKeepsItsWorld() {
     var stopped = calls.stop(SnapshotFilter.world(TRAIN), Optional.empty());

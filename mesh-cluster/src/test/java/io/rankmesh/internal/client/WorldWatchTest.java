@@ -142,6 +142,35 @@ class WorldWatchTest {
   }
 
   @Test
+  @DisplayName("SA-19: a change that was in transit when a wait began does not decide the wait")
+  void anEarlierChangeDecidesNoWait() {
+    controlPlane.isSilent(true);
+    CompletableFuture<?> running = world.whenRunning(new Ranks(List.of(1)));
+
+    controlPlane.publish(joined(1));
+    assertThat(running).isNotDone();
+
+    controlPlane.isSilent(false);
+    time.timePasses(RENEWAL);
+    assertThat(running).isCompleted();
+  }
+
+  @Test
+  @DisplayName("SA-19: the late reply to an earlier renewal does not show that the copy is current")
+  void anEarlierBookmarkCompletesNoSync() {
+    long earlier = controlPlane.next(SystemMessage.Subscribe.class).request();
+    controlPlane.isSilent(true);
+    CompletableFuture<CachedWorld> state = watch.sync();
+
+    watch
+        .subscriber()
+        .unsafeUpcast()
+        .tell(new WorldUpdate.Bookmark(new WorldUpdate.Version(1, 0), earlier));
+
+    assertThat(state).isNotDone();
+  }
+
+  @Test
   @DisplayName("SA-16: the copy ends with its world, and so does the subscription")
   void theWatchEndsWithItsWorld() {
     controlPlane.publish(stopped());

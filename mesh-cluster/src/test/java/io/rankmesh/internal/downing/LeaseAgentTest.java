@@ -1,6 +1,7 @@
 package io.rankmesh.internal.downing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
@@ -149,6 +150,18 @@ class LeaseAgentTest {
   }
 
   @Test
+  @DisplayName("SY-3: a node that is catching up renews neither its own lease nor that of a host")
+  void renewsNothingWhileCatchingUp() {
+    Waiting.until("the agent's first view of the cluster", () -> published.get() != null);
+    ActorRef<Command> serving = kit.spawn(LeaseAgent.create(SETTINGS, () -> true, state -> {}));
+
+    assertAll(
+        () -> assertThat(state().expiryNs() - System.nanoTime()).isNotPositive(),
+        () -> assertThat(renewsTheLeaseOfItsNode(agent)).isFalse(),
+        () -> Waiting.until("a renewal", () -> renewsTheLeaseOfItsNode(serving)));
+  }
+
+  @Test
   @DisplayName("SY-3: a downed node no longer counts as a member, even before its removal")
   void aDownedNodeIsNoMember() {
     Member downed = Cluster.get(kit.system()).selfMember().copy(MemberStatus.down());
@@ -167,6 +180,18 @@ class LeaseAgentTest {
     assertThat(viewOf(exiting).roster().nodes())
         .extracting(Roster.Node::status)
         .containsExactly(Roster.Status.GONE);
+  }
+
+  /** Sends a request in the name of the node's own agent, and returns the effect of the reply. */
+  private static boolean renewsTheLeaseOfItsNode(ActorRef<Command> voter) {
+    Leases leases = Leases.get(kit.system());
+    Waiting.until("the node's own agent", () -> leases.state().members().contains(self));
+    long askedNs = leases.state().expiryNs() + Duration.ofDays(1).toNanos();
+    String marker = UUID.randomUUID().toString();
+    voter.tell(new Confirm(self, self, askedNs));
+    voter.tell(new Confirm(self, marker, askedNs));
+    Waiting.until("both replies", () -> leases.state().released().contains(marker));
+    return leases.state().expiryNs() - askedNs > 0;
   }
 
   /** Returns the state of the agent after it has handled all earlier messages. */

@@ -53,6 +53,22 @@ class BackupsTest {
         () -> assertThat(termOf(store).epoch()).isGreaterThan(yesterday));
   }
 
+  @Test
+  @DisplayName(
+      "SA-27: a restored store is on disk, and has a newer epoch even if the clock is behind")
+  void restoresASourceFromTheFuture() throws Throwable {
+    Epoch tomorrow = new Epoch(Instant.now().plus(Duration.ofDays(1)).toEpochMilli());
+    Path backup = directory.resolve("backup");
+    Path store = directory.resolve("store");
+    new Backups(KIT.system()).write(backup, "mesh", tomorrow, List.of(), List.of());
+
+    List<Path> synced = SyncedFiles.in(store, () -> Backups.restore(backup, store, 1));
+
+    assertAll(
+        () -> assertThat(synced).endsWith(store),
+        () -> assertThat(termOf(store).epoch()).isGreaterThan(tomorrow));
+  }
+
   private Path backUp(List<WorldRecord> worlds) throws IOException {
     Path file = directory.resolve("backup");
     new Backups(KIT.system()).write(file, "mesh", new Epoch(8), worlds, List.of());
