@@ -179,6 +179,7 @@ class HostEndTest {
         host.requestSpawn(
             TestHost.EPOCH, new Environment.Local(), List.of(TestHost.proc(TRAIN, 1)));
     List<ProcIncarnation> running = host.procs();
+    host.stopWorld(TRAIN, Duration.ZERO); // a rank that did start would hold up the exit
     process.destroyForcibly();
 
     assertThat(running).containsExactly(TestHost.proc(TRAIN, 0));

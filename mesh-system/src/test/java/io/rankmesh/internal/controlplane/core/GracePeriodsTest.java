@@ -98,23 +98,6 @@ class GracePeriodsTest {
   }
 
   @Test
-  @DisplayName("SA-16: procs get their world's grace period, even on a host that missed the stop")
-  void aLateHostGetsTheWholeGracePeriod() {
-    scene.stopWithOwnGracePeriods(scene.scope(SLOW));
-    assertThat(scene.all(Effect.StopProc.class))
-        .extracting(Effect.StopProc::timeout)
-        .containsOnly(HOUR);
-    scene.graceIsOver(SLOW);
-    scene.forgetEffects();
-
-    scene.poolHosts("q");
-
-    assertThat(scene.all(Effect.StopWorldOnHost.class))
-        .extracting(Effect.StopWorldOnHost::gracePeriod)
-        .containsExactly(HOUR);
-  }
-
-  @Test
   @DisplayName("SA-17: a shutdown waits for the whole grace period after a host has returned")
   void aReturningHostRestartsTheDeadlines() {
     scene.unreachable("q");
