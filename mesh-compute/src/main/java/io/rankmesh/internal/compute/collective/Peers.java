@@ -168,6 +168,10 @@ final class Peers implements Connections.Receiver {
     return accepts;
   }
 
+  /**
+   * Returns whether to stop looking up a peer. An undelivered lookup is repeated once, or until the
+   * timeout during a network outage.
+   */
   static boolean givesUpLookup(Throwable failure, boolean wasReturned, boolean isOverdue) {
     return wasReturned && (isOverdue || !Route.isOutage(failure));
   }
