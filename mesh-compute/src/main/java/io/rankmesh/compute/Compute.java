@@ -66,8 +66,8 @@ public final class Compute {
   }
 
   /**
-   * Returns a copy that can resume its work from a directory, which is created if necessary. A
-   * directory that other users can write to is refused.
+   * Returns a {@code Compute} that saves its work in a directory, and can resume from it. The
+   * directory is created if necessary, and refused if other users can write to it.
    *
    * <p>A job keeps its last two {@linkplain RankContext#checkpoint checkpoints} there, and takes
    * the directory over from any earlier job. All ranks must see the directory under the same
@@ -75,7 +75,7 @@ public final class Compute {
    * io.rankmesh.WorldSpec#withRespawn() restarts it}, or a rank is restarted or moved on request,
    * the function is called again on all ranks.
    *
-   * <p>A {@linkplain #map map} stores its results there, on this node. A later run yields them
+   * <p>A call of {@link #map} stores its results there, on this node. A later run yields them
    * without computing them. Its stream throws {@link CheckpointException} at the first item that
    * has changed.
    *
@@ -95,15 +95,15 @@ public final class Compute {
   }
 
   /**
-   * Returns a copy whose maps may yield results in any order, so that a slow item holds back no
-   * others. Maps with checkpoints keep the order.
+   * Returns a {@code Compute} whose {@link #map} may yield results in any order, so that a slow
+   * item holds back no others. Has no effect together with {@link #withCheckpoints}.
    */
   public Compute withUnorderedResults() {
     return new Compute(ranks, checkpoints, false, listener);
   }
 
   /**
-   * Returns a copy whose maps report their progress.
+   * Returns a {@code Compute} whose {@link #map} reports its progress to a listener.
    *
    * @param progress called at most ten times per second, and before the results end; must not block
    */
@@ -111,7 +111,10 @@ public final class Compute {
     return new Compute(ranks, checkpoints, isOrdered, requireNonNull(progress, "progress"));
   }
 
-  /** Returns a copy whose maps draw a progress bar on stderr, if this JVM runs in a terminal. */
+  /**
+   * Returns a {@code Compute} whose {@link #map} draws a progress bar on stderr, if this JVM runs
+   * in a terminal.
+   */
   public Compute withProgressBar() {
     return ProgressBar.isOnTerminal()
         ? withProgressListener(listener.andThen(new ProgressBar(System.err)))
@@ -190,8 +193,9 @@ public final class Compute {
    * most 4,000 items for each rank or about 16 MiB. Close the returned stream if you do not consume
    * all of it; that interrupts the tasks.
    *
-   * <p>The tasks of a lost rank are retried on the others. An item fails if it has lost its rank
-   * three times, not counting restarts, moves and drains. A task that throws is not retried.
+   * <p>The tasks of a lost rank are retried on the others. An item fails if the rank that runs it
+   * is lost three times, not counting restarts, moves and drains. A task that throws is not
+   * retried.
    *
    * @param items not closed by the map
    * @return the results, in the order of the items. At the first item that has failed, the stream
@@ -269,8 +273,8 @@ public final class Compute {
   }
 
   /**
-   * A function that {@link Compute#map} calls for each item. It is sent like a {@link
-   * RankFunction}.
+   * A function that {@link Compute#map} calls for each item. It is serialized and sent to the ranks
+   * like a {@link RankFunction}.
    *
    * @param <T> type of the items
    * @param <R> type of the results

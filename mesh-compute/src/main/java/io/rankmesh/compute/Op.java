@@ -13,10 +13,13 @@ public enum Op {
   MIN,
   /** The maximum of numbers: {@code MPI_MAX}. */
   MAX,
-  /** Logical for booleans and bitwise for integers: {@code MPI_LAND} and {@code MPI_BAND}. */
+  /** AND, logical for booleans and bitwise for integers: {@code MPI_LAND} and {@code MPI_BAND}. */
   AND,
-  /** Logical for booleans and bitwise for integers: {@code MPI_LOR} and {@code MPI_BOR}. */
+  /** OR, logical for booleans and bitwise for integers: {@code MPI_LOR} and {@code MPI_BOR}. */
   OR,
-  /** Logical for booleans and bitwise for integers: {@code MPI_LXOR} and {@code MPI_BXOR}. */
+  /**
+   * Exclusive OR, logical for booleans and bitwise for integers: {@code MPI_LXOR} and {@code
+   * MPI_BXOR}.
+   */
   XOR
 }

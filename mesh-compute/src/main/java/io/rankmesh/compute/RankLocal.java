@@ -34,8 +34,8 @@ public final class RankLocal<T> implements Serializable {
   private final transient Optional<Class<?>> owner = StaticField.classBeingInitialized();
 
   /**
-   * Creates the value of one rank. It is sent like a {@link RankFunction}. It can't communicate,
-   * because the other ranks may have their values already.
+   * Creates the value of one rank. It is serialized like a {@link RankFunction}. It can't exchange
+   * messages with other ranks, because they may not be running their initializers.
    */
   @FunctionalInterface
   public interface Initializer<T> extends Serializable {
@@ -47,14 +47,17 @@ public final class RankLocal<T> implements Serializable {
     this.key = new StateKey(Objects.requireNonNull(initializer, "initializer"));
   }
 
-  /** Returns a new key. Nothing is sent or created yet. */
+  /**
+   * Returns a {@code RankLocal} whose value each rank creates with {@code initializer} on first
+   * use. This call does not contact the ranks.
+   */
   public static <T> RankLocal<T> of(Initializer<T> initializer) {
     return new RankLocal<>(initializer);
   }
 
   /**
    * Returns the value of a rank. If the initializer throws, so does this method, and the job or the
-   * whole map fails with the cause. The next call tries again.
+   * whole {@link Compute#map} fails with the cause. The next call tries again.
    *
    * @param rank the argument of the function, task or initializer that is running
    * @throws IllegalStateException if the initializer has read the rank's index or size, and this
@@ -71,8 +74,8 @@ public final class RankLocal<T> implements Serializable {
   }
 
   /**
-   * Serializes a RankLocal that is in a static final field as a reference to that field. Each rank
-   * initializes the field itself, so a deserialized copy would be the key of a second value.
+   * Serializes a RankLocal that is in a static final field as a reference to that field. Otherwise
+   * a rank would have two instances with separate values: the field's and the deserialized one.
    */
   private Object writeReplace() {
     return owner == null // null in a deserialized copy

@@ -18,7 +18,7 @@ public interface TaskContext {
 
   /**
    * Returns the host name or IP address at which the other ranks reach this rank's machine, without
-   * a port or brackets. A library with sockets of its own needs it for its rendezvous.
+   * a port or brackets. Pass it to libraries that open their own connections between ranks.
    */
   String address();
 

@@ -16,12 +16,12 @@ public sealed interface TaskResult<R> {
   }
 
   /**
-   * The item has no value.
+   * The result of an item that has failed.
    *
    * @param error a {@link RankException} if the function threw, its result could not be sent, or
-   *     the item has lost its rank too often; an IllegalArgumentException if the item is null or
-   *     can't be serialized, or its result can't be deserialized; a {@link MeshException} if the
-   *     map ended before the item was finished
+   *     the rank that ran the item was lost too often; an IllegalArgumentException if the item is
+   *     null or can't be serialized, or its result can't be deserialized; a {@link MeshException}
+   *     if {@link Compute#tryMap} ended before the item was finished
    */
   record Failure<R>(RuntimeException error) implements TaskResult<R> {
     @Override

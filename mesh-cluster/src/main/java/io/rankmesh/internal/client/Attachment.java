@@ -93,14 +93,15 @@ public final class Attachment {
         .thenCompose(reply -> comparison.get())
         .thenRun(
             () -> {
-              // Create no second client, because its actors would never stop.
+              // Only the first contact that replies creates a client. A second client's actors
+              // would never stop.
               if (!result.isDone()) {
                 result.complete(attached.get());
               }
             });
   }
 
-  /** Returns a client that fails over to the other contacts if this one is lost. */
+  /** Returns a client that fails over to the other contacts if {@code contact} stops responding. */
   private static ControlPlaneClient client(
       ActorSystem<?> system,
       String contact,

@@ -32,7 +32,9 @@ public final class BackupRequest {
   private final ActorSystem<?> system;
   private final Path file;
 
-  /** The code agents of the control plane nodes. */
+  /**
+   * The {@link CodeAgent}s of the control plane nodes, from which the worlds' jars are downloaded.
+   */
   private volatile List<ActorRef<CodeMessage>> keepers = List.of();
 
   private sealed interface Command {}
@@ -77,7 +79,7 @@ public final class BackupRequest {
   }
 
   /**
-   * Returns an actor that downloads the jars into the user's cache. They are not evicted until the
+   * Returns an actor that downloads the jars into the user's cache. The cache keeps them until the
    * actor stops.
    */
   private Behavior<Command> download(List<CodeJar> code, CompletableFuture<List<Path>> jars) {

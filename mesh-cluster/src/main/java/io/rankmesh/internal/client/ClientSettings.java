@@ -26,7 +26,8 @@ import java.util.Map;
  * @param stopTimeout how long the members of an actor mesh may take to stop
  * @param stopMargin how long to wait for the outcome of a stop, in addition to {@code stopTimeout}
  * @param actorLease how long members of actor meshes keep running without a renewal by their owner
- * @param silentCreatorTimeout how long a world that stops with this client outlasts its silence
+ * @param silentCreatorTimeout how long a world that stops with this client keeps running while the
+ *     client is unresponsive
  * @param attachTimeout how long an application outside the cluster waits for its contacts
  * @param inspectTimeout how long to wait for replies from inspected procs and hosts
  * @param lateReportTimeout how long to wait for reports that may still be in transit
@@ -37,12 +38,14 @@ import java.util.Map;
  * @param maxRestarts maximum number of restarts of a lost rank or failed member within {@code
  *     restartWindow}
  * @param restartWindow period in which restarts are counted
- * @param labels labels of every world that the client creates, including its output reader
+ * @param labels labels of every world that the client creates, including one for {@code
+ *     output-reader}
  * @param isOwnMesh whether the mesh ends with this client
  * @param code class path that JVM procs get if their world does not set one
  * @param files files that all worlds get in addition to their own
  * @param variables names of the variables of this process that all worlds get
- * @param acceptedChanges the codes that let jobs and maps resume the work of a changed program
+ * @param acceptedChanges the values of {@code MESH_ACCEPT_CHANGE}, which let a changed program
+ *     resume from existing checkpoints
  * @param debugging how the worlds that the client creates are debugged
  */
 public record ClientSettings(
@@ -83,8 +86,8 @@ public record ClientSettings(
   }
 
   /**
-   * Returns the specification with the labels and the lifetime that this client gives its worlds.
-   * An essential world does not stop with the client, because the whole mesh would.
+   * Adds this client's labels to the specification, and applies {@code stop-with-creator}.
+   * Essential worlds are exempt from that setting, because stopping one stops the whole mesh.
    */
   public WorldSpec applyTo(WorldSpec spec) {
     WorldSpec labelled = spec;
@@ -134,8 +137,8 @@ public record ClientSettings(
   }
 
   /**
-   * Returns the default of {@code create-world-timeout}. It exceeds the hosts' own timeouts, so
-   * that the error has the cause that they report.
+   * Returns the default of {@code create-world-timeout}. It exceeds the hosts' timeouts, so that a
+   * host can report why a proc did not start before the client gives up.
    */
   private static Duration derivedCreateWorldTimeout(Config root) {
     Duration start = ProcStartTimeout.from(root);

@@ -193,7 +193,8 @@ public final class CodeUpload {
   }
 
   /**
-   * Returns the specification with its code, files and variables in its environment.
+   * Copies the world's class path, files and environment variables into the {@link Environment}
+   * with which its procs start.
    *
    * @param shipped the class path, followed by the files
    */

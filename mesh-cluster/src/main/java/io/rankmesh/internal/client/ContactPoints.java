@@ -25,8 +25,9 @@ import java.util.stream.Stream;
 /**
  * Forwards the messages of an attached application to the control plane, through one of several
  * nodes. Fails over to the next node if one does not reply. Messages may be lost in the meantime;
- * requests are retried. It follows the {@link ContactList}, so it outlasts all nodes that it was
- * given. While no list arrives, it asks the hosts for one, and repeats its discovery.
+ * requests are retried. The actor refreshes its nodes from the {@link ContactList}, so all initial
+ * nodes may be replaced. If no list arrives, it asks the hosts for one, and looks up the seeds
+ * again.
  *
  * <p>Akka drops all messages to a node that has terminated, even after it has restarted, until the
  * node has replied to an {@link ActorSelection}. It keeps the messages to a node that has never

@@ -67,8 +67,8 @@ public final class ControlPlaneClient {
   private static final SnapshotFilter NOTHING = SnapshotFilter.world(WorldId.SYSTEM);
 
   /**
-   * Numbers the client's actors. It is static because their names must be unique even if an
-   * ActorSystem is attached several times.
+   * The counter that makes the names of the client's actors unique. It is static because several
+   * clients may share an ActorSystem.
    */
   private static final AtomicLong NAMES = new AtomicLong();
 
@@ -119,8 +119,8 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * Fails all pending requests when the ActorSystem terminates. This actor stops immediately,
-   * whereas the termination of the ActorSystem never completes if an actor blocks its thread.
+   * Returns an actor that fails all pending requests when the ActorSystem stops it. A termination
+   * callback would never run if another actor blocks its thread.
    */
   private Behavior<Void> untilTermination() {
     return Behaviors.receive(Void.class)
@@ -142,7 +142,10 @@ public final class ControlPlaneClient {
     return controlPlane;
   }
 
-  /** Returns the commands that reach the same mesh as this client. */
+  /**
+   * Returns a builder of {@code mesh} command lines for this client's mesh, which error messages
+   * suggest to the user.
+   */
   public MeshCommands commands() {
     return MeshCommands.of(system.settings().config(), contact());
   }
@@ -204,7 +207,10 @@ public final class ControlPlaneClient {
     return request(snapshotRequest(filter, settings.controlPlaneTimeout()));
   }
 
-  /** Returns a snapshot, and waits for it during an {@link Outage}. */
+  /**
+   * Requests a snapshot of the matching worlds. If the control plane is unresponsive, retries for
+   * as long as {@link Outage} allows.
+   */
   public CompletableFuture<SystemSnapshot> awaitSnapshot(SnapshotFilter filter) {
     return request(snapshotRequest(filter, settings.controlPlaneTimeout()).outlasting(outage));
   }
@@ -254,7 +260,8 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * Requests a world. Completes when the control plane accepts or refuses the world.
+   * Asks the control plane to create a world. Completes when the control plane accepts or refuses
+   * the world.
    *
    * @param owner subscriber whose subscription keeps the world running
    */
@@ -282,8 +289,8 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * Stops a world whose creation was refused. A retry of the request may still be in transit, and
-   * could otherwise create the world once its name is free.
+   * Sends a stop for a world that the control plane has refused to create. Otherwise a delayed
+   * retry of the creation request could create the world once its name is free.
    */
   private void withdraw(WorldRef world) {
     StopScope scope = new StopScope.Worlds(List.of(world));
@@ -355,8 +362,8 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * Waits for as long as the control plane confirms that the stop is in progress. A stop of worlds
-   * also waits during an {@link Outage}, because their ranks keep running.
+   * Asks the control plane to stop worlds or the mesh, and waits while it reports progress. A stop
+   * of worlds is retried throughout an {@link Outage}, because their ranks keep running.
    *
    * @param gracePeriod replaces the grace periods of the worlds
    */
@@ -377,8 +384,8 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * Stops the worlds that match now. It looks them up first, so that a repetition of the stop can't
-   * hit a later world.
+   * Stops the worlds that match the filter. Looks them up first, so that a retried request can't
+   * stop a world that was created later.
    */
   public CompletableFuture<ShutdownReport> stop(
       SnapshotFilter filter, Optional<Duration> gracePeriod) {
@@ -419,7 +426,10 @@ public final class ControlPlaneClient {
     controlPlane.tell(new SystemMessage.MarkFailed(world.id(), new WorldCause.JobFailed(cause)));
   }
 
-  /** Returns the finished world with this id, or without one the newest of this name. */
+  /**
+   * Looks up a finished world in the history: by {@code id} if given, and otherwise the newest with
+   * this name.
+   */
   public CompletableFuture<Optional<FinishedWorld>> finished(WorldId world, Optional<String> id) {
     return history(new HistoryQuery.OneFinished(world, id), HistoryReply.Finished.class)
         .thenApply(found -> found.worlds().stream().findFirst());
@@ -446,8 +456,8 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * Sends a request, and warns of an {@link Outage} if the reply is late. The caller may have no
-   * subscription that would warn.
+   * Sends a request to the control plane, and logs an {@link Outage} warning if the reply is late.
+   * A client without a {@link WorldSubscription} would otherwise wait silently.
    */
   private <T> CompletableFuture<T> announced(Request<T> request) {
     CompletableFuture<T> result = request(request);
@@ -486,9 +496,10 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * Returns the default lease of this client's actors in a world. If the world stops with this
-   * client, the lease is at least {@code silent-creator-timeout}, so that the actors survive any
-   * pause of the client that the world survives.
+   * Returns how long actors that this client spawns in a world keep running, by default, unless it
+   * renews their lease. If the world stops with this client, the lease is at least {@code
+   * silent-creator-timeout}, so that the actors survive any pause of the client that the world
+   * survives.
    */
   public Duration actorLease(WorldRef world) {
     return owned.contains(world)
@@ -501,7 +512,10 @@ public final class ControlPlaneClient {
     return new MeshException("system: " + silence("reply to " + what, since, timeout));
   }
 
-  /** Returns a message that starts with {@code the control plane did not ...}. */
+  /**
+   * Returns the error text for a request that the control plane has not answered in time, with
+   * advice on what to check.
+   */
   static String silence(String what, Instant since, Duration timeout) {
     return "the control plane did not "
         + what

@@ -14,7 +14,7 @@ import java.util.Optional;
  * The {@code mesh.debug} settings, which a client applies to the worlds that it creates.
  *
  * @param isEnabled whether JVM procs get the timeouts of {@code mesh-debug.conf}
- * @param target the rank that then waits for a debugger
+ * @param target the rank that waits for a debugger if debugging is enabled
  */
 public record Debugging(boolean isEnabled, Optional<DebugTarget> target) {
   private static final String LONG_TIMEOUTS = "-Dmesh.debug.enabled=on";
@@ -27,7 +27,8 @@ public record Debugging(boolean isEnabled, Optional<DebugTarget> target) {
   }
 
   /**
-   * Returns the specification with the options and the debugged rank of its JVM procs.
+   * If debugging is enabled, gives a world's JVM procs long timeouts, and marks the rank that waits
+   * for a debugger.
    *
    * @throws MeshException if the target is in this world, but is not a JVM proc
    */

@@ -15,7 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Passes the state of worlds to a consumer, then their events, each at most once.
+ * Passes a snapshot of the matching worlds to a consumer, and then each of their events at most
+ * once.
  *
  * @param terminated completes or fails when the stream ends: when it is closed, when the first
  *     state does not arrive, when the consumer throws, or when the control plane is gone
@@ -24,7 +25,7 @@ public record EventStream(
     SnapshotFilter filter, Consumer<WorldEvent> consumer, CompletableFuture<Done> terminated)
     implements WorldSubscription.Listener {
 
-  /** Subscribes. Returns the action that closes the stream. */
+  /** Subscribes to the control plane's world events. Returns the action that closes the stream. */
   public Runnable start(ControlPlaneClient client) {
     ActorRef<WorldSubscription.Command> actor =
         client.start(WorldSubscription.create(client, filter, this), "events");

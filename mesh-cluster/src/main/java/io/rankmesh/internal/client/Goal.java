@@ -16,12 +16,15 @@ interface Goal<S, T> {
     return WaitLimits.NONE;
   }
 
-  /** Judges the latest state. States in between may be skipped, and one may be repeated. */
+  /**
+   * Decides from the latest state whether the wait succeeds, fails or continues. The {@link
+   * WorldWaiter} may skip states, or pass the same one twice.
+   */
   Verdict<T> judge(S state, Instant now);
 
   /**
-   * Returns the error for a read that has failed, usually because the control plane is silent. If
-   * it is empty, the wait continues until a deadline has expired.
+   * Called when the {@link WorldWaiter} can't read the state from the control plane. Returns the
+   * error that ends the wait, or empty to keep waiting.
    *
    * @param expired the deadline that has expired, if any
    */

@@ -21,8 +21,8 @@ final class Outage {
   private final Duration warnAfter;
 
   /**
-   * The longest wait. It exceeds {@code control-plane-grace}, because a takeover can begin at its
-   * very end.
+   * How long the client waits for an unresponsive control plane. It exceeds {@code
+   * control-plane-grace}, because a takeover can begin just before that period ends.
    */
   private final Duration limit;
 
@@ -32,10 +32,10 @@ final class Outage {
   private Optional<String> verdict = Optional.empty();
 
   /**
-   * Creates the policy of one client.
+   * Creates the outage tracker of one client.
    *
    * @param isOnControlPlaneNode if true, the client warns only of long outages, because its node
-   *     already logs why it waits
+   *     already logs their cause
    */
   Outage(ClientSettings settings, boolean isOnControlPlaneNode) {
     this.isOnControlPlaneNode = isOnControlPlaneNode;
@@ -53,14 +53,15 @@ final class Outage {
     return warnAfter;
   }
 
-  /** Returns whether a wait of this length may continue. */
+  /** Returns whether a client that has waited this long for the control plane may keep waiting. */
   boolean allows(Duration wait) {
     return wait.compareTo(limit) < 0;
   }
 
   /**
-   * Decides whether to keep waiting for a silent control plane. A caller reports it each time that
-   * {@code mesh.client.control-plane-timeout} has passed. Once one caller has given up, all do.
+   * Decides whether to keep waiting for a silent control plane. Requests and subscriptions call
+   * this each time that {@code mesh.client.control-plane-timeout} has passed. Once one caller has
+   * given up, all do.
    *
    * @return the error with which the wait ends; empty if it continues
    */
@@ -122,7 +123,7 @@ final class Outage {
     stale.remove(subscriber);
   }
 
-  /** Records that no control plane will return. */
+  /** Records that the mesh was shut down, so that requests give up at their next timeout. */
   synchronized void onShutdown() {
     verdict = Optional.of("the mesh was shut down");
   }

@@ -67,12 +67,15 @@ public record RankLocations(CachedWorld world) {
     }
   }
 
-  /** Returns the actors of the given name on a slice of the world, even on ranks without a proc. */
+  /**
+   * Returns the routes to the named actor on each rank of a slice. Messages for a rank without a
+   * proc go back to their sender.
+   */
   public Receivers group(String actor, Slice slice) {
     return group(actor, Optional.of(slice), slice.baseRanks());
   }
 
-  /** Returns the actors of the given name on those of these ranks that have a proc. */
+  /** Returns the routes to the named actor on each of these ranks. Skips ranks without a proc. */
   public Receivers group(String actor, IntStream ranks) {
     return group(actor, Optional.empty(), ranks);
   }
@@ -109,8 +112,8 @@ public record RankLocations(CachedWorld world) {
   }
 
   /**
-   * Returns why a proc's own node is gone. Empty if the proc uses its host's node, is still
-   * running, or may yet rejoin after a failover.
+   * Returns why the ActorSystem of a JVM proc is gone. Empty if the proc uses its host's node, is
+   * still running, or may yet rejoin after a failover.
    */
   Optional<NodeLost> lossOfNode(ProcInfo proc) {
     if (!proc.address().hasOwnNode()) {

@@ -75,7 +75,10 @@ public record Ranks(List<Integer> chosen) {
     return world.procs().stream().filter(proc -> contains(proc.proc().rank().value())).toList();
   }
 
-  /** Returns the ranks that have not joined: as runs, or one entry per selected rank. */
+  /**
+   * Returns the selected ranks that have not joined the world. Consecutive ranks share an entry
+   * only if the selection is {@link #ALL}.
+   */
   public List<PendingRanks> pending(WorldSnapshot world) {
     return chosen.isEmpty()
         ? world.pending()

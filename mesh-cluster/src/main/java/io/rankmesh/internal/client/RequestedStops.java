@@ -5,7 +5,10 @@ import io.rankmesh.topology.WorldId.WorldRef;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** The latest worlds whose stop a client has requested. Thread-safe. */
+/**
+ * Remembers which worlds a client has recently asked to stop, so that it reports them as stopped if
+ * they are missing after a failover. Thread-safe.
+ */
 final class RequestedStops {
   private static final int MAX_WORLDS = 1_000;
 
@@ -24,8 +27,8 @@ final class RequestedStops {
   }
 
   /**
-   * Forgets an earlier stop of the whole mesh, which does not apply to the world that is now being
-   * created.
+   * Clears the record that this client has asked to stop the whole mesh. Called when it creates a
+   * world, which that request does not cover.
    */
   synchronized void onCreation() {
     includesAll = false;

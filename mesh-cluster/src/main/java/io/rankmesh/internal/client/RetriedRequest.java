@@ -22,8 +22,8 @@ import java.util.function.Function;
  * Sends one request to the control plane until the reply arrives, then stops. The control plane may
  * fail over at any time and lose the request or the reply. Cancelling the result stops the retries.
  *
- * <p>All attempts share one recipient, so that the first reply wins: a repeated stop finds nothing
- * to stop, and its empty report must not overtake the real one.
+ * <p>All attempts share one {@code replyTo}, so that the first reply wins. For example, a retried
+ * stop request finds nothing to stop, and its empty report must not overtake the real one.
  */
 final class RetriedRequest<T> {
   /**
@@ -99,7 +99,7 @@ final class RetriedRequest<T> {
 
   /**
    * Creates the behavior. Fails {@code result} with {@link MeshException} after the timeout, or if
-   * the reply keeps being returned.
+   * the control plane repeatedly fails to deliver its reply.
    *
    * @param retry interval between the attempts
    */

@@ -24,7 +24,9 @@ import java.util.function.BiFunction;
  * it out, like {@code kubectl rollout status}. The operation continues if this client exits.
  */
 public record Rollouts(ControlPlaneClient client) {
-  /** Restarts or moves ranks of the world that has this name now. */
+  /**
+   * Looks up a world by name, and restarts or moves the selected ranks. Returns their new procs.
+   */
   public CompletableFuture<List<ProcInfo>> restart(
       SliceName where, BiFunction<WorldRef, RankSet, Change> change) {
     return new WorldLookup(client)
@@ -83,8 +85,8 @@ public record Rollouts(ControlPlaneClient client) {
   }
 
   /**
-   * Returns how long a restart, move or drain in these worlds may make no progress. By default, the
-   * control plane times out first, and gives a more precise error.
+   * Returns how long the client waits for a restart, move or drain that makes no progress. By
+   * default, the control plane times out first, and gives a more precise error.
    */
   Duration idleTimeout(List<WorldSnapshot> worlds) {
     return worlds.stream()

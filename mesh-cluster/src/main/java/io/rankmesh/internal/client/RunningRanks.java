@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The {@link Goal} of waiting until some ranks are running. It has no deadline, and fails as soon
- * as a rank can't return. If the world is stopping, it waits for the termination to learn the
- * cause.
+ * as one of them has failed and will not be restarted. If the world is stopping, it waits for the
+ * termination to learn the cause.
  */
 public final class RunningRanks implements Goal<CachedWorld, Done> {
   private static final Logger LOG = LoggerFactory.getLogger(RunningRanks.class);
@@ -67,7 +67,8 @@ public final class RunningRanks implements Goal<CachedWorld, Done> {
   }
 
   /**
-   * Returns why a rank can't return, if that is the case.
+   * Returns why waiting for these ranks is futile, if it is: one has exceeded the restart limit, or
+   * has failed in a world that does not restart ranks.
    *
    * @param healths the health of each rank that is not running
    */

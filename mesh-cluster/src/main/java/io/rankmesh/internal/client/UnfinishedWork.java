@@ -52,7 +52,10 @@ public final class UnfinishedWork implements Extension {
     work.whenComplete((result, failure) -> warnings.remove(work));
   }
 
-  /** Logs the warning of each unfinished job or map, once. */
+  /**
+   * Logs the warning that was registered with {@link #add} for all work that is still running. Each
+   * is logged only once.
+   */
   public void warn() {
     // Skip completed work. Its caller may close the mesh before the entry is removed.
     warnings.keySet().removeIf(work -> work.toCompletableFuture().isDone());
@@ -61,7 +64,10 @@ public final class UnfinishedWork implements Extension {
         .forEach(work -> Optional.ofNullable(warnings.remove(work)).ifPresent(LOG::warn));
   }
 
-  /** Returns a queue for the calls of one return handler. */
+  /**
+   * Returns a serial executor for one handler of undeliverable messages. {@link #awaitHandlers}
+   * waits for its tasks.
+   */
   public Executor newHandlerQueue() {
     Executor threads = Callbacks.threads();
     return new Callbacks(
@@ -73,7 +79,10 @@ public final class UnfinishedWork implements Extension {
         });
   }
 
-  /** Blocks until the return handlers have received their queued messages, or warns after 10 s. */
+  /**
+   * Blocks until the handlers of undeliverable messages have processed their queues. Gives up with
+   * a warning after 10 s.
+   */
   public void awaitHandlers() {
 
     CompletableFuture<Boolean> haveEnded =

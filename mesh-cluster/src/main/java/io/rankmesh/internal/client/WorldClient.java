@@ -28,8 +28,8 @@ import java.util.function.Supplier;
 /**
  * A client's connection to one world. Thread-safe.
  *
- * <p>Its {@link WorldWatch} follows one uid, so it never has a proc of a later world of the same
- * name. Messages address the incarnation numbers in that copy, which no later world reuses.
+ * <p>Its messages never reach a later world of the same name: the {@link WorldWatch} follows one
+ * world uid, and messages address procs by incarnation numbers, which no later world reuses.
  */
 public record WorldClient(WorldWatch watch, Router router) {
   public WorldClient(WorldWatch watch) {
@@ -64,7 +64,8 @@ public record WorldClient(WorldWatch watch, Router router) {
   private record Located(CachedWorld state, Receivers group) {}
 
   /**
-   * Returns a supplier of the actors' current locations, which are recomputed only after a change.
+   * Returns a supplier of the routes to the actors that {@code locate} selects. It caches them
+   * until the world's state changes.
    */
   public Supplier<Receivers> group(Function<RankLocations, Receivers> locate) {
     CachedWorld first = watch.state();
@@ -86,7 +87,10 @@ public record WorldClient(WorldWatch watch, Router router) {
     return group(now -> now.group(actor, slice));
   }
 
-  /** Stops the world. When that completes, messages are returned with the stop as their cause. */
+  /**
+   * Stops the world. Once the result completes, messages to its actors go back to their senders,
+   * with the stop as the cause.
+   */
   public CompletableFuture<ShutdownReport> stop() {
     return watch
         .client()

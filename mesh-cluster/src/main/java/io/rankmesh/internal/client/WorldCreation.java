@@ -63,8 +63,8 @@ final class WorldCreation implements Goal<CachedWorld, Done> {
   }
 
   /**
-   * Returns whether the ranks are programs that count as ready once started. Their exit does not
-   * fail the creation, although the world is never LIVE if some exit before others start.
+   * Returns whether the ranks are programs that count as ready once started. Creating such a world
+   * succeeds when all have started, even if some have already exited.
    */
   private boolean isReadyOnceStarted() {
     return spec.environment() instanceof Exec program && program.ready() instanceof Ready.Started;
@@ -91,7 +91,10 @@ final class WorldCreation implements Goal<CachedWorld, Done> {
         : "it " + end.how();
   }
 
-  /** Logs what a world waits for, unless that has been logged. Returns {@code missing}. */
+  /**
+   * Logs the reasons why a world is not LIVE yet, unless they equal {@code logged}. Returns {@code
+   * missing}.
+   */
   static List<String> logProgress(WorldId world, List<String> logged, List<String> missing) {
     if (!missing.isEmpty() && !missing.equals(logged)) {
       CodeUpload.PROGRESS.info("world {} is not live yet:{}", world, ErrorText.indented(missing));
@@ -100,8 +103,8 @@ final class WorldCreation implements Goal<CachedWorld, Done> {
   }
 
   /**
-   * Keeps waiting until the deadline, because the ranks may start while the control plane is
-   * silent.
+   * Ignores a failed read of the world's state until the creation times out. The ranks may start
+   * even while the control plane is unresponsive.
    */
   @Override
   public Optional<String> onReadFailure(String cause, Optional<Timeout> expired) {
@@ -109,7 +112,7 @@ final class WorldCreation implements Goal<CachedWorld, Done> {
     return expired.map(timeout -> error(notLive(timeout) + ", and " + cause));
   }
 
-  /** Returns whether the control plane did not reply when the deadline had expired. */
+  /** Returns whether the creation timed out while the control plane was not responding. */
   boolean hasTimedOutInSilence() {
     return hasTimedOutInSilence;
   }

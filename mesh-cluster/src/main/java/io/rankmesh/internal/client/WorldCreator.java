@@ -18,9 +18,9 @@ import java.util.concurrent.CompletableFuture;
 /** Creates worlds. The code of each specification must have been uploaded. */
 public record WorldCreator(ControlPlaneClient client) {
   /**
-   * Returns the watch of the world once it is LIVE. A world that does not become LIVE is stopped.
-   * If the name belongs to the world of a creator that has fallen silent, waits until that world is
-   * gone.
+   * Creates a world, and returns its {@link WorldWatch} once it is LIVE. Stops the world if it does
+   * not become LIVE. If a world whose creator is unresponsive has the name, first waits until that
+   * world is gone.
    */
   public CompletableFuture<WorldWatch> create(WorldSpec spec) {
     CompletableFuture<WorldWatch> result = client.pending();
@@ -91,13 +91,19 @@ public record WorldCreator(ControlPlaneClient client) {
             });
   }
 
-  /** Completes when the control plane has accepted the world. */
+  /**
+   * Asks the control plane to create a world. Completes when it accepts, without waiting for the
+   * ranks to start.
+   */
   public CompletableFuture<Done> request(WorldSpec spec) {
     return upsert(spec, new WorldRef(spec.id(), WorldUid.random()))
         .thenApply(WorldCreator::requireAccepted);
   }
 
-  /** Requests a world. If the reply comes after the creation's deadline, the world is stopped. */
+  /**
+   * Asks the control plane to create a world. If it accepts only after the creation has timed out,
+   * stops the world again.
+   */
   private CompletableFuture<UpsertWorldReply> upsert(WorldSpec spec, WorldRef ref) {
     Optional<WorldWatch> owner =
         Optional.of(ref).filter(any -> spec.stopsOnCreatorExit()).map(client::watch);
@@ -128,8 +134,8 @@ public record WorldCreator(ControlPlaneClient client) {
   }
 
   /**
-   * Stops a world whose creation has failed. If the stop fails too, abandons the watch. The result
-   * never fails.
+   * Stops a world whose creation has failed. If the stop fails too, closes the world's {@link
+   * WorldWatch}. The result never fails.
    */
   private CompletableFuture<?> stop(WorldRef world, Optional<WorldWatch> watch) {
     return client
@@ -151,8 +157,8 @@ public record WorldCreator(ControlPlaneClient client) {
   }
 
   /**
-   * Returns the watch of the existing world once all its ranks run, or creates it. This never stops
-   * a world that another application has created.
+   * Returns the {@link WorldWatch} of the existing world once all its ranks run, or creates the
+   * world if there is none. This never stops a world that another application has created.
    */
   public CompletableFuture<WorldWatch> getOrCreate(WorldSpec spec) {
     return WorldWaiter.poll(

@@ -54,7 +54,10 @@ public final class WorldSubscription {
 
   private long requests;
 
-  /** Receives what a subscription learns, on the actor's thread. Must not block. */
+  /**
+   * Receives the world updates and lifecycle events of a subscription. Runs inside the
+   * subscription's actor, so it must not block.
+   */
   public interface Listener {
     void onUpdate(WorldCache.Applied update);
 
@@ -66,7 +69,10 @@ public final class WorldSubscription {
      */
     default void onEnded(Optional<MeshException> outage) {}
 
-    /** Called if the first state has not arrived within {@code control-plane-timeout}. */
+    /**
+     * Called if the initial snapshot of the worlds has not arrived within {@code
+     * control-plane-timeout}.
+     */
     default void onStateOverdue(MeshException error) {}
 
     /** Called when the actor has stopped. */
@@ -94,8 +100,9 @@ public final class WorldSubscription {
   private record ForRecorder(MeshSerializable message) implements Command {}
 
   /**
-   * Completes the future when the listener has received all changes that have happened until now.
-   * Fails it with {@link MeshException} if the control plane does not answer in time.
+   * Asks the subscription to catch up with the control plane, and to complete {@code synced} once
+   * the listener has all updates so far. Fails it with {@link MeshException} if the control plane
+   * does not answer in time.
    */
   record Sync(CompletableFuture<Done> synced) implements Command, DeadLetterSuppression {}
 
@@ -124,7 +131,10 @@ public final class WorldSubscription {
     this.listener = listener;
   }
 
-  /** Creates the behavior. The actor itself is the subscriber. */
+  /**
+   * Creates the actor that subscribes to the worlds that match {@code filter}, and passes their
+   * updates to {@code listener}.
+   */
   public static Behavior<Command> create(
       ControlPlaneClient client, SnapshotFilter filter, Listener listener) {
     Behavior<Command> behavior =
@@ -237,7 +247,10 @@ public final class WorldSubscription {
     return onContact();
   }
 
-  /** Notes that the control plane runs, but can't answer yet. The renewals go on. */
+  /**
+   * Records that the control plane is running, but can't serve the subscription yet. This actor
+   * keeps resending its subscription request.
+   */
   private Behavior<Command> onUnavailable(Unavailable notice) {
     unavailable = Optional.of(notice.reason());
     timers.cancel(new WarningDue());

@@ -24,8 +24,8 @@ import java.util.function.UnaryOperator;
  * so cancelling the result ends the wait.
  *
  * <p>The wait begins with a read from the control plane, so that the goal never judges a state from
- * before the call. A deadline fails nothing by itself: it causes another read, which decides. So a
- * goal that was reached in time never times out, and the error can list what is missing.
+ * before the call. When a deadline expires, the actor reads the state once more before it fails the
+ * wait. So a goal that was reached in time never times out, and the error can list what is missing.
  *
  * @param <S> the state
  * @param <T> the result
@@ -49,7 +49,7 @@ final class WorldWaiter<S, T> {
   private boolean hasRead;
 
   /**
-   * Where the states come from.
+   * How the waiter obtains the state that its {@link Goal} checks.
    *
    * @param read requests the state from the control plane
    * @param watch announces changes; empty if the state must be polled
@@ -170,8 +170,8 @@ final class WorldWaiter<S, T> {
   }
 
   /**
-   * Returns the delay until the next read. Even a watched world is read periodically, so that the
-   * goal can log a long wait.
+   * Returns the delay until the waiter next requests the state from the control plane. It does so
+   * even if a {@link WorldWatch} pushes updates, so that the goal can log a long wait.
    */
   private Duration readDelay() {
     Duration polling = AwakeClock.since(startedAtNanos).dividedBy(POLLS_PER_ELAPSED_TIME);
@@ -214,8 +214,8 @@ final class WorldWaiter<S, T> {
   }
 
   /**
-   * Records an expired deadline, and reads the state once more. An idle timeout never replaces a
-   * total one, because progress would then clear both.
+   * Records an expired deadline, and reads the state once more before failing the wait. The total
+   * timeout takes precedence over the idle timeout, which progress can still reset.
    */
   private Behavior<Command> onExpired(Expired over) {
     if (expired.isEmpty() || !over.timeout().isIdle()) {

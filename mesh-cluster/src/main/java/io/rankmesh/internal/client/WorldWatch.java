@@ -50,7 +50,10 @@ public final class WorldWatch implements WorldSubscription.Listener {
       new CompletableFuture<>();
   private volatile CachedWorld state;
 
-  /** Receives each change in order, while the watch is locked. Must only enqueue it. */
+  /**
+   * Receives each change of the world's state, in order. It runs under the WorldWatch's lock, so it
+   * must only enqueue the change.
+   */
   public interface Listener {
     void onChange(WorldDiff change);
   }
@@ -98,7 +101,10 @@ public final class WorldWatch implements WorldSubscription.Listener {
     return state;
   }
 
-  /** Adds a listener. The first change that it receives holds the current state of these ranks. */
+  /**
+   * Adds a listener, and immediately passes it the current state of these ranks as a {@link
+   * WorldDiff}.
+   */
   public synchronized void add(Listener listener, RankSet ranks) {
     listener.onChange(new WorldDiff(CachedWorld.unknown(ref), add(listener), ranks));
   }
@@ -113,8 +119,8 @@ public final class WorldWatch implements WorldSubscription.Listener {
   }
 
   /**
-   * Returns the state, once it includes all that has happened until now. The control plane must
-   * have accepted the world: if it does not list it, the world has terminated.
+   * Catches up with the control plane, and returns the world's state. Call it only after the
+   * control plane has accepted the world, because an unknown world counts as terminated.
    *
    * @return fails with {@link MeshException} if the control plane does not answer in time
    */
@@ -168,8 +174,9 @@ public final class WorldWatch implements WorldSubscription.Listener {
   }
 
   /**
-   * Changes the state, unless the world has terminated. Tells the listeners before it closes links,
-   * so that an ask fails with the rank's loss and not as undeliverable.
+   * Updates the cached state, unless the world has terminated. Notifies the listeners before it
+   * closes the links to lost procs, so that an ask reports the lost rank and not an undeliverable
+   * message.
    */
   private void apply(Function<CachedWorld, WorldDiff> change) {
     WorldDiff diff;
@@ -190,7 +197,10 @@ public final class WorldWatch implements WorldSubscription.Listener {
     }
   }
 
-  /** Logs when the world begins to wait for a host, and when it no longer waits for any. */
+  /**
+   * Logs when the world starts waiting for an unresponsive host, and when it no longer waits for
+   * any.
+   */
   private void logSilentHosts(WorldSnapshot before, WorldSnapshot after) {
     List<String> known = before.problems().silentHosts().map(SilentHosts::nodes).orElse(List.of());
     Optional<SilentHosts> silent = after.problems().silentHosts();
@@ -233,7 +243,10 @@ public final class WorldWatch implements WorldSubscription.Listener {
         });
   }
 
-  /** Makes this node the owner of a world that stops with its creator, until the world is gone. */
+  /**
+   * Ties the world to this client: registers a CoordinatedShutdown task that stops the world. The
+   * task is cancelled when this watch closes.
+   */
   void own() {
     Cancellable task =
         CoordinatedShutdown.get(client.system())
@@ -250,8 +263,8 @@ public final class WorldWatch implements WorldSubscription.Listener {
   }
 
   /**
-   * Stops watching a world whose creation has failed. That also ends a world which stops with its
-   * creator.
+   * Stops watching a world whose creation has failed. If the world stops with its creator,
+   * unsubscribing also makes the control plane end it.
    */
   void abandon() {
     terminate(new TerminationCause.Unobservable("its creation has failed"));

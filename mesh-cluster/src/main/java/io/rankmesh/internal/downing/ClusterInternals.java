@@ -19,7 +19,10 @@ import scala.jdk.javaapi.CollectionConverters;
 final class ClusterInternals {
   private ClusterInternals() {}
 
-  /** Returns whether a member has ever been up. The status of a downed member does not tell. */
+  /**
+   * Returns whether a member has ever had the status Up. Once it is downed, its status no longer
+   * shows that.
+   */
   static boolean hasBeenUp(Member member) {
     return member.upNumber() != Integer.MAX_VALUE;
   }

@@ -77,7 +77,7 @@ record ClusterView(Roster roster, Map<String, Member> members, Set<String> unrea
     return node.address() + "#" + node.uid();
   }
 
-  /** Returns the address in the name of a node, which need not be a member any more. */
+  /** Extracts the address from a node name of the form {@code address#uid}. */
   static String address(String name) {
     return name.substring(0, name.lastIndexOf('#'));
   }

@@ -19,10 +19,10 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Checks whether the client that created a world still runs. Probes the port of its node, and then
- * its subscriber actor.
+ * the actor with which it subscribes to the world.
  */
 public final class CreatorProbe implements Membership.Probe {
-  /** How long the port, and then the subscriber, may take to respond. */
+  /** How long the probe waits for the client's port to respond, and then for the client's actor. */
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private static final int POLLS = 20;
@@ -71,8 +71,8 @@ public final class CreatorProbe implements Membership.Probe {
   }
 
   /**
-   * Returns RESPONSIVE only if the reply names the creator's own subscriber. An actor of a later
-   * process has the same path, but another uid.
+   * Returns RESPONSIVE if the reply to {@code Identify} names the client's original actor, and
+   * otherwise UNSUBSCRIBED. After a restart of the client, the same path has another uid.
    */
   private Presence presence(ActorIdentity found) {
     return found.getActorRef().equals(Optional.of(Adapter.toClassic(creator)))

@@ -51,8 +51,8 @@ final class DowningActor extends AbstractActorWithTimers {
   private static final Duration BUSY = Duration.ofMillis(50);
 
   /**
-   * The interval at which a node without a control plane sends {@link WaitingNode}. A shorter wait
-   * is not logged.
+   * The interval at which a node without a control plane sends {@link WaitingNode}. Also the delay
+   * before a node logs that it is waiting.
    */
   private static final Duration CALLS = Duration.ofSeconds(5);
 

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Decides what one node does about lost nodes (docs/adr/0008). A side with a quorum removes the
- * others. Any other side waits, at most for the grace period.
+ * Decides which members this node downs after a crash or partition (docs/adr/0008). The side with a
+ * quorum downs the others. Any other side waits, at most for {@link LeaseSettings#grace}.
  */
 final class DowningStrategy {
   private final String self;
@@ -40,7 +40,7 @@ final class DowningStrategy {
       Set<String> exited,
       int majority) {}
 
-  /** What a node waits for. */
+  /** Which kind of nodes this node can't reach enough of, and so is waiting for. */
   enum Wait {
     NOTHING,
     /** This node reaches too few control plane nodes. */
@@ -50,17 +50,17 @@ final class DowningStrategy {
   }
 
   /**
-   * The actions to take now.
+   * What the {@link DowningActor} must do now: down other nodes, wait or exit.
    *
    * @param down nodes to remove
    * @param missingVoters the control plane nodes that are unreachable or gone, out of the last set
    *     that was large enough to grant a lease
-   * @param mustExit whether this node has waited for the whole grace period
+   * @param mustExit whether this node has waited for all of {@link LeaseSettings#grace}
    */
   record Verdict(Set<String> down, Wait waitsFor, Set<String> missingVoters, boolean mustExit) {}
 
   /**
-   * Creates a strategy without lost nodes.
+   * Creates the strategy of one node, which initially regards no member as lost.
    *
    * @param self name of this node
    * @param stableAfter how long a node must be continuously unreachable
@@ -88,7 +88,8 @@ final class DowningStrategy {
         PartitionDecision.of(running, preferred, seen.majority(), seen.losses()).together();
     track(lostSince, seen.members(), side, nowNs);
     track(silentSince, seen.members(), reached, nowNs);
-    // When a partition heals, nodes become reachable one by one. Give the last ones time, too.
+    // Track since when this side has had a quorum. Downing waits for stableAfter from then, because
+    // nodes become reachable one by one when a partition heals.
     quorumSince = since(quorumSince, mayRemoveOthers(seen, side), nowNs);
 
     boolean expectsControlPlane = !lastControlPlane.isEmpty() || roster.voters().contains(self);
@@ -98,7 +99,7 @@ final class DowningStrategy {
             && quorumSince.isEmpty()
             && !olderThan(stableAfterNs, lostSince, nowNs).isEmpty();
     waitingSince = since(waitingSince, lacksControlPlane || !side.contains(self), nowNs);
-    // Postpone the exit while a control plane that has just returned removes the lost nodes.
+    // Postpone this node's exit if its side has a quorum, and is about to down the lost nodes.
     boolean isRemovalDue = quorumSince.isPresent() && side.contains(self) && !lostSince.isEmpty();
     long limitNs = leases.grace().toNanos() + (isRemovalDue ? stableAfterNs : 0);
     Set<String> missing = new TreeSet<>(lastControlPlane);
@@ -117,8 +118,8 @@ final class DowningStrategy {
   }
 
   /**
-   * Returns whether a side may remove all other nodes. It needs a quorum, or only a {@linkplain
-   * Roster#hasVeto veto} if those nodes have never been up and so run no ranks.
+   * Returns whether one side of a partition may remove all other nodes. It needs a quorum, or only
+   * a {@linkplain Roster#hasVeto veto} if those nodes have never been up and so run no ranks.
    */
   private static boolean mayRemoveOthers(Observation seen, Set<String> side) {
     Roster roster = seen.roster();
@@ -142,7 +143,10 @@ final class DowningStrategy {
     return down;
   }
 
-  /** Records since when each member has been absent from a set of nodes, without interruption. */
+  /**
+   * Updates {@code since}, which maps each member that is not in {@code present} to the time when
+   * it went missing.
+   */
   private static void track(
       Map<String, Long> since, Set<String> members, Set<String> present, long nowNs) {
     since.keySet().removeIf(node -> present.contains(node) || !members.contains(node));

@@ -64,13 +64,14 @@ final class LeaseAgent {
   sealed interface Command {}
 
   /**
-   * Asks for a {@link Confirmed}. A node that is down or unknown gets no reply. A later process at
-   * the address of the recipient replies with {@link Exited}.
+   * Asks the recipient to confirm that {@code node} is still a member, with a {@link Confirmed}. A
+   * downed or unknown node gets no reply. A restarted recipient replies with {@link Exited}.
    */
   record Confirm(String node, String recipient, long askedNs) implements Command, ProtocolMessage {}
 
   /**
-   * The reply to {@link Confirm}. Loss, repetition and delay only shorten the lease.
+   * The reply to {@link Confirm}. It confirms that the asking node is still a member, which counts
+   * toward renewing its lease. A lost, repeated or late reply is safe.
    *
    * @param renews false if the reply only shows that the sender is reachable
    * @param lostVoters the control plane nodes that do not reply to the sender
@@ -90,8 +91,9 @@ final class LeaseAgent {
   record Released(String host) implements Command, ProtocolMessage {}
 
   /**
-   * The process of a node has exited, with its ranks. Sent repeatedly by its successor, and once by
-   * a node that has seen the exit or by {@code mesh down}. Ignored while the node is reachable.
+   * Reports that the process of a node has exited, with its ranks. Sent repeatedly by a new process
+   * at its address, and once by a node that saw the exit or by {@code mesh down}. Ignored while the
+   * node is reachable.
    */
   record Exited(String node) implements Command, ProtocolMessage {}
 
@@ -142,7 +144,7 @@ final class LeaseAgent {
                 timers -> new LeaseAgent(context, settings, isServing, publish).running(timers)));
   }
 
-  /** Sends a message to whichever process runs at an address. */
+  /** Sends a message to the LeaseAgent at a node address, even if that node has restarted. */
   static void send(ActorSystem<?> system, String to, Command message) {
     system
         .classicSystem()
@@ -269,8 +271,8 @@ final class LeaseAgent {
   }
 
   /**
-   * Returns whether this node's confirmations renew leases. In a standalone mesh, a control plane
-   * node must first catch up with the store.
+   * Returns whether this node's {@link Confirmed} replies count toward renewing the asking host's
+   * lease. With {@link MeshDowning}, a control plane node must first have an up-to-date store.
    */
   private boolean renews() {
     return isServing.getAsBoolean() || !isStandalone;

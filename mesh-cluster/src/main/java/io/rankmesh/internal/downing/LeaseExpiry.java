@@ -13,9 +13,9 @@ import java.util.Set;
  * sent its request, so delays only shorten it.
  *
  * <p>A majority of the control plane nodes (the voters) grants a lease. More than half of the hosts
- * extend one that has not expired, but only for the grace period after all voters have confirmed
- * it. So each voter knows by itself when a silent host can no longer extend its lease. Not
- * thread-safe.
+ * extend one that has not expired, but only for {@link LeaseSettings#grace} after all voters have
+ * confirmed it. So each voter knows by itself when a silent host can no longer extend its lease.
+ * Not thread-safe.
  */
 final class LeaseExpiry {
   private final Map<String, Confirmation> confirmations = new HashMap<>();
@@ -26,7 +26,9 @@ final class LeaseExpiry {
 
   private record Confirmation(long askedNs, LeaseSettings settings) {}
 
-  /** Creates a lease that is not held. */
+  /**
+   * Creates a lease that starts out expired, until enough members confirm the host's membership.
+   */
   LeaseExpiry(LeaseSettings settings, long nowNs) {
     this.own = settings;
     this.granted = settings;
@@ -35,7 +37,8 @@ final class LeaseExpiry {
   }
 
   /**
-   * Adds the confirmation of a member, which may be the host itself.
+   * Records that a member, possibly the host itself, has confirmed the host's membership. Extends
+   * the host's lease if enough members have done so.
    *
    * @param askedNs when the host sent the request
    * @param settings the member's settings; a lease never outlasts what a control plane node will

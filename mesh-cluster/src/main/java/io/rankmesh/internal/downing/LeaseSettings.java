@@ -32,7 +32,10 @@ public record LeaseSettings(Duration duration, Duration grace, int majority) {
         isVoter ? config.getInt("mesh.control-plane-nodes") / 2 + 1 : 1);
   }
 
-  /** Returns the time from the removal of a host until its guard has killed its leased ranks. */
+  /**
+   * Returns how long a removed host may still run ranks: the duration of its lease, plus a margin
+   * for killing them.
+   */
   public Duration expiry() {
     return duration.plus(duration.dividedBy(RENEWALS));
   }
@@ -52,7 +55,10 @@ public record LeaseSettings(Duration duration, Duration grace, int majority) {
     return min(duration.dividedBy(RENEWALS), LONGEST_INTERVAL);
   }
 
-  /** Returns the shorter duration, the shorter grace period and the larger majority of the two. */
+  /**
+   * Returns the stricter of these settings and the others: the shorter {@link #duration} and {@link
+   * #grace}, and the larger majority.
+   */
   LeaseSettings atMost(LeaseSettings other) {
     return new LeaseSettings(
         min(duration, other.duration), min(grace, other.grace), Math.max(majority, other.majority));

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * The part of a node that holds its own host lease and confirms those of others (docs/adr/0008).
- * Works with any downing provider. Thread-safe.
+ * The extension that holds this host's lease, its permission to run ranks, and helps other hosts to
+ * renew theirs (docs/adr/0008). Works with any downing provider. Thread-safe.
  */
 public final class Leases implements Extension, HostLease {
   private static final Id ID = new Id();
@@ -34,15 +34,19 @@ public final class Leases implements Extension, HostLease {
 
   private volatile boolean isServing = true;
 
-  /** The node that decides whether the lease is unlimited: this one, or another in this JVM. */
+  /**
+   * The instance that decides whether this host's lease never expires: this one, or the one passed
+   * to {@link #shareJvmWith}.
+   */
   private volatile Leases grantor = this;
 
   /**
-   * What the {@link LeaseAgent} knows.
+   * The {@link LeaseAgent}'s latest snapshot of this node's lease and of the other members.
    *
    * @param isUnlimited whether no other node can remove this one
    * @param members the members that are not down
-   * @param leastMajority the lowest majority that any voter requires for a lease
+   * @param leastMajority the lowest majority that any control plane node (voter) requires for a
+   *     lease
    * @param losses the members that do not reply to this node, and the voters that do not reply to
    *     other voters
    * @param released hosts whose ranks have stopped
@@ -68,7 +72,7 @@ public final class Leases implements Extension, HostLease {
         MeshProps.AGENT);
   }
 
-  /** Returns the leases of a cluster node. The first call starts its agent. */
+  /** Returns this extension for a cluster node. The first call starts the {@link LeaseAgent}. */
   public static Leases get(ActorSystem<?> system) {
     return ID.apply(system);
   }
@@ -134,7 +138,10 @@ public final class Leases implements Extension, HostLease {
         .anyMatch(removed -> ClusterView.name(removed).equals(ClusterView.name(node)));
   }
 
-  /** Sets the lost hosts whose leases the control plane on this node is waiting for. */
+  /**
+   * Records the lost hosts whose leases must expire before the control plane on this node replaces
+   * their ranks. Does not block.
+   */
   public void await(Set<ClusterNode> hosts) {
     awaited = Set.copyOf(hosts);
   }

@@ -32,7 +32,7 @@ public final class MeshDowning extends DowningProvider {
       () -> CompletableFuture.completedFuture(List.of());
 
   /**
-   * Called by Akka.
+   * Creates the provider from the system's configuration; called by Akka.
    *
    * @throws IllegalArgumentException if a value is invalid; the message names its path
    */
@@ -46,7 +46,10 @@ public final class MeshDowning extends DowningProvider {
     this.margin = isOff ? Duration.ZERO : cluster.getDuration(MARGIN);
   }
 
-  /** Sets how a waiting node looks up the current addresses of the control plane nodes. */
+  /**
+   * Sets how a node that has lost its control plane looks up the current addresses of the control
+   * plane nodes.
+   */
   public void discoverWith(Supplier<CompletableFuture<List<String>>> lookup) {
     discovery = lookup;
   }

@@ -29,16 +29,20 @@ import java.util.TreeSet;
  * @param lost nodes that do not
  */
 record PartitionDecision(Set<String> together, Set<String> lost) {
-  /** Maximum number of nodes for which every subset is examined. */
+  /**
+   * The most nodes for which the search for the largest fully connected set is exhaustive, not
+   * greedy.
+   */
   private static final int FEW = 10;
 
   /** A report that one node can't reach another. */
   record Loss(String observer, String subject) {}
 
   /**
-   * Divides the nodes. Ignores reports that involve unknown nodes.
+   * Decides which nodes stay in the cluster, given the reports of unreachability in {@code losses}.
+   * Ignores reports that involve unknown nodes.
    *
-   * @param majority how many voters the control plane needs
+   * @param majority how many control plane nodes ({@code voters}) must grant a lease
    */
   static PartitionDecision of(
       Set<String> nodes, Set<String> voters, int majority, Collection<Loss> losses) {
@@ -97,8 +101,8 @@ record PartitionDecision(Set<String> together, Set<String> lost) {
     }
 
     /**
-     * Returns the largest conflict-free set of nodes, or the first one if there is a tie. Large
-     * clusters use a greedy search instead, which may find a smaller set.
+     * Returns the largest set of nodes that can all reach each other, or the first one if there is
+     * a tie. Large clusters use a greedy search instead, which may find a smaller set.
      */
     Set<String> largestSet(List<String> sorted) {
       if (sorted.size() > FEW) {
@@ -113,8 +117,8 @@ record PartitionDecision(Set<String> together, Set<String> lost) {
     }
 
     /**
-     * Searches all conflict-free extensions of {@code chosen} by backtracking. Earlier nodes win a
-     * tie.
+     * Extends {@code chosen} by backtracking to the largest set of nodes that can all reach each
+     * other. Earlier nodes win a tie.
      */
     private Set<String> largestSet(
         List<String> all, int next, List<String> chosen, List<String> best) {

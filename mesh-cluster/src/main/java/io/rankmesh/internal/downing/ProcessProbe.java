@@ -61,7 +61,7 @@ public final class ProcessProbe {
           channel.close();
         }
       } catch (IOException e) {
-        // The connection is of no further use.
+        // Ignore a failed close, because the socket is discarded anyway.
       }
       channel = null;
     }

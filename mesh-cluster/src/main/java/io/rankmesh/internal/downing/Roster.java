@@ -12,8 +12,9 @@ import java.util.stream.Collectors;
  * The members of the cluster as one node sees them, and the quorum rules of docs/adr/0008.
  *
  * <p>Nodes may disagree about a member that is joining, leaving or down. Such a member counts
- * against a side, but never for it. So if one side has a {@linkplain #hasQuorum quorum}, the others
- * have neither a quorum nor {@linkplain #hasMostHosts most hosts}, even if their rosters differ.
+ * against a side of a partition, but never for it. So if one side has a {@linkplain #hasQuorum
+ * quorum}, the others have neither a quorum nor {@linkplain #hasMostHosts most hosts}, even if
+ * their rosters differ.
  */
 record Roster(List<Node> nodes) {
   /**
@@ -28,9 +29,9 @@ record Roster(List<Node> nodes) {
     /** Has never been up. */
     JOINING,
     UP,
-    /** Leaving or down, but possibly still up for other nodes. */
+    /** The member is leaving or down, but other nodes may still see it as up. */
     LEAVING,
-    /** Exiting, and so no longer counted for or against any side. */
+    /** The member is exiting, and so no longer counts in any quorum. */
     GONE
   }
 

@@ -30,8 +30,8 @@ import scala.util.Try;
 /**
  * Stores the replicated data of a control plane node on its disk.
  *
- * <p>While the disk can't be written, this node confirms no write. It writes the missing values
- * when the disk works again.
+ * <p>While the disk can't be written, this node acknowledges no replicated write. It writes the
+ * missing values when the disk works again.
  */
 public final class DiskStore {
   private static final String ID = "store-id";
@@ -61,7 +61,10 @@ public final class DiskStore {
   /** Queues a value for the next {@link Flush}, which replaces its file. */
   record Store(StoredData data) implements Command {}
 
-  /** Runs a task when all earlier values are on the disk, or never if the disk fails. */
+  /**
+   * Asks to run a task once the data of all earlier {@link Store} messages is on disk. The task is
+   * dropped if that write fails.
+   */
   record WhenWritten(Runnable task) implements Command {}
 
   /** Writes everything that has changed. Writes that arrive together share one flush. */
@@ -94,7 +97,8 @@ public final class DiskStore {
   }
 
   /**
-   * Opens a directory until the ActorSystem terminates. Blocks until all files are read.
+   * Opens and locks a store directory, and closes it when the ActorSystem terminates. Blocks until
+   * all files are read.
    *
    * @throws MeshException if the directory or one of its files can't be used
    */
@@ -166,9 +170,9 @@ public final class DiskStore {
   }
 
   /**
-   * Writes the changed values, and then runs the waiting tasks. After any exception, it drops the
-   * tasks and retries the write later, because a node without this actor could never confirm a
-   * write.
+   * Writes the changed values to disk, and then runs the {@link WhenWritten} tasks. On an
+   * exception, drops the tasks and retries the write later, because the node needs this actor to
+   * acknowledge writes.
    */
   private Behavior<Command> onFlush() {
     try {

@@ -23,13 +23,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Stores the records on the control plane's nodes, through the replica of this node. Hosts keep
- * copies, from which a takeover restores what these nodes have lost. Thread-safe.
+ * Replicates the records of worlds to the control plane nodes, through this node's {@link
+ * ReplicaActor}. Hosts keep copies, from which a takeover restores what these nodes have lost.
+ * Thread-safe.
  */
 public final class DistributedWorldStore implements WorldStore {
   /**
-   * How often a takeover asks the hosts for their records if this node has not caught up since its
-   * start. Its own store may then be empty or outdated.
+   * How many times a new control plane asks the hosts for their copies of world records, if its own
+   * store has not been synchronized since the node started and so may be outdated.
    */
   private static final int ATTEMPTS_AFTER_START = 10;
 
@@ -40,7 +41,7 @@ public final class DistributedWorldStore implements WorldStore {
   private final ActorRef<ReplicaActor.Command> replica;
   private final ActorRef<RecordCopier.Command> copier;
 
-  /** What the replica tells its node. The methods must not block. */
+  /** Receives the events of this node's replica of the store. The methods must not block. */
   public interface Listener {
     /**
      * Called for each {@link Bucket} of world records that is on the disk at the start, or arrives
@@ -50,12 +51,15 @@ public final class DistributedWorldStore implements WorldStore {
 
     void onMeshStopped();
 
-    /** The node must exit, because it does not belong to the mesh of its cluster. */
+    /**
+     * Called when this node must exit, because its store does not fit the mesh that it has joined.
+     */
     void onRefused(String reason);
   }
 
   /**
-   * Starts the replica. Blocks until the directory is read, if this node has one.
+   * Starts this node's {@link ReplicaActor}. Blocks until the store directory is read, if this node
+   * has one.
    *
    * @throws MeshException if the data on the disk can't be used
    */
@@ -138,8 +142,8 @@ public final class DistributedWorldStore implements WorldStore {
   }
 
   /**
-   * Sends copies of stored records to the hosts. Completes once they are sent, so that they precede
-   * later commands.
+   * Sends backup copies of world records to the worlds' hosts. Completes once they are sent, so
+   * that the control plane sends its next commands after them.
    */
   private CompletionStage<Done> copy(StoredState state, List<WorldRecord> stored) {
     CompletableFuture<Done> sent = new CompletableFuture<>();

@@ -34,8 +34,8 @@ import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
 /**
- * Reads the copies of records that the hosts keep, for one takeover. Waits until all hosts have
- * replied or the last attempt has timed out.
+ * Collects the hosts' backup copies of world records when a new control plane takes over. Waits
+ * until all hosts have replied or the last attempt has timed out.
  */
 final class RecordCollector {
   private final ActorContext<Command> context;
@@ -71,8 +71,8 @@ final class RecordCollector {
   }
 
   /**
-   * Asks all hosts that are up, and waits for those that are reachable, or for all if none is.
-   * Completes immediately if there are no hosts.
+   * Asks all hosts that are up for their copies of world records. Waits for those that are
+   * reachable, or for all if none is. Completes immediately if there are no hosts.
    */
   static CompletionStage<Found> collect(ActorSystem<?> system, Duration timeout, int attempts) {
     CurrentClusterState state = Cluster.get(system).state();

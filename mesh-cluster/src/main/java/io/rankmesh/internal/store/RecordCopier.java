@@ -42,7 +42,10 @@ final class RecordCopier {
   private final int copies;
   private final Duration time;
 
-  /** The newest copy of each running world, with the hosts that have it. */
+  /**
+   * For each running world, the last copy of its record that was sent, and the hosts that it went
+   * to.
+   */
   private final Map<WorldId, Sent> sent = new HashMap<>();
 
   private record Sent(RecordCopy copy, List<ProcAddress> hosts) {}
@@ -68,7 +71,7 @@ final class RecordCopier {
     this.time = settings.endedKept();
   }
 
-  /** Creates the actor, which survives a record that it can't copy. */
+  /** Creates the behaviour, which resumes if copying a record throws an exception. */
   static Behavior<Command> create(StoreSettings settings) {
     Behavior<Command> copier =
         Behaviors.setup(

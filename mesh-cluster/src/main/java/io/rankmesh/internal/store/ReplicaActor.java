@@ -30,14 +30,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link Replica} of a node. Its messages may exceed a frame, because {@link
- * LinkTransport} carries them. Nothing has a timeout, so a slow transfer or disk delays a write,
- * but can't starve it.
+ * Runs this node's {@link Replica} of the control plane's store. It sends through {@link
+ * LinkTransport}, so messages may exceed Artery's frame size. Writes have no timeout, so a slow
+ * network or disk only delays them.
  */
 final class ReplicaActor implements Replica.Context {
   static final String NAME = "mesh-store";
 
-  /** Gives the replica and its disk a thread each. */
+  /** Runs this actor and its {@link DiskStore} on a thread each. */
   static final Props PROPS = MeshProps.on("mesh.store-dispatcher");
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaActor.class);
@@ -62,8 +62,9 @@ final class ReplicaActor implements Replica.Context {
       implements Command {}
 
   /**
-   * Asks to store records on a majority. The reply is the state at the takeover, or fails with
-   * {@link Superseded} if {@code epoch} is outdated.
+   * Asks to store world records on a majority of the control plane nodes. Replies with the state
+   * that was read when {@code epoch} began, or fails with {@link Superseded} if that epoch is
+   * outdated.
    */
   record Save(
       Epoch epoch, List<WorldRecord> worlds, Instant expired, CompletableFuture<StoredState> reply)
@@ -185,8 +186,8 @@ final class ReplicaActor implements Replica.Context {
   }
 
   /**
-   * Sends a request to the replica on a node. Probes are dropped while a large message to that node
-   * is in transit, so that they don't pile up.
+   * Sends a request to the replica on a node. Drops {@link ReplicaMessage.Probe}s while a large
+   * message to that node is in transit, so that they don't pile up.
    */
   @Override
   public void send(ClusterNode to, ReplicaMessage request) {
@@ -219,8 +220,9 @@ final class ReplicaActor implements Replica.Context {
   }
 
   /**
-   * Logs a decision, and shows it as progress if the store is on disk. A store in memory usually
-   * belongs to a test or an application, whose log should stay quiet.
+   * Logs a message of the {@link Replica}, to the user-facing progress logger if the store is on
+   * disk. A store in memory usually belongs to a test or an application, whose log should stay
+   * quiet.
    */
   @Override
   public void log(String text) {

@@ -69,7 +69,7 @@ public final class StoreDirectory implements AutoCloseable {
   private Closeable lock;
   private boolean isReleaseWritten;
 
-  /** The operations that change the files. Tests crash between them. */
+  /** The file operations of a flush. Tests override them to simulate a crash at each step. */
   interface Disk {
     default void replace(Path target, ByteBuffer all) throws IOException {
       StoreDirectory.replace(target, all);
@@ -121,13 +121,13 @@ public final class StoreDirectory implements AutoCloseable {
     }
   }
 
-  /** Returns whether a directory has the values of a control plane node. */
+  /** Returns whether a directory holds a control plane store, judging by its marker file. */
   public static boolean exists(Path directory) {
     return Files.exists(directory.resolve(COMPLETE));
   }
 
   /**
-   * Deletes all values in a directory that nobody uses.
+   * Deletes the named files and the marker file of a store. No process may be using the directory.
    *
    * @throws IOException if a file can't be deleted
    */
@@ -150,7 +150,7 @@ public final class StoreDirectory implements AutoCloseable {
         lock.close();
       }
     } catch (IOException e) {
-      // The lock is released when this process exits, at the latest.
+      // Ignore the error, because the lock is released anyway when this process exits.
     }
   }
 

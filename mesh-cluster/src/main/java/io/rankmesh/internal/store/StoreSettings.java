@@ -40,7 +40,10 @@ public record StoreSettings(
     return new Replica.Settings(nodes, directory.isPresent(), admitsStandbys);
   }
 
-  /** Returns the interval at which unanswered requests are checked. */
+  /**
+   * Returns the interval at which a replica of the store checks for requests that other replicas
+   * have not answered.
+   */
   Duration retryInterval() {
     return replyTimeout.dividedBy(4);
   }

@@ -29,22 +29,27 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The writer of the store for one control plane: the proposer of Multi-Paxos. After each input, it
- * compares the latest status of each node with its own state, and sends what the node lacks.
+ * Writes the control plane's state to the {@link Replica}s, as the proposer of Multi-Paxos. After
+ * each input, it compares the latest status of each node with its own state, and sends what the
+ * node lacks.
  *
  * <ol>
- *   <li>It begins a term when the replies are {@linkplain #isSafe safe}, so that a node without
- *       such replies disturbs nobody.
- *   <li>It wins the term when the promises are safe, and has then learned the newest buckets.
- *   <li>It writes all buckets again in that term, and then each change.
+ *   <li>It proposes a {@link Term} only when {@linkplain #isSafe enough nodes} have replied, so
+ *       that an isolated node can't disrupt another leader.
+ *   <li>It wins the term when enough nodes have promised it, and has then learned their newest
+ *       {@link Bucket}s of world records.
+ *   <li>It writes all buckets again in that term, and then each update.
  * </ol>
  *
- * <p>It begins another term when a node joins. A node that has lost its state has also forgotten
+ * <p>It proposes another term when a node joins. A node that has lost its state has also forgotten
  * its promises, so it must only catch up with a leader that others have confirmed since. That is
  * the recovery of Viewstamped Replication (Liskov and Cowling, 2012, section 4.3).
  */
 public final class Leader {
-  /** Ticks for which another node may try to win a higher term, before this leader outbids it. */
+  /**
+   * How many timer ticks this leader lets a rival try to win a Paxos term, before it proposes a
+   * higher one.
+   */
   private static final int PATIENCE = 4;
 
   private final Replica replica;
@@ -62,7 +67,7 @@ public final class Leader {
   private boolean hasResigned;
 
   /**
-   * What a takeover knows besides the stores.
+   * The inputs of a new leader that do not come from the replicas, mainly what the hosts remember.
    *
    * @param newMesh the id of the mesh, if neither a store nor a host has one
    * @param now a lower bound for the new epoch, used if the stores may not know the latest epoch
@@ -86,7 +91,10 @@ public final class Leader {
     replica.buckets().newerThan(Map.of()).forEach(buckets::putIfNewer);
   }
 
-  /** Completes when a majority has the state in a new epoch, or fails with {@link Superseded}. */
+  /**
+   * Returns the stored state that this leader takes over. Completes when a majority of the replicas
+   * has it in the new epoch, or fails with {@link Superseded}.
+   */
   public CompletableFuture<StoredState> state() {
     return state;
   }
@@ -174,7 +182,8 @@ public final class Leader {
 
   /**
    * Returns the candidate ids for the mesh to lead: the id in this node's store, else those of the
-   * other nodes and the hosts, else a new id. A term begins only if there is exactly one.
+   * other nodes and the first that the hosts name, else a new id. A term begins only if there is
+   * exactly one.
    */
   private List<String> meshes() {
     Stream<String> others =
@@ -187,8 +196,8 @@ public final class Leader {
   }
 
   /**
-   * Returns the latest status of each node, except nodes with another mesh, another number of nodes
-   * or a copied store.
+   * Returns the latest status of each control plane node. Skips nodes that belong to another mesh,
+   * are configured for another node count, or run on a copy of another node's store.
    */
   private List<Status> replies() {
     List<String> meshes = meshes();
@@ -201,8 +210,8 @@ public final class Leader {
   }
 
   /**
-   * Returns the newest {@link Voter}s that this leader or any node knows. Also reads the term that
-   * the local replica has promised, because all replies may be outdated.
+   * Returns the newest {@link Voter}s that this leader or any node knows of. Consults the local
+   * replica directly too, because the replies may be outdated.
    */
   private Quorum known() {
     List<Term> terms =
@@ -215,8 +224,8 @@ public final class Leader {
   }
 
   /**
-   * Returns the voters for a new term. Missing voters are replaced only after all members have
-   * replied, because a silent member may have a voter's store.
+   * Returns the {@link Voter}s to propose for a new Paxos term. Replaces missing voters only after
+   * all nodes have replied, because a silent node may be one of those voters.
    */
   private Quorum wanted(Epoch epoch) {
     return replica.replies().size() == replica.members().size()
@@ -225,7 +234,8 @@ public final class Leader {
   }
 
   /**
-   * Returns the nodes that have promised the term, and that have no newer buckets than this leader.
+   * Returns the nodes that have promised to follow this leader's Paxos term, except those with data
+   * that the leader has yet to fetch.
    */
   private List<Status> promises() {
     return replies().stream()
@@ -234,15 +244,17 @@ public final class Leader {
   }
 
   /**
-   * Returns whether a majority of the voters has stored a write in the current term. If standbys
-   * are admitted, a majority of all nodes must have it too, because they may replace those voters.
+   * Returns whether a majority of the {@link Voter}s has stored a write in the current term. If
+   * non-voting nodes are allowed, a majority of all nodes must have it too, because they may become
+   * voters.
    */
   private boolean isAcknowledged(Write write) {
     if (!won.equals(term)) {
       return false;
     }
-    // A node gets all its missing buckets in one message, so checking its newest bucket is enough.
-    // A node that has restarted during the term does not count: it may have lost some of them.
+    // Find the nodes that have stored the write. One bucket of at least its version proves that, as
+    // a node gets all missing buckets in one message. Skip nodes that restarted during the term:
+    // they may have lost some.
     RecordVersion needed = new RecordVersion(term.orElseThrow().epoch(), write.revision());
     List<Status> stored =
         promises().stream()
@@ -256,8 +268,8 @@ public final class Leader {
   }
 
   /**
-   * Returns whether these nodes have every acknowledged change that any store still has. They must
-   * include a majority of the voters, or else be all members and pass {@link
+   * Returns whether replies from these nodes suffice to propose or win a Paxos term. They must
+   * include a majority of the {@link Voter}s, or else be all nodes and pass {@link
    * Quorum#mayContinueWith}.
    */
   private boolean isSafe(Quorum quorum, List<Status> nodes) {
@@ -279,15 +291,18 @@ public final class Leader {
   }
 
   /**
-   * Returns whether a node's epoch lets it accept this leader's term. With equal epochs, the node
-   * must have promised this term, or the term must be won already.
+   * Returns whether this leader's Paxos term is new enough for a node to accept. If their epochs
+   * are equal, the node must have promised this term, or the leader must have won it.
    */
   private boolean acceptsEpoch(Status node, Term own) {
     int order = own.epoch().compareTo(Replica.epoch(node.promised(), node.versions()));
     return order > 0 || (order == 0 && (won.equals(term) || node.promised().equals(term)));
   }
 
-  /** Returns why a new term is needed, for the log; empty if the current one will do. */
+  /**
+   * Returns why this leader must propose a new Paxos term, for the log; empty if the current one
+   * will do.
+   */
   private Optional<String> reasonForTerm() {
     if (term.isEmpty()) {
       return Optional.of("this node is taking over");

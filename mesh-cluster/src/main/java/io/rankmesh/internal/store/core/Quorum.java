@@ -31,7 +31,10 @@ record Quorum(int size, List<Voter> voters) {
     return new Quorum(term.size(), term.voters());
   }
 
-  /** Returns the newest voter at each index of these terms. */
+  /**
+   * Merges the {@link Voter} lists of these Paxos terms, keeping the most recently appointed voter
+   * at each position.
+   */
   static Quorum newestOf(int size, List<Term> terms) {
     List<Voter> newest = new ArrayList<>();
     for (int index = 0; index < size; index++) {
@@ -48,7 +51,10 @@ record Quorum(int size, List<Voter> voters) {
     return nodes / 2 + 1;
   }
 
-  /** Returns whether this quorum has each voter of another one, or a successor of that voter. */
+  /**
+   * Returns whether this quorum is at least as new as {@code other}: each position has the same
+   * {@link Voter}, or a later replacement.
+   */
   boolean succeeds(Quorum other) {
     return voters.size() >= other.voters.size()
         && IntStream.range(0, other.voters.size())
@@ -59,12 +65,18 @@ record Quorum(int size, List<Voter> voters) {
     return voters.stream().anyMatch(voter -> voter.store().equals(store));
   }
 
-  /** Returns whether a majority of the voters are among these nodes, and have caught up. */
+  /**
+   * Returns whether a majority of the {@link Voter}s are among these nodes, counting only those
+   * that have received the full state.
+   */
   boolean isMajority(List<Status> nodes) {
     return intact(nodes) >= majority(size);
   }
 
-  /** Returns whether these nodes include a voter of every majority, and thus have every change. */
+  /**
+   * Returns whether these nodes overlap every majority of the {@link Voter}s, so that together they
+   * have every committed write.
+   */
   boolean haveAllChanges(List<Status> nodes) {
     return intact(nodes) > size - majority(size);
   }
@@ -72,8 +84,8 @@ record Quorum(int size, List<Voter> voters) {
   /**
    * Returns whether a leader that has replies from all nodes may continue without a majority of the
    * {@link Voter}s. It may if no missing voter had its state on disk, as in a new or restored mesh.
-   * Half of the voters also suffice if they have caught up since their start, and so can't have
-   * been replaced.
+   * Half of the voters also suffice if they have each received the state from a leader since they
+   * started, and so can't have been replaced.
    */
   boolean mayContinueWith(List<Status> nodes) {
     return nodes.size() >= size
@@ -98,7 +110,8 @@ record Quorum(int size, List<Voter> voters) {
     List<Voter> next = new ArrayList<>();
     for (int index = 0; index < size; index++) {
       Optional<Voter> last = voters.stream().skip(index).findFirst();
-      // Concurrent takeovers can list one store at two indexes. Only the first counts as taken.
+      // Find the node that still votes at this index. Concurrent takeovers can list one voter at
+      // two indexes; the second is then vacant.
       Optional<Status> holder =
           last.filter(voter -> !new Quorum(size, next).hasVoter(voter.store()))
               .flatMap(voter -> find(voter, nodes));

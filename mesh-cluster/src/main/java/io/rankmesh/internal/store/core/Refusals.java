@@ -6,13 +6,14 @@ import java.util.Optional;
 
 /**
  * Decides whether a node that has joined a cluster must exit, because it does not belong to the
- * mesh that runs there. A node that has caught up is part of that mesh, and is never refused.
+ * mesh that runs there. A node that has received the state from a {@link Leader} is part of that
+ * mesh, and is never refused.
  */
 final class Refusals {
   private Refusals() {}
 
   /**
-   * Returns why a node that has not caught up must exit, with the remedy.
+   * Returns why the joining node {@code own} must exit, with the remedy; empty if it may stay.
    *
    * @param nodes the latest status of each node of the cluster, which may include {@code own}
    */
@@ -44,8 +45,8 @@ final class Refusals {
 
   /**
    * Returns whether {@code node} runs on a copy of the store of {@code other}. Of two nodes with
-   * the same store id, the copy is the one that has not caught up; in a tie, the one with the
-   * higher address.
+   * the same store id, the copy is the one that has not yet received the state from a leader; in a
+   * tie, the one with the higher address.
    */
   static boolean isCopy(Status node, Status other) {
     return node.store().equals(other.store())

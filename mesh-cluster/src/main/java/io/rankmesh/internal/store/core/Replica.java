@@ -29,8 +29,9 @@ import java.util.stream.Stream;
  * One node's copy of the store: an acceptor of Multi-Paxos (Lamport, "Paxos Made Simple", 2001).
  * While the control plane runs on this node, the replica also has a {@link Leader}.
  *
- * <p>A crash may keep any subset of the files that were being written. That is safe, because each
- * bucket is valid by itself, and also counts as a promise of its epoch.
+ * <p>A crash may keep any subset of the files that were being written. That is safe, because the
+ * file of each {@link Bucket} is valid by itself, and also counts as a promise to reject older
+ * epochs.
  */
 public final class Replica {
   /**
@@ -58,7 +59,7 @@ public final class Replica {
   private boolean isRefused;
 
   /**
-   * How a node takes part in the store.
+   * The configuration of a replica.
    *
    * @param size the number of control plane nodes
    * @param isDurable whether the store is on a disk
@@ -72,21 +73,24 @@ public final class Replica {
    */
   public interface Context {
     /**
-     * Returns the control plane nodes that the cluster has admitted. It admits a new incarnation
-     * only after all members have removed the previous one.
+     * Returns the control plane nodes that are members of the cluster. A restarted node appears
+     * only after all members have removed its previous incarnation.
      */
     List<ClusterNode> members();
 
     /** Sends a request to the replica on a node, which may be this node. */
     void send(ClusterNode to, ReplicaMessage request);
 
-    /** Starts to write a file. */
+    /** Writes {@code data} to its file in this node's store, asynchronously. */
     void store(StoredData data);
 
-    /** Sends a status when all earlier writes are on the disk, or never if the disk fails. */
+    /**
+     * Sends this replica's status to a node once all earlier {@link #store} calls have reached the
+     * disk. Sends nothing if the disk fails.
+     */
     void reply(ClusterNode to, Status status);
 
-    /** Records a decision of the protocol, with its reason. */
+    /** Logs a decision of the replication protocol, such as the refusal of a leader. */
     void log(String text);
 
     void warn(String text);
@@ -105,9 +109,10 @@ public final class Replica {
   }
 
   /**
-   * Creates the replica of one incarnation.
+   * Creates the replica of a starting node.
    *
-   * @param stored what its disk has; all buckets must be of one mesh, of the configured size
+   * @param stored the data read from its disk; all {@link Bucket}s must belong to one mesh, which
+   *     has the configured number of nodes
    */
   public Replica(
       ClusterNode self, Collection<StoredData> stored, Settings settings, Context context) {
@@ -149,7 +154,8 @@ public final class Replica {
   }
 
   /**
-   * Returns the files of the first voter of a new mesh that starts with these worlds.
+   * Returns the initial store files for the first control plane node of a restored mesh, containing
+   * these worlds.
    *
    * @param epoch higher than the epoch of every record
    */
@@ -186,8 +192,9 @@ public final class Replica {
   }
 
   /**
-   * Probes all members while this node has not caught up, or its {@link Leader} is waiting. Call it
-   * periodically, because the replies make the leader repeat lost requests.
+   * Asks all control plane nodes for their status, while this replica lacks the current state or
+   * its {@link Leader} needs replies. Call it periodically, because the replies make the leader
+   * repeat lost requests.
    */
   public void onTick() {
     updateMembers();
@@ -257,7 +264,10 @@ public final class Replica {
     return epoch(promised, buckets.versions());
   }
 
-  /** Returns the lowest epoch that a node with this promise and these buckets still accepts. */
+  /**
+   * Returns the newest epoch that a node has promised to follow or has stored data from. The node
+   * rejects leaders with older epochs.
+   */
   static Epoch epoch(Optional<Term> promised, Map<Integer, RecordVersion> versions) {
     return Stream.concat(
             promised.map(Term::epoch).stream(),
@@ -305,8 +315,9 @@ public final class Replica {
   }
 
   /**
-   * Warns of each record that is lost when the leader's bucket replaces this node's. A missing
-   * record counts only if its world was running, because the others are deleted on purpose.
+   * Warns of each world record that this node loses when the leader's {@link Bucket} overwrites its
+   * own. Ignores missing records of worlds that were not running, because the leader deletes those
+   * on purpose.
    */
   private void warnOfNewerRecords(List<WorldRecord> before, Bucket next) {
     List<WorldId> kept = next.worlds().stream().map(WorldRecord::world).toList();
@@ -389,8 +400,8 @@ public final class Replica {
   }
 
   /**
-   * Returns an epoch that no leader on this node has used. After late replies, a second leader
-   * could otherwise repeat the term of the first, and take the writes of that leader for its own.
+   * Returns an epoch that no leader on this node has used. A new leader could otherwise reuse its
+   * predecessor's epoch, and mistake the predecessor's writes for its own.
    */
   Epoch unusedEpoch(long atLeast) {
     lastEpochUsed = Math.max(lastEpochUsed + 1, atLeast);

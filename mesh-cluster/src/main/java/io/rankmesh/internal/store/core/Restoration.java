@@ -8,13 +8,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides how the worlds of one mesh continue in a mesh that is restored from it. Their hosts stay
- * in the records, so that the new control plane waits until the ranks on those hosts have stopped.
+ * Decides which worlds a mesh keeps when it is restored from a backup or a store, and converts
+ * their records. The records still list the old hosts, so that the new control plane waits until
+ * the ranks there have stopped.
  */
 public final class Restoration {
   private Restoration() {}
 
-  /** Returns why a world does not continue; empty if it does. */
+  /**
+   * Returns why a world is left out when its mesh is restored; empty if the world is restored too.
+   */
   public static Optional<String> whyLeftOut(WorldRecord.Created world) {
     if (world.ending().isPresent()) {
       return Optional.of("it was stopping");

@@ -68,7 +68,7 @@ final class CheckpointDirectory {
   }
 
   /**
-   * An attempt's exclusive right to commit checkpoints to the directory.
+   * The exclusive right of one attempt (run) of a job to commit checkpoints to the directory.
    *
    * @param staging the name of the attempt's staging directory
    * @param number the number of the last committed checkpoint, or 0
@@ -81,8 +81,8 @@ final class CheckpointDirectory {
   }
 
   /**
-   * Takes over the directory for a job of this size. Fences earlier attempts, and then finds the
-   * last checkpoint.
+   * Takes over the directory for a job with this many ranks. Prevents earlier runs of the job from
+   * committing, and then finds the last checkpoint.
    */
   Claim claim(int ranks) {
     String staging = STAGING_PREFIX + UUID.randomUUID();
@@ -105,9 +105,10 @@ final class CheckpointDirectory {
   }
 
   /**
-   * Removes the staging directory of an earlier attempt, so that the attempt can't commit. Each
-   * entry is renamed before it is deleted, because a commit may have resolved its path already.
-   * Either that rename or the commit then fails, so no half-deleted checkpoint is committed.
+   * Removes the staging directory of an earlier run of the job, so that its ranks can't commit a
+   * checkpoint. Each entry is renamed before it is deleted, because a commit may have resolved its
+   * path already. Either that rename or the commit then fails, so no half-deleted checkpoint is
+   * committed.
    */
   private static void fence(Path earlier, Path staging) throws IOException {
     Path trash = staging.resolve(earlier.getFileName());
@@ -144,7 +145,7 @@ final class CheckpointDirectory {
 
   /**
    * Checks that the directory's newest checkpoint is the one last reported to the driver, or the
-   * next. An attempt may have been lost between a commit and its report.
+   * next. The job may have crashed after committing a checkpoint but before reporting it.
    */
   void requireLast(long reported, Claim claim) {
     if (claim.number() < reported || claim.number() > reported + 1) {
@@ -160,7 +161,8 @@ final class CheckpointDirectory {
 
   /**
    * Creates the directory into which the ranks write a checkpoint. Only the first rank calls this,
-   * so that a late writer can't recreate a fenced checkpoint.
+   * so that a leftover rank of an earlier run can't recreate a directory that {@link #claim} has
+   * removed.
    */
   void begin(String staging, long number) {
     try {
@@ -343,7 +345,7 @@ final class CheckpointDirectory {
     byte[] bytes = new byte[size];
     try (InputStream in = Files.newInputStream(file)) {
       for (int done = 0; done < size; done += CHUNK_BYTES) {
-        // A short read is left to the checksum to detect.
+        // Ignore the number of bytes read. The caller's checksum test detects a truncated file.
         in.readNBytes(bytes, done, Math.min(CHUNK_BYTES, size - done));
       }
     }

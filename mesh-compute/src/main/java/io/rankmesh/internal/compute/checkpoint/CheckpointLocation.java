@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The checkpoint directory of a job or a map.
+ * The checkpoint directory of a job or of a {@code Compute.map} call.
  *
  * @param provenance the digests of the program's code and inputs, keyed by a description for the
  *     user
@@ -29,7 +29,10 @@ public record CheckpointLocation(
   /** The logger of the progress messages that {@code mesh run} shows. */
   private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
 
-  /** Returns a copy with the provenance of the function that will use the directory. */
+  /**
+   * Returns a copy with the digests of the program's code and inputs. {@link ProvenanceFile} uses
+   * them to refuse the checkpoints of a different program.
+   */
   public CheckpointLocation withProvenance(Map<String, String> digests) {
     return new CheckpointLocation(path, options, digests, acceptedChanges);
   }
@@ -58,7 +61,10 @@ public record CheckpointLocation(
         e);
   }
 
-  /** Logs that a job or map resumes from stored work, such as {@code "checkpoint 7"}. */
+  /**
+   * Logs that a job or a {@code Compute.map} call resumes from stored work, such as {@code
+   * "checkpoint 7"}.
+   */
   public void logResumption(String what) {
     PROGRESS.info("resuming from {} in {}; delete the directory to start afresh", what, path);
   }

@@ -15,8 +15,8 @@ import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 
 /**
- * One rank's part in the checkpoints of one attempt of a job. Each rank writes its own file, and
- * the first rank commits them.
+ * Writes and restores a job's checkpoints on one rank. Each rank writes its own file, and the first
+ * rank commits them.
  */
 public final class Checkpoints {
   private static final int ROOT = 0;
@@ -67,7 +67,10 @@ public final class Checkpoints {
     this.own = start.part();
   }
 
-  /** Claims the checkpoint directory for this attempt. All ranks must call this together. */
+  /**
+   * Takes over the checkpoint directory from earlier runs of the job, and finds the last
+   * checkpoint. All ranks must call this together.
+   */
   public static Checkpoints open(
       GroupCommunicator ranks, Endpoint endpoint, CheckpointLocation location, Driver driver) {
     CheckpointDirectory directory = new CheckpointDirectory(Path.of(location.path()));

@@ -26,14 +26,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The results of a map in its checkpoint directory. Thread-safe; all methods may block, and throw
- * {@link CheckpointException}, as do the suppliers that they return.
+ * Stores the results of a {@code Compute.map} call in its checkpoint directory, so that a later run
+ * can skip the finished items. Thread-safe; all methods may block, and throw {@link
+ * CheckpointException}, as do the suppliers that they return.
  *
  * <p>Each run that computes something writes a file of its own. A record has the index of an item,
- * a digest of the item, a watermark, the result and a checksum. Records are in the order in which
- * they were finished, and no later one has an index below the watermark. So a later run reads all
- * files side by side, and never far ahead. A file ends at its first incomplete or damaged record,
- * so the items from there on are computed again.
+ * a digest of the item, a watermark (a lower bound for the indexes of all later records), the
+ * result and a checksum. Records are in order of completion; the watermark tells a reader when to
+ * stop searching a file for an item. A file ends at its first incomplete or damaged record, so the
+ * items from there on are computed again.
  */
 public final class StoredResults {
   private static final Logger LOG = LoggerFactory.getLogger(StoredResults.class);
@@ -136,7 +137,10 @@ public final class StoredResults {
     this.provenance = new ProvenanceFile(location);
   }
 
-  /** Returns the stored result of an item. Call it in the order of the items. */
+  /**
+   * Returns the result that an earlier run has stored for an input item of {@code Compute.map}, if
+   * any. Call it with ascending indexes.
+   */
   public synchronized Optional<Supplier<byte[]>> find(long index, long digest) {
     try {
       Optional<Supplier<byte[]>> result = Optional.empty();
@@ -173,7 +177,7 @@ public final class StoredResults {
   }
 
   /**
-   * Appends the result of an item to this run's file.
+   * Appends the result for one input item of {@code Compute.map} to this run's file.
    *
    * @param watermark a lower bound for the {@code index} of all later calls
    * @return a supplier that reads the result back, valid after {@link #flush}

@@ -1,4 +1,4 @@
-/** The checkpoints of jobs, and the stored results of maps. */
+/** The checkpoints of jobs, and the stored results of {@code Compute.map} calls. */
 @InternalApi
 package io.rankmesh.internal.compute.checkpoint;
 

@@ -29,7 +29,7 @@ import org.objectweb.asm.ClassWriter;
 
 /**
  * The digests of the classes of one loader, without their debug information. Each class is read
- * once, because the JVM also keeps a class whose file has changed. Thread-safe; all methods may
+ * once, because the JVM does not reload a class when its file changes. Thread-safe; all methods may
  * block.
  */
 final class ClassDigests {
@@ -116,7 +116,10 @@ final class ClassDigests {
     return digests;
   }
 
-  /** Forgets the classes that JShell has changed. Returns whether there were any. */
+  /**
+   * Drops the cached digests of the classes that JShell has redefined. Returns whether there were
+   * any.
+   */
   boolean forgetRedefined() {
     return ShellClasses.isLoaderOfShell(loader)
         && entries

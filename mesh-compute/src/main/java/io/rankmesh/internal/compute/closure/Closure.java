@@ -10,7 +10,8 @@ import java.time.Duration;
  * A serialized function with the values that it has captured.
  *
  * @param bytes the function, or a reference of {@link LargeValues} to it
- * @param driver serves the classes that a rank lacks, and the initializers of its state
+ * @param driver serves the classes that a rank lacks, and the initializers of the function's
+ *     RankLocals
  * @param source identifies the class loader of the function on the driver
  * @param version grows when the driver has redefined a class, as JShell does
  * @param isOfShell whether the function was typed into JShell

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serializes the functions of a driver, and sends its ranks what they lack: classes, and the
- * initializers of their state. Thread-safe.
+ * initializers of RankLocals. Thread-safe.
  */
 public final class CodeServer implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(CodeServer.class);
@@ -60,7 +60,10 @@ public final class CodeServer implements Extension {
   @SuppressWarnings("UndefinedEquals") // futures are compared by identity
   private final Map<CompletableFuture<?>, Prepared> running = new ConcurrentHashMap<>();
 
-  /** The RankLocals whose discarding has been logged since the last edit in JShell. */
+  /**
+   * The ids of the RankLocals whose values a rank has discarded since the last edit in JShell. The
+   * driver warns only once for each.
+   */
   private final Set<String> discarded = ConcurrentHashMap.newKeySet();
 
   private int version;
@@ -69,8 +72,8 @@ public final class CodeServer implements Extension {
   public sealed interface Command extends MeshSerializable, DeadLetterSuppression {}
 
   /**
-   * A rank's request for a class, its digests or an initializer. The rank repeats it until {@link
-   * Fetched} arrives.
+   * A rank's request for a class, its digests or a RankLocal's initializer. The rank repeats it
+   * until {@link Fetched} arrives.
    *
    * @param source the {@link Closure#source} of the function
    * @param name the name of a class, or the id of a {@link StateKey}
@@ -94,7 +97,8 @@ public final class CodeServer implements Extension {
    * Identifies the code of a class.
    *
    * @param classes the digests of the class and of those that it uses, by name
-   * @param jars the checksum of the jar of each library class whose references were not followed
+   * @param jars the checksum of the jar of each library class, which stands in for the digests of
+   *     the classes that it uses
    */
   record Fingerprint(Map<String, Long> classes, Map<String, Long> jars) {}
 
@@ -120,7 +124,7 @@ public final class CodeServer implements Extension {
       Set<ShellVariables.Value> variables) {}
 
   /**
-   * The serialized initializer of a RankLocal.
+   * The serialized function with which a rank creates the value of a RankLocal.
    *
    * @param shellCode the digest of its JShell code when it was first sent, or 0. Later edits don't
    *     count, because the ranks may keep the value.
@@ -162,7 +166,8 @@ public final class CodeServer implements Extension {
   }
 
   /**
-   * Serializes a function for some ranks, and the initializers that it uses for the first time.
+   * Serializes a function to run on these ranks. Also serializes the initializers of its RankLocals
+   * on their first use, for the ranks to fetch.
    *
    * @throws IllegalArgumentException if that fails
    */
@@ -240,7 +245,8 @@ public final class CodeServer implements Extension {
   }
 
   /**
-   * Records that a function runs until a future completes.
+   * Registers a function as running until {@code ended} completes, to detect calls with conflicting
+   * JShell variables.
    *
    * @throws IllegalStateException if a running function has a different value of a JShell variable.
    *     On a rank, both would see the same static field.
@@ -263,12 +269,12 @@ public final class CodeServer implements Extension {
   }
 
   /**
-   * Returns the digests of a function, its captured values and its program's class path, by a
+   * Returns the digests of a function, its captured values and its program's class path, keyed by a
    * description such as {@code class Job}. They are the same in another run of the same program.
    * May block.
    *
-   * @param ofWorld the digests of what the world gives its ranks. Those of shipped code change with
-   *     each build, so they are left out if that code is on the class path.
+   * @param ofWorld the digests of the world's inputs, such as its shipped files. Those of shipped
+   *     code change with each build, so they are left out if that code is on the class path.
    */
   public Map<String, String> provenance(Prepared function, Map<String, String> ofWorld) {
     Map<String, Long> digests =

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The sessions, class loaders and fetched functions that the ranks of a node keep between calls.
- * Thread-safe.
+ * The {@link Session}s, class loaders and drivers' functions that the ranks of a node keep between
+ * calls. Thread-safe.
  */
 final class RankResources implements Extension {
   private static final Id ID = new Id();
@@ -59,7 +59,10 @@ final class RankResources implements Extension {
     return loader;
   }
 
-  /** Returns the bytes of a function, which are fetched again only after a failure. */
+  /**
+   * Returns the serialized function. A large one is fetched from the driver and shared by this
+   * node's ranks; a failed fetch is not cached.
+   */
   synchronized CompletableFuture<byte[]> fetch(Closure function) {
     if (!LargeValues.isReference(function.bytes())) {
       return CompletableFuture.completedFuture(function.bytes());
@@ -76,8 +79,8 @@ final class RankResources implements Extension {
   }
 
   /**
-   * Returns a proc's session for the driver of a function. If the proc has just terminated, the
-   * session keeps nothing beyond the call.
+   * Returns the {@link Session} in which a proc keeps the classes and RankLocal values of the
+   * function's driver. If the proc has terminated, the session lasts only for this call.
    */
   synchronized Session session(ProcId id, Closure function) {
     Optional<LocalProc> proc = LocalProcs.get(system).find(id);

@@ -77,7 +77,10 @@ public final class RankScope implements TaskContext, AutoCloseable {
       return codec;
     }
 
-    /** Returns a new copy of the function. May block while it or its classes are fetched. */
+    /**
+     * Deserializes the driver's function, anew on each call. May block while it or its classes are
+     * fetched.
+     */
     public Received function() throws ClassNotFoundException, InterruptedException {
       if (loader instanceof ShellClassLoader shell) {
         session.discardOutdated(function, shell);
@@ -97,7 +100,10 @@ public final class RankScope implements TaskContext, AutoCloseable {
     }
   }
 
-  /** A rank's copy of a function or an initializer. */
+  /**
+   * A function or RankLocal initializer that a rank has deserialized, with the JShell variables
+   * that the driver sent along.
+   */
   public record Received(Object code, ReceivedVariables variables) {
     static Received of(byte[] bytes, GraphCodec codec) {
       return codec.read(bytes, in -> new Received(in.readObject(), ReceivedVariables.read(in)));

@@ -46,8 +46,8 @@ final class RankStore {
   }
 
   /**
-   * Returns a value, and creates it if necessary. Concurrent callers run their initializers one at
-   * a time, until one succeeds.
+   * Returns the value of a RankLocal, and creates it if necessary. Concurrent callers run their
+   * initializers one at a time, until one succeeds.
    */
   RankValue get(String id, Callable<RankValue> initializer) throws Exception {
     Slot slot = slots.computeIfAbsent(id, absent -> new Slot());
@@ -71,7 +71,10 @@ final class RankStore {
     return values;
   }
 
-  /** Removes and closes a value without waiting for the running calls. */
+  /**
+   * Removes and closes the value of a RankLocal immediately, even if a running function still uses
+   * it.
+   */
   void remove(String id) {
     Optional.ofNullable(slots.remove(id)).filter(newestFirst::remove).ifPresent(this::close);
   }
@@ -85,7 +88,10 @@ final class RankStore {
                 .forEach(slot -> slot.isDiscarded = true));
   }
 
-  /** Discards all values, also those that running calls still create. */
+  /**
+   * Closes and removes all RankLocal values once no running function uses this store, including
+   * values that are created later.
+   */
   void end() {
     closeIfUnused(() -> hasEnded = true);
   }

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 
 /**
  * The value of a {@link RankLocal} on one rank. If its initializer has read the rank's index or
- * size, the value is valid only where they are the same. Thread-safe.
+ * size, the value is valid only in calls with that same index or size. Thread-safe.
  */
 final class RankValue {
   private final String key;
@@ -50,9 +50,9 @@ final class RankValue {
     }
 
     /**
-     * Returns the rank index or size with which the value was created, and records that the value
-     * depends on it. Throws if the value was already used on a slice where that number differs.
-     * This can happen if the value keeps its initializer's context.
+     * Returns the rank index or size for a RankLocal's initializer, and records that its value
+     * depends on that number. Throws if the value reads it later, after being used on a slice where
+     * it differs.
      */
     int read() {
       if (hasDiffered) {
@@ -63,8 +63,9 @@ final class RankValue {
     }
 
     /**
-     * Throws if the value depends on an index or size that differs for the caller. Reads the number
-     * through {@code caller}, so that an initializer which uses this value inherits the dependency.
+     * Throws if the RankLocal's initializer has read a rank index or size that differs from the
+     * caller's. If the caller is another initializer, invoking {@code caller} makes its value
+     * depend on that number too.
      */
     void check(int current, IntSupplier caller) {
       if (isRead && caller.getAsInt() != original) {
@@ -81,7 +82,7 @@ final class RankValue {
     }
   }
 
-  /** Calls the initializer. */
+  /** Creates this rank's value of a RankLocal by calling its initializer. */
   RankValue(StateKey key, RankLocal.Initializer<?> initializer, RankScope scope) throws Exception {
     this.key = key.toString();
     this.initializer = initializer.getClass();
@@ -121,7 +122,10 @@ final class RankValue {
     }
   }
 
-  /** Returns the value, or throws IllegalStateException if it was made for another slice. */
+  /**
+   * Returns the value. Throws IllegalStateException if its initializer has read a rank index or
+   * size that differs from that of {@code rank}.
+   */
   Object get(TaskContext rank) {
     RankScope scope = RankScope.of(rank);
     index.check(scope.index(), rank::index);

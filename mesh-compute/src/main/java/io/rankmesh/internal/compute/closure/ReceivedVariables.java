@@ -15,9 +15,9 @@ import org.objectweb.asm.Type;
  * The JShell variables that a rank has received with a function or an initializer. Thread-safe.
  *
  * <p>{@link ShellVariables} can't find the code that a function reaches through an interface, such
- * as that of an item or of the rank's state. Such code may read a variable that the driver has not
- * sent. So the rank counts the running calls that have set each variable, and an access throws if
- * there are none.
+ * as the methods of a task's input or of a RankLocal's value. Such code may read a variable that
+ * the driver has not sent. So the rank counts the running calls that have set each variable, and an
+ * access throws if there are none.
  */
 public final class ReceivedVariables {
   private static final String CALLS = "$calls";
@@ -61,7 +61,10 @@ public final class ReceivedVariables {
     return replaced;
   }
 
-  /** Undoes {@link #assign}, and restores the variables in {@code earlier} to those values. */
+  /**
+   * Ends this call's access to the JShell variables that {@link #assign} has set, and restores the
+   * values in {@code earlier}.
+   */
   void release(Map<Field, Object> earlier) {
     forEach(
         (variable, calls) -> {
@@ -102,8 +105,9 @@ public final class ReceivedVariables {
   }
 
   /**
-   * Returns a visitor that adds the counter of running calls to a JShell class, and a call of
-   * {@link #require} before each access to a variable.
+   * Returns a visitor that inserts {@link #require} before each access to a JShell variable, so
+   * that using one that the driver has not sent throws. Also adds the counter field that the check
+   * reads.
    */
   static ClassVisitor guard(String name, ClassVisitor next) {
     if (ShellClasses.isSnippet(name)) {

@@ -25,7 +25,8 @@ final class Session {
   /**
    * Creates an empty session.
    *
-   * @param lost the keys whose values were dropped when an earlier session of this driver expired
+   * @param lost the ids of the RankLocals whose values were dropped when an earlier session of this
+   *     driver expired
    */
   Session(ProcId proc, Set<String> lost) {
     this.store = new RankStore(proc);

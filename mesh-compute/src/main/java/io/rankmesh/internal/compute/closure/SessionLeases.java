@@ -26,8 +26,8 @@ import java.util.function.Supplier;
  */
 public final class SessionLeases {
   /**
-   * How long an exiting driver waits for its ranks. A rank that misses the exit cleans up when the
-   * lease expires.
+   * How long an exiting driver waits for its ranks to clean up. A rank that is not notified ends
+   * the driver's {@link Session} when its lease expires.
    */
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
 
@@ -37,7 +37,7 @@ public final class SessionLeases {
   private final Map<List<?>, WorldSlice> used = new ConcurrentHashMap<>();
 
   /**
-   * Starts renewing the leases periodically.
+   * Starts a timer that renews the leases of the driver's {@link Session}s on the ranks.
    *
    * @param unreachable returns the ids of the RankLocals that were garbage collected since its last
    *     call
@@ -60,8 +60,9 @@ public final class SessionLeases {
   }
 
   /**
-   * Starts renewing the sessions on these ranks, and returns the length of their lease. It is twice
-   * as long as an actor's lease, because RankLocal values cost more to recreate than a call.
+   * Starts renewing the driver's {@link Session}s on these ranks, and returns how long they last
+   * without renewal. That is twice the lease of the driver's actors, because RankLocal values are
+   * costly to recreate.
    */
   Duration add(WorldSlice ranks) {
     List<?> key = List.of(ranks.ref(), ranks.slice());
@@ -77,7 +78,7 @@ public final class SessionLeases {
   }
 
   /**
-   * Ends the driver's sessions on these ranks. First checks that they are running, because the
+   * Ends the driver's sessions on these ranks. First checks that the ranks are running, because the
    * world may just have been stopped.
    */
   private CompletableFuture<?> release(WorldSlice ranks) {

@@ -21,7 +21,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The {@link Session}s of one proc. Its actor ends a session when the driver releases it, when its
- * lease expires, or when the proc stops. That stop therefore waits while the values are closed.
+ * lease expires, or when the proc stops. A stopping proc therefore waits while the sessions'
+ * RankLocal values are closed.
  */
 final class Sessions {
   static final String NAME = "compute-sessions";
@@ -29,7 +30,8 @@ final class Sessions {
   sealed interface Command extends MeshSerializable, DeadLetterSuppression {}
 
   /**
-   * Renews the lease of a driver, if it has a session. Sent by {@link SessionLeases}.
+   * Tells a proc to keep a driver's {@link Session}, if it has one, for another lease period. Sent
+   * by {@link SessionLeases}.
    *
    * @param unreachable the RankLocals that the driver has garbage collected. If this message is
    *     lost, their values stay until the session ends.
@@ -122,8 +124,8 @@ final class Sessions {
   }
 
   /**
-   * Ends the session of a silent driver, and remembers which values were dropped. A driver that was
-   * only suspended then gets an error instead of silently recreated values.
+   * Ends the session of a silent driver, and remembers which RankLocal values were dropped. A
+   * driver that was only suspended then gets an error instead of silently recreated values.
    */
   private Behavior<Command> onExpired(ActorRef<?> driver) {
     Optional.ofNullable(sessions.get(driver))

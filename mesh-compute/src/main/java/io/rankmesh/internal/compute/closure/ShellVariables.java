@@ -41,7 +41,10 @@ final class ShellVariables {
 
   private record Variable(String snippet, String name) {}
 
-  /** Identifies the value of a variable. */
+  /**
+   * The name of a JShell variable and a digest of its value. Used to detect concurrent calls that
+   * need different values.
+   */
   record Value(String name, long digest) {}
 
   ShellVariables(ClassLoader loader) {
@@ -131,7 +134,10 @@ final class ShellVariables {
     }
   }
 
-  /** Writes the variables that were found, and those that the code of their values reads. */
+  /**
+   * Serializes the JShell variables that {@link #observe} has found. If a value, such as a lambda,
+   * reads further variables, serializes those too.
+   */
   void write(ObjectOutputStream out) throws IOException, ReflectiveOperationException {
     for (Variable variable = unsent.poll(); variable != null; variable = unsent.poll()) {
       Class<?> snippet = Class.forName(variable.snippet(), false, loader);

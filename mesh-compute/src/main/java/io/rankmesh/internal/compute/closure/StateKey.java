@@ -5,7 +5,10 @@ import java.io.Serializable;
 import java.util.List;
 import java.util.UUID;
 
-/** Identifies the state of a {@link RankLocal}. A rank fetches its initializer when it needs it. */
+/**
+ * The serializable id of a {@link RankLocal}. It travels without the RankLocal's initializer, which
+ * a rank fetches from the driver on first use.
+ */
 public final class StateKey implements Serializable {
   private static final long serialVersionUID = 1L;
 

@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The content of a packet before it is written, so that an array is copied only once.
+ * The payload of a packet between ranks, as a function that writes it into a buffer. Deferring the
+ * write saves a copy of an array.
  *
  * @param size number of bytes that {@code writer} puts into a buffer
  * @param shared the source array, if a rank in the same JVM may receive it without a copy
@@ -24,12 +25,12 @@ record Body(long size, Consumer<ByteBuffer> writer, Optional<Object> shared) {
     this(size, writer, Optional.empty());
   }
 
-  /** Returns the remaining bytes of a buffer, whose position does not change. */
+  /** Returns a body that writes the remaining bytes of a buffer, without changing its position. */
   static Body of(ByteBuffer bytes) {
     return new Body(bytes.remaining(), out -> out.put(bytes.duplicate()));
   }
 
-  /** Returns {@code count} elements of an array. */
+  /** Returns a body that writes {@code count} elements of an array, starting at {@code from}. */
   static Body of(Primitive type, Object array, int from, int count) {
     return new Body((long) count * type.bytes(), out -> type.pack(array, from, count, out));
   }

@@ -17,12 +17,13 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * One rank's part in one collective. The algorithms are those of Thakur, Rabenseifner and Gropp,
- * "Optimization of Collective Communication Operations in MPICH" (2005).
+ * Runs one collective operation, such as {@code allReduce}, on one rank. The algorithms are those
+ * of Thakur, Rabenseifner and Gropp, "Optimization of Collective Communication Operations in MPICH"
+ * (2005).
  *
  * <p>Every collective starts with the same {@link #exchange}, which compares the calls of all ranks
  * and carries small data. Large data follows in a {@link Ring}, or directly. So ranks that make
- * different calls still talk to each other, and none of them completes its call.
+ * different calls detect the mismatch, and none of them completes its call.
  */
 public final class Collective {
   /**
@@ -31,7 +32,10 @@ public final class Collective {
    */
   public static final int SMALL_BYTES = 112 << 10;
 
-  /** The largest number of ranks that take part in the recursive doubling; a power of two. */
+  /**
+   * The most ranks that swap partial results pairwise (recursive doubling) in {@link #exchange}; a
+   * power of two. Further ranks contribute through one of these.
+   */
   private static final int MAX_DOUBLING = 16;
 
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -115,8 +119,8 @@ public final class Collective {
   }
 
   /**
-   * Fails the endpoint because two members have called different collectives. The returned
-   * exception blames {@code first}.
+   * Fails this rank's {@link Endpoint} because two ranks have called different collectives. The
+   * returned exception blames {@code first}.
    */
   private RankException mismatch(int first, String firstCall, int second, String secondCall) {
     WorldId world = endpoint.proc().world();
@@ -156,9 +160,9 @@ public final class Collective {
   }
 
   /**
-   * Receives a broadcast.
+   * Receives the value that rank {@code root} broadcasts.
    *
-   * @param own a primitive array to fill, or anything else to ignore
+   * @param own receives the elements if it is a primitive array, and is otherwise ignored
    */
   Object broadcastFrom(int root, Object own) {
     ByteBuffer in = firstOf(NOTHING).duplicate();
@@ -177,7 +181,7 @@ public final class Collective {
     return value.value(endpoint.codec());
   }
 
-  /** Returns text such as {@code float[1000]}. */
+  /** Returns the element type and length of an array, such as {@code float[1000]}. */
   static String describe(Object array) {
     return array.getClass().getComponentType() + "[" + Array.getLength(array) + "]";
   }
@@ -190,7 +194,10 @@ public final class Collective {
     }
   }
 
-  /** Reduces an array in place on the root. Those of the others are left with partial results. */
+  /**
+   * Reduces the arrays of all ranks into the array of rank {@code root}. The other ranks' arrays
+   * may be overwritten with partial results.
+   */
   void reduce(Primitive type, Object array, Op op, int root) {
     int[] bounds = evenBounds(array);
     if (!reduceScatter(type, array, bounds, op)) {
@@ -199,7 +206,9 @@ public final class Collective {
   }
 
   /**
-   * Reduces at least this rank's block in place. Returns true if it has reduced the whole array.
+   * Reduces the arrays of all ranks in place, so that each rank has the result for its own range in
+   * {@code bounds}. Returns true if the array is small, in which case each rank has the whole
+   * result.
    */
   boolean reduceScatter(Primitive type, Object array, int[] bounds, Op op) {
     int length = Array.getLength(array);
@@ -237,7 +246,7 @@ public final class Collective {
 
   /**
    * Reduces values of any type, in rank order. The operator gets only deserialized copies, so that
-   * two partners compute the same result even if serialization changes a value.
+   * all ranks compute the same result even if serialization changes a value.
    */
   Object allReduce(Body own, BinaryOperator<Object> operator) {
     BinaryOperator<ByteBuffer> combine =
@@ -247,8 +256,8 @@ public final class Collective {
   }
 
   /**
-   * Collects the value of each rank on all ranks. Values that are too large for the exchange travel
-   * around a ring.
+   * Collects the value of each rank on all ranks. Small values travel in the initial {@link
+   * #exchange}, and large ones from rank to rank in a ring.
    */
   List<Object> allGather(Body own) {
     List<ByteBuffer> values = gatherSmall(own);
@@ -273,8 +282,8 @@ public final class Collective {
   }
 
   /**
-   * Collects the value of each rank on the root. Values that are too large for the exchange go
-   * directly to the root.
+   * Collects the value of each rank on the root. Small values travel in the initial {@link
+   * #exchange}, and large ones go directly to the root.
    */
   List<Object> gather(Body own, int root) {
     List<ByteBuffer> values = gatherSmall(own);
@@ -338,8 +347,8 @@ public final class Collective {
   }
 
   /**
-   * Sends the i-th value to member i, and returns the values received. Small values are sent all at
-   * once, and large ones in a pairwise exchange.
+   * Sends the i-th value to rank i of the group, and returns the values received. Small values are
+   * sent all at once, and large ones in a pairwise exchange.
    */
   List<Object> allToAll(List<Body> values) {
     barrier();

@@ -24,7 +24,10 @@ record Encoded(Primitive type, Object array, boolean isSerialized) {
         .orElseGet(() -> new Encoded(Primitive.BYTE, codec.serialize(value), true));
   }
 
-  /** Describes a value whose elements have yet to be read. */
+  /**
+   * The element type and length that precede an encoded value on the wire, so that the receiver can
+   * allocate its array.
+   */
   record Header(Primitive type, boolean isSerialized, int length) {
     static Header read(ByteBuffer in) {
       return new Header(Primitive.ofOrdinal(in.get()), in.get() != 0, in.getInt());

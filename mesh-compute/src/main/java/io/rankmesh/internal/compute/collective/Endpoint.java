@@ -45,23 +45,23 @@ public final class Endpoint {
   private static final Logger LOG = LoggerFactory.getLogger(Endpoint.class);
 
   /**
-   * The time after which a blocked call probes its peer. The interval then doubles up to {@link
-   * #LONGEST_PROBE_NANOS}; the call never times out.
+   * How long a send or receive blocks before it first checks that its peer is still running. The
+   * interval then doubles up to {@link #LONGEST_PROBE_NANOS}; the call never times out.
    */
   private static final long FIRST_PROBE_NANOS = Duration.ofMillis(100).toNanos();
 
   private static final long LONGEST_PROBE_NANOS = Duration.ofSeconds(1).toNanos();
 
   /**
-   * Scales the probe delay: a blocked call waits {@link #FIRST_PROBE_NANOS} per this many ranks
-   * before it probes its peer. Otherwise probes slow down a large job on few cores, which causes
-   * more probes.
+   * A blocked call waits {@link #FIRST_PROBE_NANOS} per this many ranks before it checks that its
+   * peer is still running. Without this scaling, the checks would overload a large job on few
+   * cores.
    */
   private static final int RANKS_PER_INTERVAL = 8;
 
   /**
-   * The number of the first probe that also looks for a deadlock. Later probes do so if their
-   * number is a power of two.
+   * The number of the {@link PeerMessage.Probe} with which a blocked call first looks for a
+   * deadlock. It looks again whenever its count of probes is a power of two.
    */
   private static final int FIRST_CHASE = 4;
 
@@ -192,8 +192,8 @@ public final class Endpoint {
    * Sends a packet to the member at {@code index} in the call's group. Blocks while too much data
    * is in flight.
    *
-   * @param isChecked whether to include the text of the call, for the receiver to compare with its
-   *     own
+   * @param isChecked whether to include {@link Call#text}, so that the receiver can check that it
+   *     is in the same collective
    */
   void send(Call call, int index, boolean isChecked, Body body) {
     int rank = call.group().rank(index);
@@ -260,8 +260,8 @@ public final class Endpoint {
       return;
     }
     Wait wait = matching.begin(call, ranks, isReceive, isOver, System.nanoTime());
-    // Don't count an actor's sends and receives as waiting time, because it keeps working
-    // meanwhile.
+    // Count the time as waiting only in a job or a collective. An actor keeps working during its
+    // sends and receives.
     boolean isHeldUp = isSingleThreaded || call.isCollective();
     if (isHeldUp) {
       waitTime.begin(wait.sinceNanos());
@@ -298,8 +298,8 @@ public final class Endpoint {
   }
 
   /**
-   * Blocks until at most {@code bytes} are in flight. Needs no probes, because {@link Peers}
-   * reports the arrival or loss of every packet.
+   * Blocks until at most {@code bytes} of sent data are unacknowledged. A dead peer can't block it
+   * for ever, because {@link Peers} reports the arrival or loss of every packet.
    */
   private void awaitBacklog(Call call, long bytes) {
     if (backlogBytes > bytes) {
@@ -438,9 +438,9 @@ public final class Endpoint {
   }
 
   /**
-   * Returns this rank's total waiting time. Empty once the rank has ended, so that it does not look
-   * like a straggler. The final report at closing has the total again, because a short job may run
-   * between two samples.
+   * Returns how long this rank has waited for its peers in total, for progress reports. Empty after
+   * the rank has returned or failed, so that it does not look like a straggler. The last report, at
+   * closing, has the total again, because it may be a short job's only one.
    */
   private Optional<Duration> waited() {
     return matching.hasEnded() && !isClosing

@@ -55,8 +55,9 @@ public record Fault(int rank, boolean isLoss, String text, Optional<Thrown> thro
   }
 
   /**
-   * Returns the fault for a large value that has not arrived; {@code what} follows the rank's name
-   * in the text.
+   * Returns the fault for a failed transfer of a large value between a rank and its driver.
+   *
+   * @param what the text after the rank's name, such as "could not get a value from its driver"
    */
   public static Fault untransferred(ProcId proc, String what, TransferException why) {
     return new Fault(
@@ -66,7 +67,11 @@ public record Fault(int rank, boolean isLoss, String text, Optional<Thrown> thro
         Optional.empty());
   }
 
-  /** Returns a fault of the program; {@code what} follows the name of the rank. */
+  /**
+   * Returns a fault that retrying the job would not fix, such as a deadlock.
+   *
+   * @param what the text after the rank's name, such as "was stopped"
+   */
   public static Fault of(ProcId proc, String what) {
     return new Fault(proc.rank().value(), false, proc + " " + what, Optional.empty());
   }
@@ -90,8 +95,8 @@ public record Fault(int rank, boolean isLoss, String text, Optional<Thrown> thro
   }
 
   /**
-   * Returns the exception for the driver. It has no stack trace of its own, which would only
-   * distract from the rank's.
+   * Converts this fault to the exception that the job's caller gets. Omits the local stack trace,
+   * which would only distract from the rank's.
    */
   public RankException toDriverException(String message) {
     RankException exception = toException(message);

@@ -12,9 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 
-/** The packets that have arrived at a rank and were not received yet. Not thread-safe. */
+/**
+ * The packets that have arrived at a rank, and that no receive call has taken yet. Not thread-safe.
+ */
 final class Mailbox {
-  /** The waiting packets of each stream. A stream is removed when its queue becomes empty. */
+  /** The queued packets, by sender, group and tag. Contains no empty queues. */
   private final Map<Stream, Queue<Arrival>> streams = new HashMap<>();
 
   private long arrivals;
@@ -31,7 +33,10 @@ final class Mailbox {
     return streams.containsKey(stream);
   }
 
-  /** Returns the stream with the oldest packet, among those of any source. */
+  /**
+   * Finds the oldest queued packet with this group and tag, from any sender, and returns the key
+   * with which to {@link #take} it.
+   */
   Optional<Stream> oldest(String group, int tag) {
     return streams.entrySet().stream()
         .filter(entry -> entry.getKey().tag() == tag && entry.getKey().group().equals(group))
@@ -39,7 +44,7 @@ final class Mailbox {
         .map(Map.Entry::getKey);
   }
 
-  /** Removes the first packet of a stream that {@link #has} one. */
+  /** Removes and returns the oldest packet with this sender, group and tag. There must be one. */
   Content take(Stream stream) {
     Queue<Arrival> queue = requireNonNull(streams.get(stream));
     Content first = queue.remove().content();
@@ -49,7 +54,7 @@ final class Mailbox {
     return first;
   }
 
-  /** Removes all packets, and returns their streams. */
+  /** Discards all packets, and returns the combinations of sender, group and tag that they had. */
   List<Stream> clear() {
     List<Stream> unread = List.copyOf(streams.keySet());
     streams.clear();

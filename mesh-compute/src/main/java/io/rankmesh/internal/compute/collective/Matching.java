@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 
 /**
  * Decides for an {@link Endpoint} whether a blocked send or receive can continue, or never will.
- * Ranks are those of the world. Not thread-safe.
+ * Ranks are numbered as in the world. Not thread-safe.
  *
  * <p>A rank that waits probes the peer that it waits for, and so learns that the peer has left,
  * failed or is gone. A failure also spreads to the first peers that a rank has talked to. Deadlocks
@@ -30,8 +30,8 @@ import java.util.stream.IntStream;
  */
 final class Matching {
   /**
-   * How many bytes a sender may send beyond its credit to a rank whose function has returned. That
-   * rank discards them.
+   * How many bytes a sender may send beyond its flow-control limit to a rank whose function has
+   * returned. That rank discards them.
    */
   private static final long DISCARDED_BYTES = 64 << 20;
 
@@ -41,10 +41,12 @@ final class Matching {
    */
   private static final int NOTIFIED = 16;
 
-  /** What a buffered message costs in addition to its body. */
+  /**
+   * The bytes that each message counts against the {@link ReceiveBudget} in addition to its body.
+   */
   private static final int OVERHEAD_BYTES = 200;
 
-  /** Number of waits that the description of a deadlock lists. */
+  /** The maximum number of blocked calls that the error message of a deadlock lists. */
   private static final int DESCRIBED = 8;
 
   private final ProcId self;
@@ -55,7 +57,10 @@ final class Matching {
   private final Map<Integer, Peer> peers = new LinkedHashMap<>();
   private final List<Wait> waits = new ArrayList<>();
 
-  /** The streams whose next message may exceed the receive budget. */
+  /**
+   * The senders, each with a group and tag, that may exceed this rank's {@link ReceiveBudget} by
+   * one message, because a receive call is waiting for it.
+   */
   private final Set<Stream> overdrawn = new HashSet<>();
 
   private Optional<Fault> fault = Optional.empty();
@@ -63,10 +68,10 @@ final class Matching {
   private long lastWaitId;
 
   /**
-   * A blocked call.
+   * A blocked send or receive.
    *
    * @param peers the ranks of which any one can end the wait
-   * @param isReceive whether it waits for a message, rather than for credit
+   * @param isReceive whether it waits for a message, rather than for permission to send
    * @param sinceNanos when it began, as a value of {@link System#nanoTime}
    */
   record Wait(
@@ -93,12 +98,12 @@ final class Matching {
   }
 
   /**
-   * Creates the state of a rank.
+   * Creates the send and receive bookkeeping of the rank {@code self}.
    *
    * @param isSingleThreaded whether a rank that waits can't send, so that a cycle is a deadlock
    * @param size the number of ranks that may send to it
    * @param budgetBytes the memory for the messages that it has not received yet
-   * @param signals sends a signal to a rank
+   * @param signals sends a control message to a rank
    */
   Matching(
       ProcId self,
@@ -178,8 +183,8 @@ final class Matching {
   }
 
   /**
-   * Returns whether a blocked receive needs a stream, and no sender was yet allowed to exceed the
-   * budget for that receive.
+   * Returns whether a receive call is blocked on a message with this sender, group and tag, and no
+   * sender may yet exceed the buffer limit ({@link ReceiveBudget}) for that call.
    */
   private boolean isStarvedOf(Stream stream) {
     return waits.stream()
@@ -212,8 +217,9 @@ final class Matching {
   }
 
   /**
-   * Removes the next packet of a stream from the mailbox, and frees its room in the {@link
-   * ReceiveBudget}. Collectives bypass that budget, because their senders can't run ahead.
+   * Removes the next packet with this sender, group and tag from the mailbox, and frees its room in
+   * the {@link ReceiveBudget}. Collectives bypass that budget, because their senders can't run
+   * ahead.
    */
   Content take(Stream stream) {
     Content content = mailbox.take(stream);
@@ -267,9 +273,9 @@ final class Matching {
   }
 
   /**
-   * Adds this rank's wait to the chain of a deadlock probe. Returns empty if the chain would exceed
-   * the number of ranks, because the probe is then in a cycle that does not include the rank that
-   * started it.
+   * Appends this rank's blocked call to a {@link Chain} of ranks that wait for each other, to
+   * detect a deadlock. Returns empty if the chain would exceed the number of ranks, because it then
+   * loops without reaching its first rank.
    */
   private Optional<Chain> extend(Chain chain, Wait wait) {
     if (chain.length() >= wait.call().group().members().base().size()) {
@@ -282,7 +288,10 @@ final class Matching {
     return Optional.of(new Chain(chain.first(), chain.waitId(), chain.length() + 1, calls));
   }
 
-  /** Probes the peers of a wait that has lasted for some time. */
+  /**
+   * Sends a {@link PeerMessage.Probe} to the ranks that a blocked call waits for, to learn whether
+   * they are still running.
+   */
   void probe(Wait wait, boolean looksForDeadlock) {
     Optional<Chain> chain =
         looksForDeadlock && isSingleThreaded && wait.peers().length == 1
@@ -303,9 +312,9 @@ final class Matching {
   }
 
   /**
-   * Records whether a control message has reached a peer. A lost probe fails this rank only if it
-   * waits for that peer. This rank repeats a lost {@code Left} or {@code Failed} when the peer
-   * probes.
+   * Handles the delivery or loss of a control message to a peer. A lost {@link PeerMessage.Probe}
+   * fails this rank only if it waits for that peer. A lost {@code Left} or {@code Failed} is
+   * ignored, because the peer's next probe makes this rank send it again.
    */
   void onOutcome(int rank, PeerMessage signal, Optional<Loss> returned) {
     Peer peer = peer(rank);
@@ -328,7 +337,10 @@ final class Matching {
     waits.removeIf(other -> other.id() == wait.id());
   }
 
-  /** Returns whether a wait is satisfied. Records a fault if its peers can no longer satisfy it. */
+  /**
+   * Returns whether a blocked send or receive can continue. Fails this rank if the call never can,
+   * such as when its peers have returned or are lost.
+   */
   boolean isOver(Wait wait) {
     if (wait.isOver().getAsBoolean()) {
       return true;
@@ -367,7 +379,7 @@ final class Matching {
     notifyNeighbours();
   }
 
-  /** Fails this rank and notifies its neighbours, unless it has failed already. */
+  /** Fails this rank and notifies up to {@link #NOTIFIED} peers, unless it has failed already. */
   void fail(Fault first) {
     if (fault.isEmpty()) {
       failAlone(first);

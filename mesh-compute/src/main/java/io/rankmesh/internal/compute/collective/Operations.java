@@ -12,14 +12,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Runs the blocking operations of an {@code AsyncCommunicator} on threads of its actor. Those with
- * the same group and text form a sequence, and run one after the other. Thread-safe.
+ * Runs the blocking operations of an {@code AsyncCommunicator} on threads of its actor. Operations
+ * whose {@link Call}s have the same group and description, such as the collectives of one group,
+ * run in order. Thread-safe.
  */
 public final class Operations {
   private final Endpoint endpoint;
   private final ActorRuntime runtime;
 
-  /** The unfinished operations of each sequence. The head of each queue is running. */
+  /**
+   * The unfinished operations, with one queue for each set that must run in order. The first of
+   * each queue is running.
+   */
   private final Map<String, Queue<Operation<?>>> sequences = new HashMap<>();
 
   private record Operation<T>(Call call, Supplier<T> code, CompletableFuture<T> result) {
@@ -57,8 +61,8 @@ public final class Operations {
   }
 
   /**
-   * Runs an operation, and starts the next of its sequence before completing the future. A blocking
-   * callback therefore can't delay the sequence.
+   * Runs an operation, starts the one queued behind it, and only then completes the future. A
+   * blocking callback therefore can't delay the queue.
    */
   private <T> void run(Operation<T> operation) {
     T value;
@@ -85,8 +89,8 @@ public final class Operations {
   }
 
   /**
-   * Fails all unfinished operations. Once the actor has terminated, no thread would start to run
-   * them.
+   * Fails all unfinished operations after the {@link Endpoint} has closed. They might otherwise
+   * never complete, because a terminated actor starts no threads.
    */
   private void failAll() {
     takeAll().forEach(open -> open.result().completeExceptionally(endpoint.failure(open.call())));

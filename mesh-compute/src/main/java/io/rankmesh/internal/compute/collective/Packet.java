@@ -15,7 +15,10 @@ import java.util.Optional;
  * @param shared a {@linkplain Body#shared body} that is written only if the packet leaves the JVM
  */
 public record Packet(byte[] bytes, Optional<Body> shared) {
-  /** The tag of the messages of collectives. Those of users are not negative. */
+  /**
+   * The tag that marks a packet as part of a collective. It can't clash with the tags of user
+   * messages, which are never negative.
+   */
   public static final int COLLECTIVE = -1;
 
   /** The tag of a serialized {@link PeerMessage}. */
@@ -42,7 +45,8 @@ public record Packet(byte[] bytes, Optional<Body> shared) {
     }
 
     /**
-     * Returns the elements as an array, which may be the sender's. The body is invalid afterwards.
+     * Returns the packet's payload as a primitive array, which may be the sender's own. Do not read
+     * {@code body} afterwards, because its buffer may be reused.
      */
     Object takeElements(Primitive type) {
       return shared.orElseGet(
@@ -71,8 +75,8 @@ public record Packet(byte[] bytes, Optional<Body> shared) {
   }
 
   /**
-   * The scope within which the packets to one rank are numbered: a group's collectives, or its
-   * other messages.
+   * The key of a counter that numbers the packets to one rank. Each {@link Group} has one counter
+   * for collectives, and one for point-to-point messages.
    */
   record Sequence(String group, boolean isCollective) {
     static Sequence of(Stream stream) {

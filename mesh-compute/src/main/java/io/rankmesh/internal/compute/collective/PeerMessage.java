@@ -4,7 +4,10 @@ import io.rankmesh.actor.MeshSerializable;
 import java.util.List;
 import java.util.Optional;
 
-/** A control message between two {@linkplain Endpoint endpoints}. Ranks are those of the world. */
+/**
+ * A control message between two {@linkplain Endpoint endpoints}. Ranks are numbered as in the
+ * world, not as in a subgroup.
+ */
 sealed interface PeerMessage extends MeshSerializable {
   /**
    * A blocked rank's periodic check on the peer that it waits for. The peer replies only with
@@ -32,8 +35,8 @@ sealed interface PeerMessage extends MeshSerializable {
   record Failed(Fault fault) implements PeerMessage {}
 
   /**
-   * Asks for a {@link Credit} of at least {@code limit}, without which the next message of the
-   * stream can't be sent.
+   * Tells a receiver that flow control blocks the sender's next message. Asks for a {@link Credit}
+   * of at least {@code limit} bytes.
    */
   record Blocked(Packet.Stream stream, long limit) implements PeerMessage {}
 

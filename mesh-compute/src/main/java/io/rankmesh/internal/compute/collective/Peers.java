@@ -37,13 +37,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries the packets between one {@link Endpoint} and those of the other members: as objects
- * within a node, and otherwise over direct connections. Ranks are those of the world. Thread-safe;
- * no method blocks.
+ * within a node, and otherwise over direct connections. Ranks are numbered as in the world.
+ * Thread-safe; no method blocks.
  *
  * <p>The members of a job get a {@link LocationTable} from their driver. Other actors have no
- * driver, so they look up each peer through the {@link Rendezvous}. Either way, a rank stays with
- * its first endpoint, so a restarted member is never taken for its predecessor. When a packet does
- * not arrive, the rendezvous tells why.
+ * driver, so they look up each peer through the {@link Rendezvous}. Either way, this class accepts
+ * only the first endpoint that it sees for a rank, so a restarted member is never mistaken for its
+ * predecessor. When a packet does not arrive, the rendezvous tells why.
  */
 final class Peers implements Connections.Receiver {
   /**
@@ -91,7 +91,10 @@ final class Peers implements Connections.Receiver {
     this.receiver = receiver;
   }
 
-  /** Begins to receive. Throws IllegalStateException if the actor has used the name before. */
+  /**
+   * Registers this endpoint, so that peers can find it and send to it. Throws IllegalStateException
+   * if its actor has opened an endpoint of the same name before.
+   */
   void open() {
     connections.keepOpenFor(self);
     id = connections.register(this);
@@ -169,8 +172,8 @@ final class Peers implements Connections.Receiver {
   }
 
   /**
-   * Returns whether to stop looking up a peer. An undelivered lookup is repeated once, or until the
-   * timeout during a network outage.
+   * Returns whether to stop asking for a peer's location after an undeliverable request. The
+   * request is retried once, or until the timeout while the peer's node is unreachable.
    */
   static boolean givesUpLookup(Throwable failure, boolean wasReturned, boolean isOverdue) {
     return wasReturned && (isOverdue || !Route.isOutage(failure));

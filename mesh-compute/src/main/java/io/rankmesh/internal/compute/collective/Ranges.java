@@ -4,7 +4,7 @@ import java.lang.reflect.Array;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
-/** Ranges of arrays of any type. */
+/** Helpers that divide and copy arrays of any element type. */
 public final class Ranges {
   private Ranges() {}
 

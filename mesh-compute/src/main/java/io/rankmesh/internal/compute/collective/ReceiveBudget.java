@@ -37,9 +37,9 @@ final class ReceiveBudget {
   }
 
   /**
-   * Creates a budget.
+   * Creates the budget of one receiving rank.
    *
-   * @param raise tells a rank its new limit
+   * @param raise tells a sender, by rank, how many bytes it may now send in total
    */
   ReceiveBudget(int senders, LongSupplier budgetBytes, BiConsumer<Integer, Long> raise) {
     this.senders = senders;
@@ -47,12 +47,17 @@ final class ReceiveBudget {
     this.raise = raise;
   }
 
-  /** Returns the limit with which each sender begins, in bytes. */
+  /**
+   * Returns how many bytes each sender may send before it needs the receiver's permission for more.
+   */
   long initialLimit() {
     return INITIAL_BYTES / senders;
   }
 
-  /** Returns the size of the shared pool, which one sender may fill if no other needs it. */
+  /**
+   * Returns the size of the half of the receive buffer that all senders share. One sender may fill
+   * it if no other needs it.
+   */
   long poolBytes() {
     return budgetBytes.getAsLong() / 2;
   }
@@ -65,18 +70,23 @@ final class ReceiveBudget {
     return accounts.computeIfAbsent(rank, first -> new Account());
   }
 
-  /** Records that a sender is blocked until its limit is raised to {@code limit}. */
+  /**
+   * Records that a blocked sender asks for permission to send up to {@code limit} bytes in total.
+   */
   void onBlocked(Stream stream, long limit) {
     account(stream.source()).wasBlocked = true;
     requests.add(new Request(stream, limit));
   }
 
-  /** Returns whether a sender is waiting until this rank has received other messages. */
+  /** Returns whether the sender {@code rank} is blocked, waiting for room in the receive buffer. */
   boolean blocks(int rank) {
     return requests.stream().anyMatch(request -> request.stream().source() == rank);
   }
 
-  /** Records a received message, and refills its sender's share once half of that is used. */
+  /**
+   * Frees the buffer space of a message that a receive call has taken. If its sender was ever
+   * blocked and has less than half of its byte allowance left, refills that allowance.
+   */
   void onReceived(int rank, long bytes) {
     Account account = account(rank);
     account.received += bytes;
@@ -86,9 +96,10 @@ final class ReceiveBudget {
   }
 
   /**
-   * Unblocks the senders whose messages fit.
+   * Lets blocked senders continue if their next messages fit into the receive buffer.
    *
-   * @param mayExceed whether a stream's next message may be sent although it does not fit
+   * @param mayExceed whether to allow a message with this sender, group and tag although it does
+   *     not fit
    */
   void grant(Predicate<Stream> mayExceed) {
     if (requests.isEmpty()) {

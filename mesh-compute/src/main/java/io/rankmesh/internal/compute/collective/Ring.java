@@ -8,10 +8,10 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
 /**
- * The algorithms for a large array, which is divided into one block for each rank. A reduce-scatter
- * and an all-gather around the ring form a bandwidth-optimal all-reduce, in which each rank sends
- * less than twice the array (Patarasuk and Yuan, "Bandwidth Optimal All-reduce Algorithms for
- * Clusters of Workstations", 2009).
+ * Runs the collectives on a large array by passing its blocks, one for each rank, around a ring of
+ * the ranks. A reduce-scatter and an all-gather around the ring form a bandwidth-optimal
+ * all-reduce, in which each rank sends less than twice the array (Patarasuk and Yuan, "Bandwidth
+ * Optimal All-reduce Algorithms for Clusters of Workstations", 2009).
  *
  * <p>Blocks are pipelined in segments, so that sending overlaps with combining. Segments that
  * arrive early wait in the mailbox, and take less memory than the array. Ranks of one JVM pass a
@@ -19,12 +19,15 @@ import java.util.stream.IntStream;
  * the {@link ArrayPool}.
  */
 final class Ring {
-  /** Number of segments that a rank sends before it receives the first. */
+  /**
+   * How many packets ({@link Segment}s) a rank sends to the next rank before it waits for one from
+   * the previous rank.
+   */
   private static final int WINDOW = 4;
 
   /**
-   * The size of the largest segment. It leaves room for a header, so that the whole packet fits
-   * into a pooled array.
+   * The maximum number of bytes of the array that one packet carries. It leaves room for a header,
+   * so that the whole packet fits into a pooled array.
    */
   private static final int SEGMENT_BYTES = ArrayPool.MAX_BYTES - (4 << 10);
 
@@ -54,7 +57,7 @@ final class Ring {
     this.segment = Math.min(longest, SEGMENT_BYTES / type.bytes());
   }
 
-  /** A part of a block, which is sent as one packet. */
+  /** A range of the array's elements that is sent as one packet. */
   private record Segment(int from, int count) {}
 
   /** Reduces the arrays of all ranks, and leaves block i of the result on rank i. */
@@ -78,12 +81,15 @@ final class Ring {
     ArrayPool.release(type, own);
   }
 
-  /** Copies block i from rank i to all ranks. */
+  /** Copies each rank's block of the array to all other ranks, so that all have the whole array. */
   void allGather() {
     allGatherExcept(NOBODY);
   }
 
-  /** Copies block i from rank i to all ranks except {@code root}, which has the whole array. */
+  /**
+   * Copies each rank's block of the array to all ranks except {@code root}, which has the whole
+   * array.
+   */
   private void allGatherExcept(int root) {
     circulate(
         0,
@@ -102,7 +108,7 @@ final class Ring {
         });
   }
 
-  /** Copies block i from rank i to the root. */
+  /** Copies each rank's block of the array into the array of the rank {@code root}. */
   void gather(int root) {
     if (group.index() != root) {
       sendBlock(root, group.index());
@@ -113,7 +119,10 @@ final class Ring {
     }
   }
 
-  /** Scatters the root's blocks, and then gathers them on all ranks except the root. */
+  /**
+   * Copies the root's array to all ranks. The root sends each rank one block, and the ranks then
+   * pass the blocks around the ring.
+   */
   void broadcast(int root) {
     if (group.index() == root) {
       for (int other : group.others()) {
@@ -126,9 +135,9 @@ final class Ring {
   }
 
   /**
-   * Visits the segments as they pass this rank. The ranks pass {@link #WINDOW} segments of each
-   * block around the whole ring before they start the next ones, so that the data stays in the
-   * processor's cache.
+   * Calls {@code visit} with the step number and each {@link Segment} of the array, in the order in
+   * which they pass this rank. The ranks pass {@link #WINDOW} segments of each block around the
+   * whole ring before they start the next ones, so that the data stays in the processor's cache.
    *
    * @param distance the offset from this rank's block to the block of step 0; each further step
    *     goes back one block

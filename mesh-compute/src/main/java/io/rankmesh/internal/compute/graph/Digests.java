@@ -97,7 +97,10 @@ public final class Digests {
     private final Function<Class<?>, String> names;
     private final UnaryOperator<Object> substitutes;
 
-    /** Whether to sort hashed collections. False within a key, which may refer to its own map. */
+    /**
+     * Whether to write the entries of hash maps and sets in the order of their keys' digests. False
+     * while digesting a key, because a key that refers to its own map would recurse for ever.
+     */
     private final boolean sorts;
 
     private Canonical(

@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 sealed class GraphOutput extends ObjectOutputStream permits Digests.Canonical {
   /**
-   * The fields of a class and its superclasses, except those of the JDK, which may evolve. A method
-   * that writes further data counts as a field.
+   * The type and name of each serialized field of a class and its superclasses, to detect that the
+   * class has changed. Skips JDK classes, and lists a custom {@code writeObject} or {@code
+   * writeExternal} as a field.
    */
   static final ClassValue<List<String>> FIELDS =
       new ClassValue<>() {

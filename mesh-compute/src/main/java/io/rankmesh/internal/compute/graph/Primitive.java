@@ -125,8 +125,8 @@ public enum Primitive {
   }
 
   /**
-   * Sets {@code left[i] = op(left[i], right[i])} for i below {@code count}. With an offset into one
-   * of the arrays, the JIT compiler would not vectorize the loops.
+   * Sets {@code left[i] = op(left[i], right[i])} for i below {@code count}. Takes no offsets,
+   * because they would keep the JIT compiler from vectorizing the loops.
    */
   public void combine(Op op, Object left, Object right, int count) {
     switch (this) {

@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 
 /** One call of a job's function on one rank. Thread-safe. */
 final class Attempt {
-  /** The functions that are running in this JVM. One may outlive its actor, and even its proc. */
+  /**
+   * The attempts that are running in this JVM, so that a retry can interrupt its predecessor.
+   * Static, because a job's function may outlive its actor, and even its proc.
+   */
   private static final Map<Key, Attempt> RUNNING = new ConcurrentHashMap<>();
 
   private final SpawnContext spawn;
@@ -104,7 +107,10 @@ final class Attempt {
     Optional.ofNullable(thread).ifPresent(running -> running.cancel(true));
   }
 
-  /** Returns the first fault that this rank knows of, and any exception of the function's own. */
+  /**
+   * Returns the first fault that this rank knows of, plus the exception that the job's function has
+   * thrown, unless that merely follows from a fault or an interrupt.
+   */
   List<Fault> faults() {
     return Stream.concat(endpoint.fault().stream(), ownException.stream()).toList();
   }

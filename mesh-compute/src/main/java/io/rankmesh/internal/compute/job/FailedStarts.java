@@ -8,10 +8,10 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Counts consecutive failures to spawn actors on ranks that the client's copy of the world shows as
- * alive. Decides when to try again, and when to give up. Not thread-safe.
+ * Counts consecutive failures to spawn actors on ranks that the client's cached world state shows
+ * as alive. Decides when to try again, and when to give up. Not thread-safe.
  *
- * <p>The copy lags behind a crash, and shows a stopping proc as alive. So a proc that is
+ * <p>That cache lags behind a crash, and shows a stopping proc as alive. So a proc that is
  * unavailable gets much more time than one that answers with an error.
  */
 public final class FailedStarts {
@@ -27,17 +27,18 @@ public final class FailedStarts {
   private String cause = "";
 
   /**
-   * Starts with no failures.
+   * Creates a counter of failed spawns.
    *
-   * @param patience how long a proc may be unavailable
+   * @param patience how long to keep retrying while a proc is unavailable
    */
   public FailedStarts(Duration patience) {
     this.patience = patience;
   }
 
   /**
-   * Returns how long the client's copy of the world may take to show the end of a proc: the control
-   * plane may be down, the proc may use its grace period, and its host may be silent.
+   * Returns how long to keep retrying a spawn on an unavailable proc. The client may need that long
+   * to learn that the proc has exited: the control plane may be down, the proc may use its grace
+   * period, and its host may be unreachable.
    */
   public static Duration patience(WorldSlice ranks) {
     WorldClient world = ranks.unwrap(WorldClient.class);
@@ -49,7 +50,7 @@ public final class FailedStarts {
   }
 
   /**
-   * Records a failure.
+   * Records a failed attempt to spawn an actor, and increases the backoff.
    *
    * @param isUnavailable whether the proc is stopping or has not answered
    */
@@ -64,14 +65,17 @@ public final class FailedStarts {
     refusals += isUnavailable ? 0 : 1;
   }
 
-  /** Forgets the failures, after a successful start or when a proc has been replaced. */
+  /**
+   * Resets the failure count and the backoff. Call it after a successful spawn, or when a proc has
+   * been replaced.
+   */
   public void reset() {
     backoff = Duration.ZERO;
     duration = Duration.ZERO;
     refusals = 0;
   }
 
-  /** Returns the time to wait after the last failure. */
+  /** Returns how long to wait before retrying the failed spawn. */
   public Duration backoff() {
     return backoff;
   }

@@ -51,8 +51,8 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class Job {
   /**
-   * The timeout of a request to a {@link JobMember}. Requests for outcomes and checkpoints are then
-   * repeated, so a job has no time limit.
+   * The timeout of a request to a {@link JobMember}. The job repeats a request for an outcome or a
+   * checkpoint that times out, so the function has no time limit.
    */
   private static final Duration POLL = Duration.ofMinutes(10);
 
@@ -400,8 +400,8 @@ public final class Job {
   }
 
   /**
-   * Stops the members, and only then completes the result, so that the caller can stop the world
-   * without a race.
+   * Stops the {@link JobMember}s, and only then completes the job's future. The caller can thus
+   * stop the world as soon as it has the results.
    */
   private Behavior<Command> succeed() {
     world.reportResult(WorldProblems.none());
@@ -409,8 +409,8 @@ public final class Job {
   }
 
   /**
-   * Fails the result and stops the members. Does not wait for them, because a member may be
-   * unreachable.
+   * Fails the job's future and stops the {@link JobMember}s. Does not wait for them, because a
+   * member may be unreachable.
    *
    * @param obstacle why the job can't start or resume
    */
@@ -440,8 +440,8 @@ public final class Job {
   }
 
   /**
-   * Returns the exception for the caller. If the world is stopping, a missing rank is blamed only
-   * if the control plane has reported it as lost.
+   * Returns the exception with which the job's future fails. While the world is stopping, it names
+   * a missing rank as the cause only if the control plane has reported a lost rank.
    */
   private RuntimeException failure(Optional<String> obstacle) {
     Optional<String> end = endOfWorld();

@@ -10,7 +10,7 @@ import io.rankmesh.topology.ProcId;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The argument of a job's function. */
+/** The {@link RankContext} that a job's function gets on each rank. */
 final class JobContext extends GroupCommunicator implements RankContext, RankScope.Owner {
   private final RankScope scope;
   private final int attempt;

@@ -39,15 +39,20 @@ final class JobLaunch {
   private static final Logger LOG = LoggerFactory.getLogger(Job.class);
 
   /**
-   * Makes the members' supervisor only log failures. {@link Job} detects failures itself, from its
-   * requests and the {@link CachedWorld}.
+   * The supervision policy for the {@link JobMember}s, which only logs their failures. {@link Job}
+   * detects failures itself, from its requests and the {@link CachedWorld}.
    */
   private static final Ownership OWNERSHIP =
       Ownership.continueOnFailure().withFailureListener(failure -> LOG.debug("{}", failure));
 
   sealed interface Result {}
 
-  /** The members are waiting for {@link JobMember.Run}, on the procs that {@code world} shows. */
+  /**
+   * The launch has succeeded: a {@link JobMember} on each rank is waiting for {@link
+   * JobMember.Run}.
+   *
+   * @param world the state of the world just after they were spawned
+   */
   record Ready(OwnedActorMesh<JobMember.Command> members, CachedWorld world, LocationTable table)
       implements Result {}
 
@@ -83,7 +88,10 @@ final class JobLaunch {
     return result;
   }
 
-  /** Ends the wait for the ranks. Members that become ready after this call are stopped. */
+  /**
+   * Cancels the launch: stops waiting for the ranks to run, and stops any {@link JobMember}s that
+   * the launch still produces.
+   */
   void cancel() {
     isCancelled = true;
     running.cancel(false);

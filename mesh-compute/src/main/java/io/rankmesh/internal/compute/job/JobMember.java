@@ -40,7 +40,10 @@ public final class JobMember {
    */
   static final Duration INTERRUPT_AFTER = Duration.ofSeconds(1);
 
-  /** How long a member waits for its function to end before it replies to {@link Abort} anyway. */
+  /**
+   * How long a member waits for the job's function to end before it replies to {@link Abort}
+   * anyway.
+   */
   private static final Duration ANSWER_AFTER = INTERRUPT_AFTER.multipliedBy(3).dividedBy(2);
 
   /**
@@ -62,8 +65,8 @@ public final class JobMember {
   sealed interface Command extends MeshSerializable, DeadLetterSuppression {}
 
   /**
-   * Asks for the member's location. It replies when the function of the previous attempt has ended
-   * on its rank, or after {@code patience}.
+   * Asks for the {@link Location} at which this member receives data from other ranks. It replies
+   * once the job's previous attempt has ended on its rank, or after {@code patience}.
    *
    * @param needsPort whether the job has members on other nodes
    */
@@ -74,35 +77,42 @@ public final class JobMember {
   sealed interface Readiness extends MeshSerializable {
     record Ready(Location location) implements Readiness {}
 
-    /** The function of the previous attempt is still running. */
+    /**
+     * The member is not ready, because its rank still runs the job's function from the previous
+     * attempt.
+     */
     record Busy() implements Readiness {}
 
-    /** The node can't open its port. */
+    /**
+     * The member is not ready, because its node can't open the port for direct connections between
+     * ranks.
+     */
     record NoPort(String why) implements Readiness {}
   }
 
   /**
-   * Starts the function, and replies when it has ended. A repeated Run only replaces {@code
-   * replyTo}.
+   * Starts the job's function on this rank, and replies when it has ended. A repeated Run only
+   * replaces {@code replyTo}.
    */
   record Run(LocationTable table, ActorRef<Outcome> replyTo) implements Command {}
 
   /**
-   * Sent by the {@link Job} to the first member, to confirm one checkpoint and wait for the next.
+   * Asks the member with index 0 to report its next checkpoint. With it, the {@link Job} also
+   * acknowledges the previous report.
    *
    * @param known the last {@link AtCheckpoint} that the job has received
    */
   record AwaitCheckpoint(Optional<Long> known, ActorRef<AtCheckpoint> replyTo) implements Command {}
 
   /**
-   * The first member has found or committed this checkpoint, or 0 for none. The attempt continues
-   * when the job has confirmed the number, so the job knows it even if all ranks are then lost.
+   * Tells the {@link Job} the number of the checkpoint that was found or committed, or 0 for none.
+   * The job's function waits for the acknowledgement, so the number survives the loss of all ranks.
    */
   record AtCheckpoint(long number) implements MeshSerializable {}
 
   /**
-   * Fails the communication of the function, and then interrupts it. Replies when it has ended, or
-   * soon after the interrupt.
+   * Aborts the job's function on this rank: makes its communication with other ranks fail, and
+   * later interrupts it. Replies when the function has ended, or soon after the interrupt.
    */
   record Abort(Fault fault, ActorRef<Aborted> replyTo) implements Command {}
 
@@ -112,8 +122,8 @@ public final class JobMember {
   private record Prepared(Prepare request, boolean isBusy) implements Command {}
 
   /**
-   * Sent by the function's thread to report a checkpoint. The member opens {@code confirmed} once
-   * the {@link Job} knows the number.
+   * Reports a checkpoint from the thread of the job's function. This actor counts down {@code
+   * confirmed} once the {@link Job} has acknowledged the number.
    */
   private record Confirm(long checkpoint, CountDownLatch confirmed) implements Command {}
 
@@ -139,7 +149,10 @@ public final class JobMember {
       }
     }
 
-    /** Returns whether the result is a reference of {@link LargeValues}. */
+    /**
+     * Returns whether the result was too large for a message, and must still be downloaded with
+     * {@link #fetch}.
+     */
     default boolean isOffered() {
       return this instanceof Returned own && LargeValues.isReference(own.result());
     }
@@ -311,8 +324,8 @@ public final class JobMember {
   }
 
   /**
-   * Sends the function's outcome to the {@link Job}. The endpoint stays open, to tell waiting peers
-   * that this rank has ended.
+   * Sends the function's outcome to the {@link Job}. This rank's {@code Endpoint} stays open, to
+   * tell ranks that wait for its data that it has ended.
    */
   private Behavior<Command> onEnded(Outcome ended) {
     outcome = Optional.of(ended);
@@ -345,8 +358,8 @@ public final class JobMember {
   }
 
   /**
-   * Interrupts the function if it is still running. Fails the endpoint first, so that the peers
-   * report a lost rank instead of an InterruptedException.
+   * Interrupts the job's function if it still runs. First fails this rank's communication, so that
+   * other ranks report a lost rank instead of an InterruptedException.
    */
   private Behavior<Command> onPostStop() {
     if (outcome.isEmpty()) {

@@ -30,9 +30,9 @@ import java.util.Optional;
  * STARTING
  * </pre>
  *
- * <p>A library with sockets of its own throws on the survivors before the mesh has noticed a lost
- * rank. So an exception is the cause only after every member has answered the abort, which proves
- * that it has outlived the exception.
+ * <p>When a rank is lost, a library with its own sockets may throw on the other ranks before the
+ * mesh notices the loss. So an exception is the cause only after every member has answered the
+ * abort, which proves that it has outlived the exception.
  */
 public final class JobState {
   /**
@@ -62,11 +62,14 @@ public final class JobState {
     /** A connection or a request has failed, or a rank was replaced for an unknown reason. */
     SUSPECTED,
     /**
-     * A rank has been unreachable since the last checkpoint, so an exception may be the timeout of
-     * a library's own sockets.
+     * A rank was unreachable at some time after the last checkpoint. An exception of the job may
+     * then be just a socket timeout in a third-party library.
      */
     SILENT,
-    /** The program has thrown an exception, or its calls don't match. */
+    /**
+     * The job's function has thrown an exception, or the ranks' communication calls don't match
+     * each other.
+     */
     PROGRAM
   }
 
@@ -113,7 +116,10 @@ public final class JobState {
     return attempt;
   }
 
-  /** Returns the number of the last known checkpoint; empty until the directory has been read. */
+  /**
+   * Returns the number of the last known checkpoint; empty until the checkpoint directory has been
+   * read.
+   */
   Optional<Long> checkpoint() {
     return checkpoint;
   }
@@ -283,7 +289,7 @@ public final class JobState {
 
   /**
    * Records the checkpoint that the attempt has found or committed. Unless the attempt has failed,
-   * forgets that a rank was unreachable, because all ranks took part in the checkpoint.
+   * clears {@link Kind#SILENT}, because a checkpoint proves that all ranks are reachable again.
    */
   void onCheckpoint(long number) {
     hasProgressed |= number > checkpoint.orElse(number);
@@ -297,7 +303,10 @@ public final class JobState {
     isGraceOver |= ofAttempt == attempt;
   }
 
-  /** Enters the next phase if its condition holds. Returns whether the phase has changed. */
+  /**
+   * Moves the job to its next {@link Phase} if an attempt has failed, succeeded or finished
+   * aborting. Returns whether the phase has changed.
+   */
   boolean advance() {
     Phase before = phase;
     if (phase == Phase.RUNNING && hasFault) {

@@ -46,7 +46,10 @@ final class ItemReader {
     tasks.add(Optional.of(task));
   }
 
-  /** Waits for the next task. Returns empty at the end. */
+  /**
+   * Blocks until the next input item is read, and returns it as a task. Returns empty at the end of
+   * the input.
+   */
   Optional<Task> take() throws InterruptedException {
     Optional<Task> next = tasks.take();
     next.ifPresent(task -> room.release(weight(task)));

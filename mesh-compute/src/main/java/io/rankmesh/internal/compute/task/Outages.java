@@ -17,7 +17,7 @@ import java.util.TreeSet;
 
 /**
  * Tracks the workers of a {@link TaskFarm} that are down, by index. Decides from the {@link
- * CachedWorld} when to respawn each, and when the map must give up. Not thread-safe.
+ * CachedWorld} when to respawn each, and when the farm must give up. Not thread-safe.
  */
 final class Outages {
   private final List<ProcId> procs;
@@ -28,7 +28,7 @@ final class Outages {
   private final Set<Integer> due = new TreeSet<>();
 
   /**
-   * Creates the state of workers that have not failed.
+   * Creates a tracker in which no worker is down yet.
    *
    * @param patience how long a proc may be unavailable while the control plane reports it as alive
    */
@@ -58,7 +58,10 @@ final class Outages {
     due.add(worker);
   }
 
-  /** Forgets the failed starts on the procs that have ended. */
+  /**
+   * Resets the backoff and the count of failed spawns for each worker whose proc has ended. The
+   * proc's replacement thus gets all its retries.
+   */
   void observe(WorldDiff diff) {
     diff.ends()
         .forEach(end -> Optional.ofNullable(down.get(end.proc())).ifPresent(FailedStarts::reset));
@@ -75,7 +78,10 @@ final class Outages {
     return ready;
   }
 
-  /** Returns why the map can't continue, if no worker is running and none can be respawned. */
+  /**
+   * Returns why the {@link TaskFarm} can't continue, if no worker is running and none can be
+   * respawned.
+   */
   Optional<String> deadEnd(CachedWorld world) {
     boolean isNoRankLeft =
         down.size() == procs.size()

@@ -5,7 +5,7 @@ import java.io.Console;
 import java.io.PrintStream;
 import java.util.function.Consumer;
 
-/** Draws the progress of a map on one line of a terminal. */
+/** Draws the progress of a {@code Compute.map} call on one line of a terminal. */
 public record ProgressBar(PrintStream terminal) implements Consumer<TaskProgress> {
   private static final int WIDTH = 30;
 

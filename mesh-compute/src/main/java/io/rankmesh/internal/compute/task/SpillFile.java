@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A temporary file for the results that wait for a slow item, in a map that does not store them.
- * Thread-safe; all methods may block.
+ * A temporary file for results of {@code Compute.map} that must wait for a slower, earlier item.
+ * Used only if there is no checkpoint directory. Thread-safe; all methods may block.
  */
 final class SpillFile {
   private static final Logger LOG = LoggerFactory.getLogger(SpillFile.class);

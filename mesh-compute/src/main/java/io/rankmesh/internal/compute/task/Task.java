@@ -4,7 +4,10 @@ import io.rankmesh.compute.TaskResult;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** An item of a map, from its serialization to its result. Used by one thread at a time. */
+/**
+ * One serialized input item of {@code Compute.map}, and later its result. Used by one thread at a
+ * time.
+ */
 final class Task {
   private static final byte[] NONE = new byte[0];
 
@@ -15,7 +18,10 @@ final class Task {
   boolean isStored; // whether an earlier run has stored the result
   private @Nullable Supplier<byte[]> onDisk;
 
-  /** Whether this task carries the failure of the whole map. No task follows it. */
+  /**
+   * Whether this task carries the failure of the whole {@code Compute.map} call. No task follows
+   * it.
+   */
   boolean isFatal;
 
   int losses;
@@ -35,8 +41,8 @@ final class Task {
   }
 
   /**
-   * Returns a task that fails the whole map. The error travels as a stream element, because a
-   * stream failure would overtake the earlier results.
+   * Returns a task that fails the whole {@code Compute.map} call. The error travels as a stream
+   * element, because a stream failure would overtake the earlier results.
    */
   static Task fatal(RuntimeException error) {
     Task task = failed(Long.MAX_VALUE, error);

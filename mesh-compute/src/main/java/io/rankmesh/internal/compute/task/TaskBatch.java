@@ -53,7 +53,9 @@ final class TaskBatch {
     }
   }
 
-  /** Ends the batch, because no task can succeed. */
+  /**
+   * Ends the batch with a fault that affects all items, such as a function that can't be loaded.
+   */
   synchronized void fail(Fault fault) {
     fatal = Optional.of(fault);
     end = finished;

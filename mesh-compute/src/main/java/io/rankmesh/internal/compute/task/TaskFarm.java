@@ -49,10 +49,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The stream stage that drives a map on its caller's node: it sends the requests of the {@link
- * TaskScheduler} to the {@link TaskWorker}s. It respawns failed workers one by one, when {@link
- * Outages} says so. An actor mesh starts on all ranks or on none, but a map must run on whichever
- * ranks are available.
+ * The stream stage that runs {@code Compute.map} on the caller's node: it sends the {@link
+ * TaskScheduler}'s batches to the {@link TaskWorker}s. It respawns failed workers one by one when
+ * {@link Outages} says so, because spawning them together fails if any rank is unavailable.
  */
 final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
   private static final Logger LOG = LoggerFactory.getLogger(TaskFarm.class);
@@ -107,7 +106,10 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
     private final AsyncCallback<Runnable> onStage = createAsyncCallback(this::continueWith);
     private final WorldWatch.Listener listener = diff -> onStage.invoke(() -> onChanged(diff));
 
-    /** The failure of the whole map, which is emitted after the remaining results. */
+    /**
+     * The failure of the whole {@code Compute.map} call, which is emitted after the remaining
+     * results.
+     */
     private Optional<Task> last = Optional.empty();
 
     private TaskProgress reported = scheduler.progress(total);
@@ -161,8 +163,8 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
     }
 
     /**
-     * Passes an item to the scheduler. The first item without a result spawns the workers, so a map
-     * whose results are all stored starts none.
+     * Passes an input item to the scheduler. Spawns the workers at the first item that needs
+     * computing, so none start if an earlier run has saved all results.
      */
     private void onItem(Task task) {
       if (task.isFatal) {
@@ -196,7 +198,10 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
       }
     }
 
-    /** Calls {@code next} within this stage when the future completes, unless the map has ended. */
+    /**
+     * Calls {@code next} within this stage when the future completes, unless the stage has ended
+     * its work.
+     */
     private <T> void then(CompletionStage<T> future, BiConsumer<T, Optional<Throwable>> next) {
       future.whenComplete(
           (value, failure) -> {
@@ -224,7 +229,8 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
 
     private CompletableFuture<Void> spawn(WorldSlice on) {
       var params = new TaskWorker.Params(closure, ranks.slice().baseRanks().toArray());
-      // Only log the failures of workers, because the requests to them fail too.
+      // Only log a worker's failure here. This stage handles it when its request to that worker
+      // fails.
       Ownership ownership =
           Ownership.continueOnFailure().withFailureListener(failure -> LOG.debug("{}", failure));
       return on.spawn(name, TaskWorker.TYPE, params, ownership)
@@ -314,8 +320,8 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
     }
 
     /**
-     * Handles a report whose large results have been fetched. If a transfer has failed, asks the
-     * worker again first, to tell a lost rank from a broken connection.
+     * Handles a worker's reply after its large results have been fetched. If a transfer has failed,
+     * asks the worker again first, to tell a lost rank from a broken connection.
      */
     private void onFetched(int worker, long number, Report report) {
       report
@@ -401,7 +407,10 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
       replaceWorkers();
     }
 
-    /** Stops and respawns the failed workers that are due. Aborts the map if no rank is left. */
+    /**
+     * Stops and respawns the failed workers whose backoff has elapsed. Calls {@link #abort} if no
+     * rank can run a worker any more.
+     */
     private void replaceWorkers() {
       CachedWorld copy = world.state();
       for (int worker : outages.takeDue(copy)) {
@@ -426,8 +435,8 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
     }
 
     /**
-     * Ends the map, and fails each unfinished item. If the input has not ended, the stream fails
-     * after those items.
+     * Ends the {@code Compute.map} call, and fails each unfinished item. If the input has not
+     * ended, the stream fails after those items.
      */
     private void abort(String cause) {
       MeshException failure = new MeshException(workers + ": the map can't continue: " + cause);

@@ -44,11 +44,11 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map as a stream of two asynchronous parts. The first reads and serializes the items, and finds
- * their stored results. The second runs the {@link TaskFarm}, and stores the new results. Both may
- * block, so the first passes on each item at once. The second passes on chunks of bounded size.
+ * Implements {@code Compute.map}, which applies a function to many items on the ranks, as an Akka
+ * stream. One stage serializes the items and looks up the results of earlier runs. The {@link
+ * TaskFarm} then computes and saves the rest. Both may block, so an async boundary separates them.
  *
- * @param directory where the results are stored, if anywhere
+ * @param directory where the results are saved, if anywhere
  */
 public record TaskMap<T, R>(
     WorldSlice ranks,
@@ -69,7 +69,10 @@ public record TaskMap<T, R>(
   private static final Attributes BLOCKING =
       ATTRIBUTES.and(ActorAttributes.dispatcher(MeshProps.BLOCKING_DISPATCHER));
 
-  /** Returns the map as a flow. Each materialization is a run of its own. */
+  /**
+   * Returns a flow that applies the function to each element on the ranks. Each materialization is
+   * a run of its own.
+   */
   public Flow<T, TaskResult<R>, NotUsed> flow() {
     return Flow.<T, TaskResult<R>, NotUsed>fromMaterializer(
             (materializer, attributes) -> {
@@ -87,7 +90,10 @@ public record TaskMap<T, R>(
         .mapMaterializedValue(unused -> NotUsed.getInstance());
   }
 
-  /** Returns the results of the items. The run starts when the first one is requested. */
+  /**
+   * Applies the function to the items on the ranks, and returns the results. The work starts when
+   * the caller requests the first result.
+   */
   public <V> Stream<V> stream(Stream<? extends T> items, Function<TaskResult<R>, V> unwrap) {
     Results<V> results = new Results<>(this, items, unwrap);
     return StreamSupport.stream(results, false).onClose(results::close);
@@ -117,7 +123,7 @@ public record TaskMap<T, R>(
     }
   }
 
-  /** The state of one run of the map that its stream stages share. */
+  /** The state that the stream stages of one {@code Compute.map} call share. */
   static final class Run {
     /**
      * Completed when the {@link TaskFarm} ends or the caller closes the stream. The workers then
@@ -163,7 +169,10 @@ public record TaskMap<T, R>(
       return task;
     }
 
-    /** Turns an exception of the input stream into a task that fails the map. */
+    /**
+     * Turns an exception of the input stream into a task that fails the whole {@code Compute.map}
+     * call.
+     */
     Task failure(Throwable e) {
       return Task.fatal(
           e instanceof RuntimeException own
@@ -186,8 +195,11 @@ public record TaskMap<T, R>(
     }
 
     /**
-     * Stores a new result if the map has a directory, and moves it from the heap to disk if asked;
-     * see {@link TaskScheduler.Storage}.
+     * Appends a task's result to the checkpoint directory, if there is one.
+     *
+     * @param watermark a lower bound for the item index of all later calls, if results are ordered
+     * @param shouldLeaveMemory whether to drop the result from the heap, and read it back later
+     *     from that directory or the {@link SpillFile}
      */
     void store(Task task, long watermark, boolean shouldLeaveMemory) {
       byte[] result = requireNonNull(task.result).orThrow();
@@ -198,7 +210,10 @@ public record TaskMap<T, R>(
       }
     }
 
-    /** Flushes the stored results. {@link TaskFarm} calls this before the caller can see them. */
+    /**
+     * Flushes new results to the checkpoint directory, if there is one. {@link TaskFarm} calls this
+     * before it emits them.
+     */
     void flush() {
       stored.ifPresent(StoredResults::flush);
     }
@@ -221,7 +236,10 @@ public record TaskMap<T, R>(
     }
   }
 
-  /** Deserializes the results on the caller's thread. An exception there ends the run. */
+  /**
+   * Feeds the Java stream of results, and deserializes each on the consumer's thread. An exception
+   * on that thread cancels the remaining tasks.
+   */
   private static final class Results<V> implements Spliterator<V> {
     private final TaskMap<?, ?> map;
     private final Stream<?> items;

@@ -20,13 +20,13 @@ import java.util.Queue;
 import java.util.function.Function;
 
 /**
- * Decides which worker runs which items of a map, and holds a window of items until their results
- * are taken. Workers are identified by their index. Not thread-safe.
+ * Decides which worker runs which items of {@code Compute.map}, and buffers a limited number of
+ * items until their results are taken. Workers are identified by their index. Not thread-safe.
  *
  * <p>Each worker has at most one request, and each request gets one report or failure. An item is
  * therefore always in one place: queued, with a worker, or finished. Batches are sized to take half
- * a time slice at the worker's last rate. A wrong guess costs little, because the worker hands back
- * the rest.
+ * of {@link TaskWorker#TIME_SLICE} at the worker's last rate. A wrong guess costs little, because
+ * the worker hands back the rest.
  *
  * <p>Any item of a lost batch may have killed its rank, so each of them is retried alone. So are
  * those of a batch whose request or reply can't be sent. Ranks may share a JVM, so the last attempt
@@ -51,12 +51,12 @@ final class TaskScheduler {
   /** A batch for a worker. An empty batch asks the worker to reply when it is idle. */
   record Request(int worker, List<byte[]> items, List<Long> indices) {}
 
-  /** Gets each new result as soon as it is finished. */
+  /** Receives the result of each successful task at once, so that it can be written to disk. */
   interface Storage {
     /**
      * Stores the result of a task that has succeeded.
      *
-     * @param watermark all items before this one are finished, if the map is ordered
+     * @param watermark the index below which all items are finished, if results are ordered
      * @param shouldLeaveMemory whether too many results wait for a slow item, so that this one
      *     should be {@linkplain Task#finishOnDisk moved to disk}
      */
@@ -89,8 +89,8 @@ final class TaskScheduler {
       new PriorityQueue<>(Comparator.comparingLong(task -> task.index));
 
   /**
-   * The tasks in the order in which {@link #poll} returns them. An unordered map adds a task only
-   * when it is finished.
+   * The tasks in the order in which {@link #poll} returns them. If results are unordered, a task is
+   * added only when it is finished.
    */
   private final Queue<Task> output = new ArrayDeque<>();
 
@@ -119,7 +119,7 @@ final class TaskScheduler {
         || (held < 4L * MAX_BATCH * workers.size() && heldBytes < WINDOW_BYTES);
   }
 
-  /** Adds the next item, which may have a result already. */
+  /** Adds the next input item, and queues it for a worker unless it already has a result. */
   void add(Task task) {
     held++;
     heldBytes += task.sizeBytes();
@@ -171,12 +171,18 @@ final class TaskScheduler {
     queue.clear();
   }
 
-  /** Returns true if adding or taking an item may have made a request possible. */
+  /**
+   * Returns whether a worker is idle and the next queued item may start, so that {@link #dispatch}
+   * is worth calling.
+   */
   boolean mayDispatch() {
     return hasIdleWorker && !queue.isEmpty() && mayStart(queue.element());
   }
 
-  /** Returns the requests to send now. The idle workers share a short queue equally. */
+  /**
+   * Assigns queued items to the idle workers, and returns the requests to send to workers. If there
+   * are too few items for full batches, splits them evenly.
+   */
   List<Request> dispatch() {
     List<Request> requests = new ArrayList<>();
     int idle = (int) workers.stream().filter(worker -> worker.state == State.IDLE).count();
@@ -216,8 +222,8 @@ final class TaskScheduler {
   }
 
   /**
-   * Returns whether a task may start now. While unconsumed results fill the window, only the task
-   * whose result is due next may start. A last attempt runs while no other task does.
+   * Returns whether a task may start now. While unconsumed results fill {@link #WINDOW_BYTES}, only
+   * the next task to be emitted may. A task on its last retry must run alone.
    */
   private boolean mayStart(Task task) {
     return (resultBytes < WINDOW_BYTES || results < workers.size() || task == output.peek())
@@ -238,7 +244,7 @@ final class TaskScheduler {
     return batch.isEmpty() || (!task.runsAlone && !batch.element().runsAlone);
   }
 
-  /** Records that a worker that was down may be running now. */
+  /** Records that a worker was spawned. It gets items once it has answered an empty request. */
   void onStarted(int index) {
     workers.get(index).state = State.UNCONFIRMED;
   }
@@ -303,7 +309,7 @@ final class TaskScheduler {
 
   /**
    * Requeues the items of a worker whose rank was restarted, moved or drained. This does not count
-   * as an attempt.
+   * toward their {@link #MAX_ATTEMPTS}.
    */
   void onStoppedOnRequest(int index) {
     Worker worker = workers.get(index);

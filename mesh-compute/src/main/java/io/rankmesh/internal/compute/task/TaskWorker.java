@@ -36,18 +36,18 @@ final class TaskWorker {
   /**
    * The spawn parameters of a worker.
    *
-   * @param ranks the world rank of each worker of the map, by index
+   * @param ranks the world rank of each worker of the {@link TaskFarm}, by index
    */
   record Params(Closure function, int[] ranks) implements MeshSerializable {}
 
   sealed interface Command extends MeshSerializable, DeadLetterSuppression {}
 
   /**
-   * Runs a batch of serialized items, and replies when it has ended or its time slice is over.
+   * Runs a batch of serialized items, and replies when it has ended or {@link #TIME_SLICE} is over.
    * Without items, replies when no task is running. A request that repeats the previous {@code
    * number} runs nothing, and gets the same reply.
    *
-   * @param indices the positions of the items in the input of the map
+   * @param indices the positions of the items in the input of {@code Compute.map}
    */
   record Run(long number, List<byte[]> items, List<Long> indices, ActorRef<Report> replyTo)
       implements Command {}
@@ -62,8 +62,8 @@ final class TaskWorker {
    *
    * @param isBusy whether an item is still running. The farm requeues those that have not started.
    * @param elapsed time since the start of the batch
-   * @param fatal why no task can succeed on this rank. That ends the map, unless the cause is a
-   *     failed transfer.
+   * @param fatal why no task can succeed on this rank. That ends the {@code Compute.map} call,
+   *     unless the cause is a failed transfer.
    */
   record Report(List<Outcome> outcomes, boolean isBusy, Duration elapsed, Optional<Fault> fatal)
       implements MeshSerializable {
@@ -71,7 +71,10 @@ final class TaskWorker {
       return new Report(others, isBusy, elapsed, fatal);
     }
 
-    /** Returns the fault if the function, an item or a result has not been transferred. */
+    /**
+     * Returns the fault of a failed network transfer of the function, an item or a result, if this
+     * report has one.
+     */
     Optional<Fault> loss() {
       for (Outcome outcome : outcomes) {
         if (outcome instanceof JobMember.Failed failed && failed.fault().isLoss()) {

@@ -1,4 +1,6 @@
-/** Runs the items of a map on whichever ranks are free. */
+/**
+ * Implements {@code Compute.map}, which applies a function to each item on whichever rank is free.
+ */
 @InternalApi
 package io.rankmesh.internal.compute.task;
 

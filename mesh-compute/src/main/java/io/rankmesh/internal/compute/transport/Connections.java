@@ -27,8 +27,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The direct connections of a node, and the receivers of their frames. The port and the connections
- * are opened on demand, and closed when no world uses them any more. Thread-safe.
+ * Manages a node's direct TCP connections, which carry the data of jobs outside Artery, and the
+ * receivers of their frames. The port and the connections are opened on demand, and closed when no
+ * world uses them any more. Thread-safe.
  */
 public final class Connections implements Extension {
   public static final byte[] NO_BYTES = new byte[0];
@@ -52,9 +53,15 @@ public final class Connections implements Extension {
   private @Nullable SSLEngineProvider engines;
   private volatile String address = "";
 
-  /** Gets the frames for one id, in order for each connection. */
+  /**
+   * Handles the frames that are sent to the id which {@link #register} gave it. The frames of one
+   * connection arrive in order.
+   */
   public interface Receiver {
-    /** Returns the response, or null to refuse the frame. Must not block. */
+    /**
+     * Handles an incoming frame, and returns the response for its sender, or null to refuse the
+     * frame. Must not block.
+     */
     byte @Nullable [] receive(long sender, byte[] bytes);
   }
 
@@ -71,10 +78,11 @@ public final class Connections implements Extension {
   /**
    * Returns the connections of a node.
    *
-   * @throws IllegalStateException if it does not accept code
+   * @throws IllegalStateException if the node's configuration forbids running code from other nodes
    */
   public static Connections get(ActorSystem<?> system) {
-    // Check first that the node accepts code. Akka would wrap and cache an extension's exception.
+    // Throw here if this node refuses code from other nodes. Akka would wrap and cache an exception
+    // from the extension's constructor.
     GraphCodec.of(system);
     return ID.apply(system);
   }
@@ -104,7 +112,8 @@ public final class Connections implements Extension {
   }
 
   /**
-   * Returns the address for {@link #send}, and opens the port if necessary.
+   * Returns the address at which other nodes can {@link #send} to this one, and opens its port if
+   * necessary.
    *
    * @throws MeshException if that fails
    */
@@ -198,7 +207,7 @@ public final class Connections implements Extension {
     return receivers.get(id);
   }
 
-  /** Returns the streams of a socket, which is closed when it has been silent for too long. */
+  /** Wraps a socket in a {@link Wire}, and closes it once the peer has been silent for too long. */
   Wire watch(Socket socket) throws IOException {
     Wire wire = new Wire(socket, timeout, timeout.plus(pingInterval()));
     wires.add(wire);

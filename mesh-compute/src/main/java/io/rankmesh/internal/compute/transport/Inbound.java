@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the frames of an accepted connection, passes them to their receivers, and replies. */
 final class Inbound {
-  // Error codes, which a reply has in place of a length.
+  // Error codes, which are sent in the length field of a reply.
   static final int REFUSED = -1;
   static final int TOO_LARGE = -2;
 
@@ -30,7 +30,10 @@ final class Inbound {
     this.node = node;
   }
 
-  /** Runs until the connection fails. The first reply tells the peer that it is accepted. */
+  /**
+   * Tells the peer that its connection is accepted, and then reads and handles frames until the
+   * connection fails.
+   */
   void run() throws IOException {
     reply(0, Connections.NO_BYTES);
     while (true) {

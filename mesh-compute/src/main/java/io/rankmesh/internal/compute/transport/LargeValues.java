@@ -20,8 +20,8 @@ public final class LargeValues {
   public static final int INLINE_BYTES = 64 << 10;
 
   /**
-   * The first byte of a reference; no serialized value starts with it. The id and the address
-   * follow.
+   * Marks a byte array as a reference to a large value; no serialized value starts with this byte.
+   * The value's id and its node's address follow.
    */
   private static final byte REFERENCE = -1;
 
@@ -32,8 +32,8 @@ public final class LargeValues {
   private LargeValues() {}
 
   /**
-   * Returns a small value itself, and otherwise a reference. That is valid for as long as the
-   * caller keeps the array reachable.
+   * Returns the bytes to put in a message: the value itself if it is small, or else a reference for
+   * {@link #fetch}. The reference is valid until {@code value} is garbage collected.
    *
    * @throws io.rankmesh.MeshException if the node can't open its port
    */
@@ -58,8 +58,8 @@ public final class LargeValues {
   }
 
   /**
-   * Returns the value for a result of {@link #offer}. Completes like {@link Connections#send}, but
-   * tries again on a new connection after a reset.
+   * Downloads the value behind a reference from {@link #offer}, or returns a small value as it is.
+   * Completes like {@link Connections#send}, but tries again on a new connection after a reset.
    */
   public static CompletableFuture<byte[]> fetch(ActorSystem<?> system, byte[] offered) {
     if (!isReference(offered)) {

@@ -31,8 +31,8 @@ final class Listener {
   private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
   /**
-   * The most connections that may be open without having sent the token. Beyond that, the oldest is
-   * closed.
+   * The most connections that may be open without having sent the token of the {@link DataAddress}.
+   * Beyond that, the oldest is closed.
    */
   private static final int MAX_PENDING = 512;
 
@@ -149,8 +149,8 @@ final class Listener {
   }
 
   /**
-   * Serves one accepted connection. The sender reports a failure, because only it knows which data
-   * was lost.
+   * Serves one accepted connection. Leaves it to the sending node to report a failure, because only
+   * that node knows which data was lost.
    */
   private void serve(Wire wire) {
     try {

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A connection that this node opens, with one thread that writes frames and one that reads replies.
- * A sender never waits for the socket, so a job can be cancelled without harming the others.
- * Thread-safe.
+ * A sender never waits for the socket, so a job can be cancelled without harming other jobs that
+ * share the connection. Thread-safe.
  */
 final class Outbound {
   private static final Logger LOG = LoggerFactory.getLogger(Outbound.class);
@@ -116,7 +116,10 @@ final class Outbound {
     }
   }
 
-  /** Asks for the acknowledgement of all frames so far, or keeps an idle connection open. */
+  /**
+   * Sends an empty frame if needed, to make the peer acknowledge all earlier frames or to keep an
+   * idle connection open.
+   */
   synchronized void ping() {
     boolean isDue =
         unacknowledged.isEmpty()

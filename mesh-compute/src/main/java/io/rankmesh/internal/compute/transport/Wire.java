@@ -27,8 +27,8 @@ import tlschannel.TlsChannel;
 import tlschannel.TlsChannelBuilder;
 
 /**
- * A blocking socket as a pair of streams, with a deadline that moves while data flows. One thread
- * may read while another writes.
+ * Wraps a blocking socket in an input and an output stream, with an idle timeout. One thread may
+ * read while another writes.
  */
 final class Wire {
   /** The largest single read or write. The JDK keeps a native buffer of that size. */
@@ -52,7 +52,10 @@ final class Wire {
   private volatile long deadlineNanos;
   private volatile boolean hasTimedOut;
 
-  /** Called on the reading thread, between the parts of {@link #read}. */
+  /**
+   * A callback that {@link #read} calls on the reading thread after each chunk of up to {@link
+   * #CHUNK_BYTES}, with the chunk's size.
+   */
   interface Progress {
     void onRead(int bytes) throws IOException;
   }
@@ -108,7 +111,9 @@ final class Wire {
     }
   }
 
-  /** Returns an array for a length that the peer has sent; null if the heap has no room. */
+  /**
+   * Allocates the array for an incoming frame or response. Returns null if the heap has no room.
+   */
   static byte @Nullable [] allocate(int length) {
     try {
       return length > LARGEST_BYTES ? null : ArrayPool.acquire(length);
@@ -185,8 +190,8 @@ final class Wire {
     }
 
     /**
-     * Writes in chunks, and extends the deadline between them. A short write does not extend it,
-     * because the kernel buffers that even if the peer is gone.
+     * Writes in chunks, and restarts the idle timeout between them. A single chunk does not restart
+     * it, because the kernel may buffer that even if the peer is gone.
      */
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
