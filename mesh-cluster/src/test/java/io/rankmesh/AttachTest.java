@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -305,6 +306,20 @@ class AttachTest {
     assertThatThrownBy(() -> get(Mesh.attach(outside.client("remote"), List.of(contact))))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("attach: a contact must look like akka://mesh@127.0.0.1:25520, was " + contact);
+  }
+
+  @Test
+  @DisplayName("contacts that reply at the same time yield one client")
+  void createsOneClient() {
+    ActorSystem<Void> client = outside.client("remote");
+    int attachments = 10;
+
+    for (int i = 0; i < attachments; i++) {
+      get(Mesh.attach(client, Collections.nCopies(8, local.mesh().address())));
+    }
+
+    assertThat(client.printTree().lines().filter(line -> line.contains("-> mesh-contacts-")))
+        .hasSize(attachments);
   }
 
   private static Behavior<ClusterEvent.MemberEvent> recorder() {

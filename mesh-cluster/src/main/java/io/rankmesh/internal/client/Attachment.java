@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -41,6 +42,7 @@ public final class Attachment {
     UnknownSettings.warn(system);
     Links.get(system); // receives events and large replies
     CompletableFuture<ControlPlaneClient> result = new CompletableFuture<>();
+    AtomicBoolean hasReply = new AtomicBoolean();
     CompletableFuture<?>[] attempts =
         contacts.stream()
             .map(
@@ -50,7 +52,13 @@ public final class Attachment {
                         contact,
                         timeout,
                         result,
-                        () -> client(system, contact, contacts, source)))
+                        () -> {
+                          // Only the first reply creates a client, because a second client's actors
+                          // would never stop.
+                          if (!hasReply.getAndSet(true) && !result.isDone()) {
+                            result.complete(client(system, contact, contacts, source));
+                          }
+                        }))
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(attempts)
         .handle((replied, noReply) -> result.isDone())
@@ -65,16 +73,16 @@ public final class Attachment {
   }
 
   /**
-   * Pings the control plane through one contact, and completes {@code result} if it replies.
-   * Compares the protocol versions both before the reply, which a mismatch may prevent, and after
-   * it, because a starting node has no version yet.
+   * Pings the control plane through one contact, and runs {@code onReply} if it replies. Compares
+   * the protocol versions both before the reply, which a mismatch may prevent, and after it,
+   * because a starting node has no version yet.
    */
   private static CompletableFuture<?> attempt(
       ActorSystem<?> system,
       String contact,
       Duration timeout,
       CompletableFuture<ControlPlaneClient> result,
-      Supplier<ControlPlaneClient> attached) {
+      Runnable onReply) {
     // Send an Identify first. Akka sends nothing else to a restarted node until that node has
     // replied to an actor selection.
     NodeActors.receptionists(system, contact).tell(new Identify(contact), ActorRef.noSender());
@@ -88,17 +96,7 @@ public final class Attachment {
                         conflict.ifPresent(
                             why -> result.completeExceptionally(new MeshException(why))));
     var unused = comparison.get(); // fails result if the protocol versions conflict
-    return client
-        .ping(timeout)
-        .thenCompose(reply -> comparison.get())
-        .thenRun(
-            () -> {
-              // Only the first contact that replies creates a client. A second client's actors
-              // would never stop.
-              if (!result.isDone()) {
-                result.complete(attached.get());
-              }
-            });
+    return client.ping(timeout).thenCompose(reply -> comparison.get()).thenRun(onReply);
   }
 
   /** Returns a client that fails over to the other contacts if {@code contact} stops responding. */
