@@ -344,9 +344,9 @@ final class CheckpointDirectory {
   private static byte[] read(Path file, int size) throws IOException {
     byte[] bytes = new byte[size];
     try (InputStream in = Files.newInputStream(file)) {
-      for (int done = 0; done < size; done += CHUNK_BYTES) {
+      for (int left = size; left > 0; left -= CHUNK_BYTES) {
         // Ignore the number of bytes read. The caller's checksum test detects a truncated file.
-        in.readNBytes(bytes, done, Math.min(CHUNK_BYTES, size - done));
+        in.readNBytes(bytes, size - left, Math.min(CHUNK_BYTES, left));
       }
     }
     return bytes;
