@@ -278,8 +278,8 @@ public final class ChildSupervisor {
   }
 
   /**
-   * Handles the termination of a proc's agent: a LOCAL proc has thereby exited, and a program is
-   * stopped. Returns the requests to stop a world or the host that are now complete.
+   * Handles the termination of a proc's agent. Records a LOCAL proc as exited; for a program, stops
+   * its process. Returns the requests to stop a world or the host that are now complete.
    */
   public List<StopDone> onAgentTerminated(ProcIncarnation proc) {
     if (!lifecycle.agentTerminated(proc)) {

@@ -152,7 +152,10 @@ public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable 
     }
   }
 
-  /** Returns the open streams of a rank. The first event of a process opens both of its streams. */
+  /**
+   * Returns a rank's output streams that have not ended. For a new incarnation, first adds its
+   * stdout and stderr, and records its start.
+   */
   private Set<Source> openSourcesOf(Source source) {
     Set<Source> open = openSources.computeIfAbsent(source.proc(), first -> new LinkedHashSet<>());
     if (open.stream().noneMatch(known -> known.incarnation() == source.incarnation())) {

@@ -146,7 +146,7 @@ public final class Leases implements Extension, HostLease {
     awaited = Set.copyOf(hosts);
   }
 
-  /** Returns the hosts that were last passed to {@link #await}. */
+  /** Returns the lost hosts whose leases must expire before their ranks are replaced. */
   public Set<ClusterNode> awaited() {
     return awaited;
   }

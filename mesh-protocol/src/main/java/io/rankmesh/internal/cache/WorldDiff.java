@@ -91,8 +91,8 @@ public record WorldDiff(CachedWorld before, CachedWorld after, RankSet ranks) {
   }
 
   /**
-   * Returns whether the world is stopping in either state. Reachability events are then left out,
-   * because a stopped proc is cached as alive.
+   * Returns whether the world is stopping before or after the change. Its stopped procs count as
+   * alive until it terminates, and must not be reported as reachable again.
    */
   private boolean isStopping() {
     return before.summary().isStopping() || after.summary().isStopping();

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads exceptions, whose cause and message may be null. */
+/** Unwraps exceptions and describes them for error messages. */
 public final class Throwables {
   /**
    * Parses the message of an UnsupportedClassVersionError, which has no accessors for the class and

@@ -17,12 +17,18 @@ public final class WaitedTime {
     reports.add(report);
   }
 
-  /** Removes a report without calling user code. */
+  /**
+   * Stops sampling an actor's progress report, and drops its uncounted waiting time. Calls no user
+   * code.
+   */
   void remove(ProgressReport report) {
     reports.remove(report);
   }
 
-  /** Removes a report, and adds its not yet counted waiting time to the next sample. */
+  /**
+   * Stops sampling an actor's progress report, and adds its uncounted waiting time to the next
+   * sample.
+   */
   void withdraw(ProgressReport report) {
     remove(report);
     report.takeWaitedNanos().ifPresent(rest -> withdrawn.updateAndGet(sum -> plus(sum, rest)));

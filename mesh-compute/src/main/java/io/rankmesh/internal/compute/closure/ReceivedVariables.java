@@ -93,8 +93,10 @@ public final class ReceivedVariables {
   }
 
   /**
-   * Throws if no running call has received a JShell variable's value from the driver. {@code guard}
-   * inserts this check before each access.
+   * Throws if code on a rank uses a JShell variable that the driver has not sent. This check is
+   * inserted into the bytecode before each access.
+   *
+   * @param calls the number of running functions that were sent with this variable
    */
   public static void require(int calls, String name) {
     if (calls == 0) {

@@ -11,8 +11,9 @@ import java.util.Optional;
  * A message between two {@linkplain Endpoint endpoints}. It shares no memory with the user's data,
  * so a rank in the same JVM can receive the object itself.
  *
- * @param bytes the header, and then the body unless that is shared
- * @param shared a {@linkplain Body#shared body} that is written only if the packet leaves the JVM
+ * @param bytes the serialized header, followed by the payload if {@code shared} is empty
+ * @param shared a payload that is {@linkplain Body#shared passed by reference}, and serialized only
+ *     if the packet leaves the JVM
  */
 public record Packet(byte[] bytes, Optional<Body> shared) {
   /**

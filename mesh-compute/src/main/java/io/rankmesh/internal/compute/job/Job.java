@@ -57,8 +57,8 @@ public final class Job {
   private static final Duration POLL = Duration.ofMinutes(10);
 
   /**
-   * How long the job waits, after aborting an attempt, for both the members' exceptions and the
-   * control plane's report of a lost rank. After that, either is enough.
+   * How long the job waits for all members to answer an abort, and for the control plane to confirm
+   * a suspected loss. After this time, it retries or fails as soon as either has happened.
    */
   private static final Duration GRACE = JobMember.INTERRUPT_AFTER.multipliedBy(2);
 

@@ -199,8 +199,8 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
     }
 
     /**
-     * Calls {@code next} within this stage when the future completes, unless the stage has ended
-     * its work.
+     * Passes the future's outcome to {@code next} through an asynchronous callback of the stream,
+     * unless the {@code Compute.map} call has ended.
      */
     private <T> void then(CompletionStage<T> future, BiConsumer<T, Optional<Throwable>> next) {
       future.whenComplete(

@@ -93,11 +93,11 @@ public record Reconciler(
   /** What the reconciler does next for a rank. */
   private enum Step {
     NONE,
-    /** Removes the rank's goal, which is reached or can't be reached. */
+    /** Forgets that the rank should be restarted or moved, because that is done or impossible. */
     FORGET_GOAL,
-    /** The rank was lost: it gets a new goal, or has failed. */
+    /** The rank was lost: the recovery policy marks it for a restart, or as failed. */
     RECOVER,
-    /** The rank has ended and has a new goal: it becomes pending. */
+    /** The rank has ended and should run again: it becomes pending. */
     RESET,
     /**
      * Reserves a host for the next incarnation. Then the old incarnation stops, or the next one

@@ -263,7 +263,10 @@ public final class MeshState {
     }
   }
 
-  /** Forgets a host, and removes its fault from the problems of waiting worlds. */
+  /**
+   * Forgets a host. If it could not start processes, worlds that wait for a host stop reporting
+   * that error.
+   */
   public void removeHost(HostNode host) {
     hostFault(host, Optional.empty());
     hosts.remove(host.node());

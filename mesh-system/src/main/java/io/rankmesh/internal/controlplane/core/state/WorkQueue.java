@@ -38,7 +38,10 @@ public final class WorkQueue {
     wake.run();
   }
 
-  /** Queues all waiting ranks for the reconciler, because a host may no longer be usable. */
+  /**
+   * Requeues the ranks that wait to be placed, stopped or started, because they may need a
+   * different host.
+   */
   void retryAll() {
     retryPlacement();
     readyToStop.take().stream().forEach(dirty::add);
