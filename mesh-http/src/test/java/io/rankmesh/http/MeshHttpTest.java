@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
 import io.rankmesh.testkit.TestMesh;
@@ -13,6 +16,7 @@ import java.net.http.HttpResponse;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** The lifecycle of the dedicated server. */
 class MeshHttpTest extends HttpTest {
@@ -23,6 +27,23 @@ class MeshHttpTest extends HttpTest {
   private void serveFrom(IsolatedNode node) {
     http.close();
     http = MeshHttp.start(Mesh.get(node.system()));
+  }
+
+  @Test
+  @DisplayName("SY-9: the log names the token file, but does not reveal the token")
+  void doesNotLogTheToken() {
+    Logger logger = (Logger) LoggerFactory.getLogger(MeshHttp.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+    try (MeshHttp server = MeshHttp.start(mesh.mesh())) {
+      assertThat(log.list)
+          .extracting(ILoggingEvent::getFormattedMessage)
+          .anyMatch(line -> line.contains(server.tokenFile().toString()))
+          .noneMatch(line -> line.contains(server.token()));
+    } finally {
+      logger.detachAppender(log);
+    }
   }
 
   @Test
