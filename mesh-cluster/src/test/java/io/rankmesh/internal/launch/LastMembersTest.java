@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.internal.discovery.FormerCluster;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.testing.SyncedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,5 +64,13 @@ class LastMembersTest {
     Files.delete(members.file());
     Files.createDirectory(members.file());
     assertThatThrownBy(members::read).hasMessageContaining(members.file() + ": can't be read");
+  }
+
+  @Test
+  @DisplayName(
+      "SY-8: the members are on disk before they replace the old ones, and then the rename is too")
+  void syncsBeforeAndAfterTheRename() throws Throwable {
+    assertThat(SyncedFiles.in(directory, () -> LastMembers.in(directory).write(MEMBERS)))
+        .containsExactly(directory.resolve("members.tmp"), directory);
   }
 }
