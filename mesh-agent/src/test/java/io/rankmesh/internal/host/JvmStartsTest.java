@@ -3,9 +3,13 @@ package io.rankmesh.internal.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.ProcExit;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** JVM procs that start on a host with two turns. */
 class JvmStartsTest extends HostTest {
@@ -59,5 +64,26 @@ class JvmStartsTest extends HostTest {
     host.spawn(TestHost.sleep(), TestHost.SERVE, 0, 1, 2);
 
     assertThat(started(3)).allMatch(proc -> proc.world().equals(TestHost.SERVE));
+  }
+
+  @Test
+  @DisplayName("HA-35: a Java that starts but can't boot is blamed on the host")
+  void aJavaThatCannotBootBreaksTheHost(@TempDir Path home) throws IOException {
+    Path java = Files.createDirectory(home.resolve("bin")).resolve("java");
+    Files.createSymbolicLink(java, Path.of("/usr/bin/false"));
+    String realHome = System.setProperty("java.home", home.toString());
+    try (TestHost broken = new TestHost(kit)) {
+      broken.spawn(STAYS, TRAIN, 0);
+
+      assertThat(broken.exits.receiveMessage().exit().outcome())
+          .isInstanceOfSatisfying(
+              ProcExit.Outcome.NotStarted.class,
+              failure -> {
+                assertThat(failure.isHostBroken()).isTrue();
+                assertThat(failure.error()).contains(java + " has exited with code");
+              });
+    } finally {
+      System.setProperty("java.home", realHome);
+    }
   }
 }
