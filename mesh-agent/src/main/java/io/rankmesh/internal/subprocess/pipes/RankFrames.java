@@ -55,11 +55,15 @@ public final class RankFrames {
         pipe.write(bytes, from, length);
         return;
       }
-      for (int done = 0; done < length; done += FRAME_BYTES - HEADER_BYTES) {
-        int count = Math.min(length - done, FRAME_BYTES - HEADER_BYTES);
+      for (int left = length; left > 0; left -= FRAME_BYTES - HEADER_BYTES) {
+        int count = Math.min(left, FRAME_BYTES - HEADER_BYTES);
         ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + count).put(MARKER);
         pipe.write(
-            frame.putInt(rank.get()).putChar((char) count).put(bytes, from + done, count).array());
+            frame
+                .putInt(rank.get())
+                .putChar((char) count)
+                .put(bytes, from + length - left, count)
+                .array());
       }
     }
   }
