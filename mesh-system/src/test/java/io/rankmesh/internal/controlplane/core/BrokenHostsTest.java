@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.WorldProblems.WorldCause;
+import io.rankmesh.protocol.host.HostNode;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +59,20 @@ class BrokenHostsTest {
     assertThat(scene.spawned()).isEmpty();
     assertThat(scene.cachedWorld().summary().problems().others())
         .containsExactly(new WorldCause.BrokenHost("p", "no fork"));
+  }
+
+  @Test
+  void onlyItsOwnWorldNamesADedicatedHost() {
+    HostNode host = Given.dedicatedHost("d", EVAL, 0);
+    scene.arrives(host);
+    scene.effectsOf(worlds -> worlds.hosts().hasFault(host, Optional.of("no fork")));
+
+    scene.create(TRAIN, 1, 1);
+    scene.create(EVAL, 1, 1);
+
+    assertThat(scene.snapshot(EVAL).problems().others())
+        .containsExactly(new WorldCause.BrokenHost("d", "no fork"));
+    assertThat(scene.snapshot(TRAIN).problems().others()).isEmpty();
   }
 
   @Test

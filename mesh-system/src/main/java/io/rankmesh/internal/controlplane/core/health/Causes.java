@@ -65,6 +65,9 @@ public final class Causes {
   private static Stream<WorldCause> brokenHosts(MeshState state, WorldState world) {
     return state.hosts().brokenFor(world).entrySet().stream()
         .filter(host -> world.isConverging() && world.lacksHosts())
+        .filter(
+            host ->
+                host.getKey().dedicated().stream().allMatch(id -> id.serves().equals(world.id())))
         .map(host -> new WorldCause.BrokenHost(host.getKey().node(), host.getValue()));
   }
 
