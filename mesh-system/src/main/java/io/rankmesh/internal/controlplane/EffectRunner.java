@@ -30,8 +30,8 @@ public final class EffectRunner {
   private static final String REASON = "requested by the control plane";
 
   /**
-   * The lowest rank whose joins, losses and reachability are logged only at DEBUG, to keep the log
-   * short.
+   * The lowest rank whose joins, completions, losses and reachability are logged only at DEBUG, to
+   * keep the log short.
    */
   private static final int LOGGED = 100;
 
@@ -228,22 +228,23 @@ public final class EffectRunner {
    * that {@link #LOGGED} limits go to DEBUG.
    */
   public void log(WorldEvent.Change event) {
-    boolean isOneOfMany =
-        event instanceof WorldEvent.Checkpointed
-            || event instanceof WorldEvent.CausesChanged
-            || (event instanceof WorldEvent.ProcUnreachable silent
-                && silent.proc().rank().value() >= LOGGED)
-            || (event instanceof WorldEvent.ProcReachable back
-                && back.proc().rank().value() >= LOGGED)
-            || (event instanceof WorldEvent.ProcJoined joined
-                && joined.proc().rank().value() >= LOGGED)
-            || (event instanceof WorldEvent.ProcLost lost && lost.proc().rank().value() >= LOGGED);
     if (event instanceof WorldEvent.Evicted) {
       context.getLog().warn("{}", event);
-    } else if (isOneOfMany) {
+    } else if (isOneOfMany(event)) {
       context.getLog().debug("{}", event);
     } else {
       context.getLog().info("{}", event);
     }
+  }
+
+  static boolean isOneOfMany(WorldEvent.Change event) {
+    return event instanceof WorldEvent.Checkpointed
+        || event instanceof WorldEvent.CausesChanged
+        || (event instanceof WorldEvent.ProcUnreachable silent
+            && silent.proc().rank().value() >= LOGGED)
+        || (event instanceof WorldEvent.ProcReachable back && back.proc().rank().value() >= LOGGED)
+        || (event instanceof WorldEvent.ProcJoined joined && joined.proc().rank().value() >= LOGGED)
+        || (event instanceof WorldEvent.ProcCompleted done && done.proc().rank().value() >= LOGGED)
+        || (event instanceof WorldEvent.ProcLost lost && lost.proc().rank().value() >= LOGGED);
   }
 }
