@@ -30,7 +30,11 @@ import org.junit.jupiter.api.io.TempDir;
 class HostEndTest {
   private static final WorldId TRAIN = TestHost.TRAIN;
 
-  private final ActorTestKit kit = TestKits.create(TestHost.config());
+  private final ActorTestKit kit =
+      TestKits.create(
+          ConfigFactory.parseString(
+                  "akka.coordinated-shutdown.phases.actor-system-terminate.timeout = 1h")
+              .withFallback(TestHost.config()));
   private final TestHost host = new TestHost(kit);
 
   @AfterEach
