@@ -162,6 +162,10 @@ public final class NodeConfig {
    * nodes. {@link MeshProgram} then runs Akka's Cluster Bootstrap, which needs {@code
    * mesh-bootstrap} on the class path.
    *
+   * <p>With TLS, Akka HTTP's default client context uses the mesh's keys until shortly after the
+   * node is up. Pass a context of your own to any HTTPS request that you make in this node's
+   * ActorSystem.
+   *
    * @param source {@code dns:NAME} for the addresses of a DNS name, {@code config:NAME} for a
    *     service under {@code akka.discovery.config.services}, or {@code kubernetes:SELECTOR} for
    *     the pods that match a label selector, which needs {@code akka-discovery-kubernetes-api} on

@@ -102,7 +102,11 @@ public final class ElasticPool extends ThreadPoolExecutor {
     return pool;
   }
 
-  /** Queues the task for the existing threads if the operating system refuses a new one. */
+  /**
+   * Queues the task for the existing threads if the operating system refuses a new one. If all
+   * threads also die during this call, the task may be queued twice, or be queued although the call
+   * throws.
+   */
   @Override
   public void execute(Runnable task) {
     try {
