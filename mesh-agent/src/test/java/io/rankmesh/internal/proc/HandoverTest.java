@@ -135,6 +135,23 @@ class HandoverTest {
   }
 
   @Test
+  @DisplayName("PA-27: a planned stop waits for messages whose address is not known yet")
+  void sendsWhatWaitsForAnAddress() {
+    sender.spawn(
+        "listener", Object.class, Behaviors.monitor(Object.class, heard.ref(), Behaviors.ignore()));
+    proc = shared.proc(world.proc(0).toString());
+    proc.client().send(sender.actor("listener").inbox(), "last");
+    proc.expectAsks(sender);
+
+    handOver(LONG);
+    assertThat(proc.exitCodes).isEmpty();
+    proc.agent.tell(sender.address());
+
+    heard.expectMessage("last");
+    awaitExit();
+  }
+
+  @Test
   @DisplayName("PA-27: another stop ends the wait for replies")
   void anotherStopDoesNotWait() {
     startBusyActor(shared.proc(world.proc(0).toString()));

@@ -32,13 +32,7 @@ class ReadSessionTest {
 
   @BeforeEach
   void aRankHasPrinted(@TempDir Path directory) throws InterruptedException {
-    spool = new SpoolDirectory(directory, BYTES, () -> {}).newSpool(true);
-    catalog.add(
-        new StoredOutput(
-            new ProcIncarnation(TRAIN.proc(0), 1),
-            WorldUid.NONE,
-            Optional.of(spool),
-            Optional.of("job")));
+    spool = addOutput(directory, 1);
     spool.append(Stream.STDOUT, "first".getBytes(UTF_8));
   }
 
@@ -71,6 +65,49 @@ class ReadSessionTest {
   @DisplayName("OU-1: a reader gets no output that is owed to another reader")
   void anotherReaderGetsNothing() {
     assertThat(read(open(new OutputSelection.OfReader("other")))).isEmpty();
+  }
+
+  @Test
+  @DisplayName("OU-1: the output of a restarted rank waits until that of its old process has ended")
+  void aLaterIncarnationDoesNotOvertakeAQuietOne(@TempDir Path directory)
+      throws InterruptedException {
+    addOutput(directory, 2).append(Stream.STDOUT, "third".getBytes(UTF_8));
+    ReadSession session = open(READER);
+    assertThat(read(session)).isEqualTo("first");
+
+    session.onRequest(request(READER, 1));
+    assertThat(read(session)).isEmpty();
+
+    spool.append(Stream.STDOUT, "second".getBytes(UTF_8));
+    spool.close();
+    session.onRequest(request(READER, 2));
+    assertThat(read(session)).isEqualTo("second");
+    session.onRequest(request(READER, 3));
+    assertThat(read(session)).isEqualTo("third");
+  }
+
+  @Test
+  @DisplayName("OU-1: a client is warned if the host discards the output that it has yet to read")
+  void aDiscardedEndIsReported() {
+    ReadSession session = open(READER);
+
+    spool.delete();
+
+    assertThat(session.reply(BYTES).events())
+        .first()
+        .isInstanceOfSatisfying(
+            RankOutput.Lost.class, lost -> assertThat(lost.why()).startsWith("5 bytes"));
+  }
+
+  private Spool addOutput(Path directory, long incarnation) {
+    Spool added = new SpoolDirectory(directory, BYTES, () -> {}).newSpool(true);
+    catalog.add(
+        new StoredOutput(
+            new ProcIncarnation(TRAIN.proc(0), incarnation),
+            WorldUid.NONE,
+            Optional.of(added),
+            Optional.of("job")));
+    return added;
   }
 
   private ReadSession open(OutputSelection selection) {
