@@ -320,6 +320,10 @@ class AttachTest {
 
     assertThat(client.printTree().lines().filter(line -> line.contains("-> mesh-contacts-")))
         .hasSize(attachments);
+    Waiting.untilAsserted(
+        () ->
+            assertThat(client.printTree().lines().filter(line -> line.contains("-> mesh-client-")))
+                .hasSize(attachments));
   }
 
   private static Behavior<ClusterEvent.MemberEvent> recorder() {

@@ -86,8 +86,6 @@ public final class Attachment {
     // Send an Identify first. Akka sends nothing else to a restarted node until that node has
     // replied to an actor selection.
     NodeActors.receptionists(system, contact).tell(new Identify(contact), ActorRef.noSender());
-    ControlPlaneClient client =
-        new ControlPlaneClient(system, NodeActors.receptionist(system, contact));
     Supplier<CompletableFuture<Void>> comparison =
         () ->
             MeshVersion.conflict(system, contact, timeout)
@@ -96,7 +94,9 @@ public final class Attachment {
                         conflict.ifPresent(
                             why -> result.completeExceptionally(new MeshException(why))));
     var unused = comparison.get(); // fails result if the protocol versions conflict
-    return client.ping(timeout).thenCompose(reply -> comparison.get()).thenRun(onReply);
+    return ControlPlaneClient.ping(system, NodeActors.receptionist(system, contact), timeout)
+        .thenCompose(reply -> comparison.get())
+        .thenRun(onReply);
   }
 
   /** Returns a client that fails over to the other contacts if {@code contact} stops responding. */

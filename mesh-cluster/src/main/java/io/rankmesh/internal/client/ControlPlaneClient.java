@@ -77,6 +77,7 @@ public final class ControlPlaneClient {
   private final Supplier<String> contact;
   private final ClientSettings settings;
   private final Outage outage;
+  private final ActorRef<Done> terminationWatch;
   private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
   private final RequestedStops stops = new RequestedStops();
   private final Map<WorldRef, WorldWatch> watches = new ConcurrentHashMap<>();
@@ -101,7 +102,7 @@ public final class ControlPlaneClient {
                 .config()
                 .getStringList("akka.cluster.roles")
                 .contains(MeshRoles.SYSTEM));
-    start(untilTermination(), "client");
+    this.terminationWatch = start(untilTermination(), "client");
   }
 
   /** Creates a client outside the cluster. */
@@ -120,10 +121,12 @@ public final class ControlPlaneClient {
 
   /**
    * Returns an actor that fails all pending requests when the ActorSystem stops it. A termination
-   * callback would never run if another actor blocks its thread.
+   * callback would never run if another actor blocks its thread. A temporary client stops the actor
+   * with a message.
    */
-  private Behavior<Void> untilTermination() {
-    return Behaviors.receive(Void.class)
+  private Behavior<Done> untilTermination() {
+    return Behaviors.receive(Done.class)
+        .onAnyMessage(done -> Behaviors.stopped())
         .onSignal(
             PostStop.class,
             stopped -> {
@@ -237,8 +240,12 @@ public final class ControlPlaneClient {
    * Completes when the control plane has replied. Sends ten requests within the timeout, because a
    * node that is starting loses the first ones.
    */
-  CompletableFuture<?> ping(Duration timeout) {
-    return request(snapshotRequest(NOTHING, timeout), timeout.dividedBy(10));
+  static CompletableFuture<?> ping(
+      ActorSystem<?> system, ActorRef<SystemMessage> controlPlane, Duration timeout) {
+    ControlPlaneClient temporary = new ControlPlaneClient(system, controlPlane);
+    return temporary
+        .request(snapshotRequest(NOTHING, timeout), timeout.dividedBy(10))
+        .whenComplete((reply, failure) -> temporary.terminationWatch.tell(Done.getInstance()));
   }
 
   /**
