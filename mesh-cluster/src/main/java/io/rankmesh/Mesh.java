@@ -139,8 +139,9 @@ public final class Mesh implements Extension, AutoCloseable {
    *
    * <p>The application's {@code akka.actor.provider} must be {@code remote}, or {@code cluster}
    * without having joined. Nodes and procs send replies to its {@code akka.remote.artery.canonical}
-   * address, so they must be able to reach it. Any system name, roles and other settings will do.
-   * An attached mesh does not need to be closed.
+   * address, so they must be able to reach it. Set {@code
+   * akka.remote.artery.advanced.compression.actor-refs.max = off}. Any system name and roles will
+   * do. An attached mesh does not need to be closed.
    *
    * <p>Akka's death watch works only within a cluster, but requests do not depend on it: the nodes
    * of the members report terminated actors, and the control plane reports lost procs.

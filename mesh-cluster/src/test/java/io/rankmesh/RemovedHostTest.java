@@ -20,7 +20,7 @@ import akka.remote.RemoteActorRefProvider;
 import akka.remote.artery.ArteryTransport;
 import akka.remote.artery.Association;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
-import akka.remote.artery.compress.CompressionProtocol$Events$ReceivedActorRefCompressionTable;
+import akka.remote.artery.compress.CompressionProtocol$Events$ReceivedClassManifestCompressionTable;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.testing.Waiting;
 import java.util.List;
@@ -47,7 +47,7 @@ class RemovedHostTest {
       }
       akka.remote.artery.advanced {
         test-mode = on
-        compression.actor-refs.advertisement-interval = 500ms
+        compression.manifests.advertisement-interval = 500ms
       }
       """;
 
@@ -94,7 +94,7 @@ class RemovedHostTest {
     start(
         """
         akka.cluster.split-brain-resolver.stable-after = 1h
-        akka.remote.artery.advanced.compression { actor-refs.max = off, manifests.max = off }
+        akka.remote.artery.advanced.compression.manifests.max = off
         """);
 
     Option<Object> uid = Option.apply(transport(host).localAddress().uid());
@@ -146,11 +146,12 @@ class RemovedHostTest {
   /** A quarantine discards the tables, so that compressed messages can no longer be read. */
   private void awaitCompression() {
     var tables =
-        TestProbe.create(CompressionProtocol$Events$ReceivedActorRefCompressionTable.class, host);
+        TestProbe.create(
+            CompressionProtocol$Events$ReceivedClassManifestCompressionTable.class, host);
     host.eventStream()
         .tell(
             new EventStream.Subscribe<>(
-                CompressionProtocol$Events$ReceivedActorRefCompressionTable.class,
+                CompressionProtocol$Events$ReceivedClassManifestCompressionTable.class,
                 tables.getRef()));
     tables.receiveMessage();
   }

@@ -8,6 +8,7 @@ import io.rankmesh.MeshException;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.discovery.SeedDiagnosis;
 import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.membership.CompressionCheck;
 import io.rankmesh.internal.membership.MeshVersion;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.settings.Addresses;
@@ -40,6 +41,7 @@ public final class Attachment {
       Optional<AddressSource> source,
       Duration timeout) {
     UnknownSettings.warn(system);
+    CompressionCheck.warn(system);
     Links.get(system); // receives events and large replies
     CompletableFuture<ControlPlaneClient> result = new CompletableFuture<>();
     AtomicBoolean hasReply = new AtomicBoolean();

@@ -26,6 +26,7 @@ import io.rankmesh.internal.host.FailureDetection;
 import io.rankmesh.internal.host.HostSettings;
 import io.rankmesh.internal.host.HostSetup;
 import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.membership.CompressionCheck;
 import io.rankmesh.internal.membership.ContactList;
 import io.rankmesh.internal.membership.DowningCheck;
 import io.rankmesh.internal.membership.ManualDowning;
@@ -87,6 +88,7 @@ public final class MeshNode implements Extension {
         controlPlaneNode.map(ControlPlaneNode::whenElected).orElseGet(Behaviors::empty);
     this.controlPlane = ControlPlaneNode.find(system, whenElected);
     DowningCheck.warn(system);
+    CompressionCheck.warn(system);
     if (!self.hasRole(MeshRoles.PROC)) { // a proc's host has already logged these warnings
       UnknownSettings.warn(system);
     }
