@@ -50,8 +50,8 @@ public final class LocalMesh implements AutoCloseable {
           """);
 
   /**
-   * The nodes of the mesh. The first node runs the control plane and a host; each other node runs a
-   * host.
+   * The nodes of the mesh. The first node runs the control plane, and may run a host. Each other
+   * node runs a host.
    */
   private final List<ActorSystem<Void>> nodes = new CopyOnWriteArrayList<>();
 
@@ -62,11 +62,17 @@ public final class LocalMesh implements AutoCloseable {
   private final Mesh mesh;
   private boolean isClosed; // guarded by this
 
-  private LocalMesh(int port, Config settings, MeshSetup setup, UnaryOperator<NodeConfig> options) {
-    this.settings = OWN_CLUSTER.withFallback(settings);
+  private LocalMesh(
+      boolean isHost,
+      int port,
+      Config settings,
+      MeshSetup setup,
+      UnaryOperator<NodeConfig> options) {
+    this.settings = settings;
     this.setup = setup;
     this.options = options;
-    this.mesh = addNode(port, MeshRoles.SYSTEM, MeshRoles.HOST);
+    NodeConfig first = NodeConfig.withRoles(MeshRoles.SYSTEM);
+    this.mesh = Mesh.get(addNode(isHost ? first.withRole(MeshRoles.HOST) : first, port, settings));
   }
 
   /**
@@ -81,7 +87,8 @@ public final class LocalMesh implements AutoCloseable {
   /**
    * Starts a mesh with several hosts, so that a world can have as many hosts as in production.
    *
-   * @param hosts number of hosts, at least 1
+   * @param hosts number of hosts. The first shares the node of the control plane. With 0, the
+   *     control plane has its node to itself, and {@link #addHost} adds the hosts.
    * @param settings overrides for the mesh's defaults; used instead of the {@code application.conf}
    *     on the class path
    * @param types actor types that can be spawned, in addition to those registered on the class path
@@ -106,7 +113,7 @@ public final class LocalMesh implements AutoCloseable {
    */
   public static LocalMesh start(
       int hosts, int port, Config settings, MeshSetup setup, UnaryOperator<NodeConfig> options) {
-    LocalMesh local = new LocalMesh(port, settings, setup, options);
+    LocalMesh local = new LocalMesh(hosts > 0, port, settings, setup, options);
     local.growTo(hosts);
     return local;
   }
@@ -117,18 +124,41 @@ public final class LocalMesh implements AutoCloseable {
   }
 
   private synchronized void growTo(int hosts) {
-    while (!isClosed && nodes.size() < hosts) {
-      addNode(0, MeshRoles.HOST);
+    while (!isClosed && hosts().size() < hosts) {
+      addHost(ConfigFactory.empty());
     }
   }
 
-  private Mesh addNode(int port, String... roles) {
+  /**
+   * Starts a host on a new node, and returns its ActorSystem. Does not wait until it has joined.
+   *
+   * @param overrides override the settings of the mesh on this node
+   * @throws IllegalStateException if the mesh is closed
+   */
+  public synchronized ActorSystem<?> addHost(Config overrides) {
+    if (isClosed) {
+      throw new IllegalStateException("cannot add a host to a mesh that is closed");
+    }
+    return addNode(NodeConfig.withRoles(MeshRoles.HOST), 0, overrides.withFallback(settings));
+  }
+
+  /** Returns the ActorSystems of the hosts, oldest first, except those that have terminated. */
+  public List<ActorSystem<?>> hosts() {
+    return List.copyOf(
+        nodes.stream()
+            .filter(node -> !node.whenTerminated().isCompleted())
+            .filter(node -> Cluster.get(node).selfMember().hasRole(MeshRoles.HOST))
+            .toList());
+  }
+
+  private ActorSystem<?> addNode(NodeConfig roles, int port, Config ofNode) {
     Thread thread = Thread.currentThread();
     ClassLoader ofThread = thread.getContextClassLoader();
     thread.setContextClassLoader(classLoader); // finds the application's settings and actor types
     try {
-      NodeConfig own = NodeConfig.withRoles(roles).withAddress("127.0.0.1", port);
-      Config config = options.apply(own.withSeeds(List.of())).over(settings);
+      NodeConfig own = roles.withAddress("127.0.0.1", port);
+      Config config =
+          options.apply(own.withSeeds(List.of())).over(OWN_CLUSTER.withFallback(ofNode));
       ActorSystem<Void> node =
           ActorSystem.create(
               Behaviors.empty(),
@@ -137,9 +167,9 @@ public final class LocalMesh implements AutoCloseable {
       nodes.add(node);
       Address first = Cluster.get(nodes.get(0)).selfMember().address();
       Cluster.get(node).manager().tell(Join.create(first));
-      Mesh ofNode = Mesh.get(node);
+      Mesh.get(node);
       Leases.get(node).shareJvmWith(Leases.get(nodes.get(0)));
-      return ofNode;
+      return node;
     } finally {
       thread.setContextClassLoader(ofThread);
     }
@@ -149,7 +179,7 @@ public final class LocalMesh implements AutoCloseable {
     return mesh;
   }
 
-  /** Returns the ActorSystem of the control plane, the client and the first host. */
+  /** Returns the ActorSystem of the control plane and the client. */
   public ActorSystem<?> system() {
     return nodes.get(0);
   }

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(MeshExtension.class)
 public @interface MeshTest {
-  /** Number of hosts. A world of shape {@code host=2,slot=4} needs 2, as in production. */
+  /**
+   * Number of hosts. A world of shape {@code host=2,slot=4} needs 2, as in production. With 2 or
+   * more, each host can {@linkplain TestMesh#leave leave}.
+   */
   int hosts() default 1;
 
   /**

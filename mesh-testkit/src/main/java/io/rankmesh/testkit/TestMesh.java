@@ -1,10 +1,13 @@
 package io.rankmesh.testkit;
 
 import akka.actor.ActorRef;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.PoisonPill;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
+import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
 import akka.pattern.Patterns;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -15,6 +18,7 @@ import io.rankmesh.WorldSpec;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.os.Exits;
@@ -24,6 +28,7 @@ import io.rankmesh.topology.Shape;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -31,6 +36,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /**
  * A mesh for tests, with fault injection. The control plane and the hosts run in this JVM. The
@@ -48,7 +54,7 @@ import java.util.concurrent.locks.LockSupport;
 public final class TestMesh implements AutoCloseable {
   private static final Config DEFAULTS = ConfigFactory.parseResources("mesh-testkit.conf");
 
-  /** Time for the hosts to join, and for the actors of a killed rank in this JVM to stop. */
+  /** Time for a host to join or leave, and for the actors of a killed rank in this JVM to stop. */
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
@@ -83,9 +89,14 @@ public final class TestMesh implements AutoCloseable {
         ConfigFactory.parseString(settings)
             .withFallback(ConfigFactory.defaultApplication())
             .withFallback(DEFAULTS);
-    TestMesh started = new TestMesh(LocalMesh.start(hosts, all, types));
+    // A single host shares the node of the control plane, because one node starts faster than two.
+    LocalMesh local = LocalMesh.start(hosts > 1 ? 0 : 1, all, types);
+    TestMesh started = new TestMesh(local);
     try {
-      started.awaitHosts(hosts);
+      for (int i = local.hosts().size(); i < hosts; i++) {
+        local.addHost(ConfigFactory.empty());
+      }
+      local.hosts().forEach(started::awaitJoined);
     } catch (RuntimeException e) {
       started.close();
       throw e;
@@ -93,12 +104,34 @@ public final class TestMesh implements AutoCloseable {
     return started;
   }
 
-  private void awaitHosts(int hosts) {
+  private void awaitJoined(ActorSystem<?> node) {
+    await(
+        node,
+        "join",
+        () ->
+            Cluster.get(node).selfMember().status().equals(MemberStatus.up())
+                && isKnownHost(node.address().toString()));
+  }
+
+  private boolean isKnownHost(String address) {
+    SystemSnapshot snapshot = snapshot();
+    return snapshot.idleHosts().contains(address)
+        || snapshot.worlds().stream()
+            .flatMap(world -> world.hosts().stream())
+            .anyMatch(host -> host.node().equals(address));
+  }
+
+  private SystemSnapshot snapshot() {
+    return value(mesh().snapshot(SnapshotFilter.all()));
+  }
+
+  private static void await(ActorSystem<?> node, String action, BooleanSupplier isDone) {
     long start = System.nanoTime();
-    while (value(mesh().snapshot(SnapshotFilter.all())).idleHosts().size() < hosts) {
+    while (!isDone.getAsBoolean()) {
       if (System.nanoTime() - start > TIMEOUT.toNanos()) {
         throw new IllegalStateException(
-            "not all hosts joined within %d s".formatted(TIMEOUT.toSeconds()));
+            "node %s did not %s within %d s; see its log"
+                .formatted(node.address(), action, TIMEOUT.toSeconds()));
       }
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
@@ -109,9 +142,59 @@ public final class TestMesh implements AutoCloseable {
     return local.mesh();
   }
 
-  /** Returns the ActorSystem that the control plane, the first host and the test share. */
+  /**
+   * Returns the ActorSystem that the control plane and the test share. If the mesh was started with
+   * one host, that host runs there too.
+   */
   public ActorSystem<?> system() {
     return local.system();
+  }
+
+  /**
+   * Returns the ActorSystem of each host, oldest first. {@link Mesh#get} returns the mesh of such a
+   * node, as in an application. The list is a copy, so nodes may join and leave in a loop over it.
+   */
+  public List<ActorSystem<?>> nodes() {
+    return local.hosts();
+  }
+
+  /** Starts a host on a new node, waits until it can get ranks, and returns its ActorSystem. */
+  public ActorSystem<?> join() {
+    return join(ConfigFactory.empty());
+  }
+
+  /**
+   * Starts a host like {@link #join()}.
+   *
+   * @param settings override those of the mesh on this node, such as {@code
+   *     akka.cluster.app-version}
+   */
+  public ActorSystem<?> join(Config settings) {
+    ActorSystem<?> node = local.addHost(settings);
+    awaitJoined(node);
+    return node;
+  }
+
+  /**
+   * Runs the CoordinatedShutdown of a node, as SIGTERM does in a deployment. Waits until the node
+   * has terminated and the cluster has removed it.
+   *
+   * @throws IllegalArgumentException if the node is {@link #system}, or not one of {@link #nodes}
+   */
+  public void leave(ActorSystem<?> node) {
+    String address = node.address().toString();
+    if (address.equals(mesh().address())) {
+      throw new IllegalArgumentException(
+          "node %s cannot leave, because it runs the control plane; use @MeshTest(hosts = 2) or more, and pass one of nodes()"
+              .formatted(address));
+    }
+    if (nodes().stream().noneMatch(host -> host.address().equals(node.address()))) {
+      throw new IllegalArgumentException(
+          "node %s is not a running host of this mesh; pass one of nodes()".formatted(address));
+    }
+    CoordinatedShutdown.get(node).runAll(CoordinatedShutdown.jvmExitReason());
+    await(node, "terminate", () -> node.whenTerminated().isCompleted());
+    await(node, "leave", () -> !snapshot().nodes().orElseThrow().contains(address));
   }
 
   /**

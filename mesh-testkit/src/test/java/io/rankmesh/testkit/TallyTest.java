@@ -62,6 +62,7 @@ class TallyTest {
         "docs/how-to/test.md",
         Path.of("src/test/java/io/rankmesh/testkit/Tally.java"),
         Path.of("src/test/java/io/rankmesh/testkit/TallyTest.java"),
+        Path.of("src/test/java/io/rankmesh/testkit/DeploymentTest.java"),
         Path.of("src/test/java/com/example/ProtocolsTest.java"));
   }
 }

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Jobs whose ranks are on two nodes. The first one is also that of the driver. */
-@MeshTest(hosts = 2)
+@MeshTest
 class JobsOnConnectionsTest {
   static final ActorType<String, String> TYPE =
       ActorType.of("node-finder", String.class, String.class, JobsOnConnectionsTest::findNode);
@@ -69,6 +69,7 @@ class JobsOnConnectionsTest {
 
   @BeforeAll
   static void createWorld(TestMesh mesh) {
+    mesh.join();
     world = mesh.world(WorldSpec.named("w").withShape("host=2,slot=32"));
     get(get(world.slice("slot", 0).spawn("finder", TYPE, "")).stop());
   }

@@ -1,0 +1,89 @@
+package io.rankmesh.testkit;
+
+import static io.rankmesh.testing.Waiting.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import akka.Done;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorSystem;
+import akka.cluster.typed.Cluster;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.ActorMesh;
+import io.rankmesh.Mesh;
+import io.rankmesh.World;
+import io.rankmesh.WorldSpec;
+import io.rankmesh.testing.Waiting;
+import io.rankmesh.testkit.Tally.Add;
+import io.rankmesh.testkit.Tally.Params;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Nodes that join and leave a test mesh. Each test ends with three hosts. */
+@MeshTest(hosts = 3)
+class DeploymentTest {
+  @Test
+  void aRollingUpdateReplacesEveryNode(TestMesh mesh) {
+    List<ActorSystem<?>> before = mesh.nodes();
+
+    Config next = ConfigFactory.parseString("akka.cluster.app-version = 2.0.0");
+    for (ActorSystem<?> old : mesh.nodes()) {
+      mesh.join(next); // returns the ActorSystem of the new node
+      mesh.leave(old);
+    }
+
+    assertThat(before).hasSize(3).allMatch(node -> node.whenTerminated().isCompleted());
+    assertThat(mesh.nodes())
+        .map(node -> Cluster.get(node).selfMember().appVersion().version())
+        .containsExactly("2.0.0", "2.0.0", "2.0.0");
+    World world = mesh.world(WorldSpec.named("updated").withShape("host=3,slot=1"));
+    get(world.spawn("tally", Tally.TYPE, new Params(0)));
+    for (ActorSystem<?> node : mesh.nodes()) {
+      Mesh own = Mesh.get(node);
+      assertThat(own.address()).isEqualTo(node.address().toString());
+      assertThat(world.procs()).anyMatch(proc -> proc.node().equals(own.address()));
+      ActorMesh<Add> tallies = get(own.world(world.id())).actors("tally", Add.class);
+      get(tallies.ask(Long.class, replyTo -> new Add(1, replyTo)).barrier());
+    }
+    get(world.stop());
+  }
+
+  @Test
+  void aNodeJoinsInThePlaceOfOneThatHasLeftWithARank(TestMesh mesh) {
+    World world = mesh.world(WorldSpec.named("moved").withShape("host=3,slot=1").withRespawn());
+
+    mesh.leave(mesh.nodes().get(0));
+    String address = mesh.join().address().toString();
+
+    Waiting.untilAsserted(
+        () -> assertThat(world.procs()).anyMatch(proc -> proc.node().equals(address)));
+    get(world.stop());
+  }
+
+  @Test
+  void aNodeLeavesOnceAndRunsItsShutdownTasks(TestMesh mesh) {
+    ActorSystem<?> node = mesh.join();
+    CompletableFuture<Done> task = new CompletableFuture<>();
+    CoordinatedShutdown.get(node)
+        .addTask(
+            CoordinatedShutdown.PhaseServiceRequestsDone(),
+            "application",
+            () -> task.completeAsync(Done::getInstance));
+
+    mesh.leave(node);
+
+    assertThat(task).isDone();
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> mesh.leave(node))
+        .withMessageContaining("is not a running host");
+  }
+
+  @Test
+  void theNodeOfTheControlPlaneCannotLeave(TestMesh mesh) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> mesh.leave(mesh.system()))
+        .withMessageContaining("runs the control plane");
+  }
+}
