@@ -225,7 +225,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
         address -> {
           out.text(address.node());
           out.text(address.ask());
-          out.number(address.slot());
+          out.optional(address.slot(), out::text);
           out.number(address.timeout().toNanos());
           out.octet(address.isLongRunning() ? 1 : 0);
         });
@@ -287,7 +287,11 @@ public final class LinkSerializer extends SerializerWithStringManifest
 
   private static ReplyAddress readReplyAddress(WireBuffer in) {
     return new ReplyAddress(
-        in.text(), in.text(), in.integer(), Duration.ofNanos(in.number()), in.octet() != 0);
+        in.text(),
+        in.text(),
+        in.optional(in::text),
+        Duration.ofNanos(in.number()),
+        in.octet() != 0);
   }
 
   private static Labels readLabels(WireBuffer in) {

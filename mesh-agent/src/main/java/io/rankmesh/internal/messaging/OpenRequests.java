@@ -148,9 +148,9 @@ public final class OpenRequests {
     }
 
     Object withReplyReference(Object message) {
-      return replyTo.slot() == ReplyAddress.OWN_REFERENCE
+      return replyTo.slot().isEmpty()
           ? message
-          : Template.with(message, replyTo.slot(), refs.ref(name));
+          : Template.with(message, replyTo.slot().get(), refs.ref(name));
     }
 
     private boolean isOverdue(long now) {

@@ -8,12 +8,13 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
  * Copies a request that was sent once, so that each member gets its own reply reference. The
- * request must be a record with the reply reference as one of its components.
+ * request must be a record with the reply reference as one of its components. That component is
+ * found by its name, because its position may differ in the receiver's version of the class.
  */
 public final class Template {
   private static final ClassValue<Form> FORMS =
@@ -47,12 +48,16 @@ public final class Template {
       }
     }
 
-    void check(int slot) {
-      if (slot >= accessors.length
-          || !accessors[slot].getReturnType().isAssignableFrom(ActorRef.class)) {
-        throw new IllegalArgumentException(
-            constructor.getName() + " has no ActorRef as component " + slot);
+    int indexOfReference(String name) {
+      for (int i = 0; i < accessors.length; i++) {
+        if (accessors[i].getName().equals(name)
+            && accessors[i].getReturnType().isAssignableFrom(ActorRef.class)) {
+          return i;
+        }
       }
+      throw new IllegalArgumentException(
+          "%s has no ActorRef named %s; give the reply reference the same name in all versions"
+              .formatted(constructor.getName(), name));
     }
 
     Object[] components(Object message) {
@@ -70,18 +75,19 @@ public final class Template {
   }
 
   /**
-   * Returns the index of the component that contains the reply reference. Returns empty if the
+   * Returns the name of the component that contains the reply reference. Returns empty if the
    * message is not a record, or if not exactly one component contains the reference. The message
    * must then be created for each member.
    */
-  public static OptionalInt slot(Object message, ActorRef<?> replyTo) {
+  public static Optional<String> slot(Object message, ActorRef<?> replyTo) {
     if (!message.getClass().isRecord()) {
-      return OptionalInt.empty();
+      return Optional.empty();
     }
-    Object[] components = FORMS.get(message.getClass()).components(message);
+    Form form = FORMS.get(message.getClass());
+    Object[] components = form.components(message);
     int[] slots =
         IntStream.range(0, components.length).filter(i -> replyTo.equals(components[i])).toArray();
-    return slots.length == 1 ? OptionalInt.of(slots[0]) : OptionalInt.empty();
+    return slots.length == 1 ? Optional.of(form.accessors()[slots[0]].getName()) : Optional.empty();
   }
 
   /**
@@ -91,17 +97,14 @@ public final class Template {
    *     component that {@code ask} specifies
    */
   static void check(Object message, ReplyAddress ask) {
-    if (ask.slot() != ReplyAddress.OWN_REFERENCE) {
-      FORMS.get(message.getClass()).check(ask.slot());
-    }
+    ask.slot().ifPresent(name -> FORMS.get(message.getClass()).indexOfReference(name));
   }
 
   /** Returns a copy of a message with another reply reference. Throws like {@link #check}. */
-  static Object with(Object message, int slot, ActorRef<?> replyTo) {
+  static Object with(Object message, String slot, ActorRef<?> replyTo) {
     Form form = FORMS.get(message.getClass());
-    form.check(slot);
     Object[] components = form.components(message);
-    components[slot] = replyTo;
+    components[form.indexOfReference(slot)] = replyTo;
     try {
       return form.constructor().newInstance(components);
     } catch (InstantiationException | IllegalAccessException | InvocationTargetException e) {

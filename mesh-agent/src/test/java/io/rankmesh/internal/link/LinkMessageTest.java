@@ -112,7 +112,7 @@ class LinkMessageTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"sender", "shape", "caller", "ask"})
+  @ValueSource(strings = {"sender", "shape", "caller", "slot", "ask"})
   @DisplayName("RT-5: a frame of small messages fits, however long a name in their heads is")
   void aFrameWithLongNamesFits(String longName) {
     LinkSettings limits =
@@ -126,7 +126,12 @@ class LinkMessageTest {
     for (int i = 0; i < 1000; i++) {
       UnaryOperator<String> name = what -> what.equals(longName) ? what.repeat(300) : what;
       ReplyAddress caller =
-          new ReplyAddress(name.apply("caller"), "a" + i, 0, Duration.ofSeconds(1), false);
+          new ReplyAddress(
+              name.apply("caller"),
+              "a" + i,
+              Optional.of(name.apply("slot")),
+              Duration.ofSeconds(1),
+              false);
       Headers headers =
           new Headers(
               Labels.none(),

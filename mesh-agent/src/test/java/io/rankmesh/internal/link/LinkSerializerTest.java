@@ -57,7 +57,9 @@ class LinkSerializerTest {
       new Headers(
           Labels.of("", "caf\u00e9").with("a", ""),
           Optional.of(Slice.parse("host=2,gpu=8[host=0]")),
-          Optional.of(new ReplyAddress(ACK_TO, "ask-1", -1, Duration.ofSeconds(3), true)),
+          Optional.of(
+              new ReplyAddress(
+                  ACK_TO, "ask-1", Optional.of("replyTo"), Duration.ofSeconds(3), true)),
           Optional.of("ask-2"));
 
   private static final Head AWAITED =

@@ -45,11 +45,11 @@ class TemplateTest {
   @DisplayName("each member receives the question with its own reply reference")
   void replacesTheReplyReference() {
     Question question = new Question("what?", 7, asked);
-    int slot = Template.slot(question, asked).orElseThrow();
+    String slot = Template.slot(question, asked).orElseThrow();
 
     Object made = Template.with(question, slot, own);
 
-    assertThat(slot).isEqualTo(2);
+    assertThat(slot).isEqualTo("replyTo");
     assertThat(made).isEqualTo(new Question("what?", 7, own));
     assertThat(question.replyTo()).isEqualTo(asked);
   }
@@ -76,7 +76,7 @@ class TemplateTest {
   @DisplayName("a question without exactly one reply reference is not a template")
   void refusesOtherNumbersOfReplyReferences() {
     assertThat(Template.slot(new Twice(asked, asked), asked)).isEmpty();
-    assertThat(Template.slot(new Twice(asked, own), asked)).hasValue(0);
+    assertThat(Template.slot(new Twice(asked, own), asked)).hasValue("first");
     assertThat(Template.slot(new Wrapped(new Question("", 0, asked)), asked)).isEmpty();
     assertThat(Template.slot(new Plain("what?"), asked)).isEmpty();
     assertThat(Template.slot("no record", asked)).isEmpty();
@@ -84,16 +84,17 @@ class TemplateTest {
   }
 
   @Test
-  @DisplayName("an index without a reply reference is refused")
-  void refusesAnIndexWithoutReplyReference() {
+  @DisplayName("a name without a reply reference is refused")
+  void refusesANameWithoutReplyReference() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Template.with(new Question("", 0, asked), 3, own))
+        .isThrownBy(() -> Template.with(new Question("", 0, asked), "caller", own))
         .withMessageContaining("Question");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Template.with(new Question("", 0, asked), 1, own));
-    assertThatIllegalArgumentException().isThrownBy(() -> Template.with("no record", 0, own));
+        .isThrownBy(() -> Template.with(new Question("", 0, asked), "number", own));
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Template.with(new Broken(asked), 0, own))
+        .isThrownBy(() -> Template.with("no record", "replyTo", own));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Template.with(new Broken(asked), "replyTo", own))
         .withMessageContaining("not to be read");
   }
 }

@@ -166,7 +166,7 @@ class CastAsksTest {
   void aQuestionWithoutReplyReferenceIsReturned() {
     world.listen(String.class);
 
-    replies = world.caster.ask(world.all(), "who?", 0);
+    replies = world.caster.ask(world.all(), "who?", "replyTo");
 
     assertThat(replies.next(4).values())
         .allSatisfy(

@@ -85,8 +85,8 @@ final class TestCaster {
     return ask(to, message, Template.slot(message, placeholder).orElseThrow());
   }
 
-  Answers ask(Receivers to, Object request, int slot) {
-    return new Answers().of(Cast.ofAll(router, to, request), slot);
+  Answers ask(Receivers to, Object request, String slot) {
+    return new Answers().of(Cast.ofAll(router, to, request), Optional.of(slot));
   }
 
   /** Sends a separate request to each rank. */
@@ -95,7 +95,7 @@ final class TestCaster {
     BiFunction<Integer, String, ?> onNode =
         (rank, at) ->
             request.apply(rank, answers.refs.refOn(at, ReplyRefs.nameOf(answers.id, rank)));
-    return answers.of(Cast.ofEach(router, to, onNode), ReplyAddress.OWN_REFERENCE);
+    return answers.of(Cast.ofEach(router, to, onNode), Optional.empty());
   }
 
   /** The replies to an ask, and a {@link AskFailure} for each failure. */
@@ -104,7 +104,7 @@ final class TestCaster {
     private final String id = refs.newName();
     private final TestProbe<Object> arrived = node.probe(Object.class);
 
-    private Answers of(Cast cast, int slot) {
+    private Answers of(Cast cast, Optional<String> slot) {
       refs.open(id, arrived.getRef()::tell);
       cast.send(
           Router.CLIENT,

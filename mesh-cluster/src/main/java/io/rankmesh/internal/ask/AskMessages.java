@@ -6,7 +6,7 @@ import io.rankmesh.internal.messaging.ReplyRefs;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.messaging.Template;
 import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -26,9 +26,9 @@ public sealed interface AskMessages<M, R> {
   /**
    * The messages of a request, ready to send.
    *
-   * @param slot index of the message's {@code replyTo} component, as in {@link ReplyAddress}
+   * @param slot name of the message's {@code replyTo} component, as in {@link ReplyAddress}
    */
-  record Prepared(Cast cast, int slot) {}
+  record Prepared(Cast cast, Optional<String> slot) {}
 
   /** The same message for all recipients. */
   record OfAll<M, R>(Class<R> replies, Function<ActorRef<R>, M> message)
@@ -37,10 +37,9 @@ public sealed interface AskMessages<M, R> {
     public Prepared prepare(Caller caller) {
       ActorRef<R> placeholder = caller.refs().ref(caller.ask());
       M template = message.apply(placeholder);
-      OptionalInt slot = Template.slot(template, placeholder);
+      Optional<String> slot = Template.slot(template, placeholder);
       return slot.isPresent()
-          ? new Prepared(
-              Cast.ofAll(caller.router(), caller.recipients().group(), template), slot.getAsInt())
+          ? new Prepared(Cast.ofAll(caller.router(), caller.recipients().group(), template), slot)
           : caller.<R>withOwnRefs((position, replyTo) -> message.apply(replyTo));
     }
   }
@@ -83,8 +82,7 @@ public sealed interface AskMessages<M, R> {
               message.apply(
                   recipients.positions().applyAsInt(rank),
                   refs.refOn(node, ReplyRefs.nameOf(ask, rank)));
-      return new Prepared(
-          Cast.ofEach(router, recipients.group(), onNode), ReplyAddress.OWN_REFERENCE);
+      return new Prepared(Cast.ofEach(router, recipients.group(), onNode), Optional.empty());
     }
   }
 }

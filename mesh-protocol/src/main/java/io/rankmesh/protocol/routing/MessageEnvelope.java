@@ -52,21 +52,15 @@ public record MessageEnvelope(
    *
    * @param node address of the caller's node
    * @param ask identifies the ask in the whole mesh; valid as the name of an actor
-   * @param slot index of the request's record component in which each receiver gets its own reply
-   *     reference, or {@link #OWN_REFERENCE}
+   * @param slot name of the request's record component in which each receiver gets its own reply
+   *     reference; empty if the request already contains that reference
    * @param timeout how long to wait for the reply after the request has arrived; positive
    * @param isLongRunning whether the ask waits for a whole job or task, so that a planned stop does
    *     not wait for its reply
    */
   public record ReplyAddress(
-      String node, String ask, int slot, Duration timeout, boolean isLongRunning) {
-    /** The value of {@code slot} if the request already contains its receiver's reply reference. */
-    public static final int OWN_REFERENCE = -1;
-
+      String node, String ask, Optional<String> slot, Duration timeout, boolean isLongRunning) {
     public ReplyAddress {
-      if (slot < OWN_REFERENCE) {
-        throw new IllegalArgumentException("a slot is an index or -1, was " + slot);
-      }
       Timeouts.checkPositive(timeout);
     }
   }

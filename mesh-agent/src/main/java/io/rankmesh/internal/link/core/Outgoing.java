@@ -183,6 +183,7 @@ public final class Outgoing {
                   .replyTo()
                   .map(to -> to.node().length() + to.ask().length() + 2 * OVERHEAD)
                   .orElse(0)
+              + 3 * headers.replyTo().flatMap(to -> to.slot()).map(String::length).orElse(0)
               + headers.inReplyTo().map(String::length).orElse(0);
       for (Map.Entry<String, String> label : headers.labels().entries().entrySet()) {
         int characters = label.getKey().length() + label.getValue().length();

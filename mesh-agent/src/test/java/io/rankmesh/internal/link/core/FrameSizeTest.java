@@ -41,11 +41,12 @@ class FrameSizeTest {
   private static Headers headers(int bytes) {
     Slice cast = Slice.parse("slot=2");
     int label = OVERHEAD + 3 * "keyvalue".length();
-    int replyTo = 2 * OVERHEAD + "nodeask".length();
+    int replyTo = 2 * OVERHEAD + "nodeask".length() + 3 * "to".length();
     return new Headers(
         Labels.of("key", "value"),
         Optional.of(cast),
-        Optional.of(new ReplyAddress("node", "ask", 0, Duration.ofSeconds(1), false)),
+        Optional.of(
+            new ReplyAddress("node", "ask", Optional.of("to"), Duration.ofSeconds(1), false)),
         Optional.of("x".repeat(bytes - label - replyTo - cast.text().length())));
   }
 
