@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import akka.Done;
 import akka.NotUsed;
 import akka.actor.typed.ActorRef;
+import akka.pattern.StatusReply;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Sink;
 import io.rankmesh.actor.FailureCause;
@@ -330,6 +331,17 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
    */
   public <R> Ask<R> ask(Class<R> replies, Function<ActorRef<R>, M> message) {
     return newAsk(new AskMessages.OfAll<>(replies, message));
+  }
+
+  /**
+   * Prepares a request like {@link #ask}, to members that reply with a {@link StatusReply}. A
+   * success yields its value. An error is a failure of its rank, like a missing reply, with the
+   * cause {@link FailureCause.ErrorReply}.
+   *
+   * @param values type of the values; {@code Done.class} for {@link StatusReply#ack}
+   */
+  public <R> Ask<R> askWithStatus(Class<R> values, Function<ActorRef<StatusReply<R>>, M> message) {
+    return newAsk(new AskMessages.WithStatus<>(values, message));
   }
 
   /**

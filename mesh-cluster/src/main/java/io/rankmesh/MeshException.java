@@ -25,7 +25,7 @@ public final class MeshException extends RuntimeException {
     this.causes = List.of();
   }
 
-  /** Returns why members did not reply to an ask, in rank order. Empty for other operations. */
+  /** Returns why members have failed in an ask, in rank order. Empty for other operations. */
   public List<FailureCause> causes() {
     return causes == null ? List.of() : causes;
   }

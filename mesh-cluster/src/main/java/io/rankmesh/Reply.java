@@ -22,7 +22,7 @@ public sealed interface Reply<R> {
   }
 
   /**
-   * The rank did not reply.
+   * The rank did not reply, or replied with {@linkplain FailureCause.ErrorReply an error}.
    *
    * @param rank its rank in the world
    * @param message describes the cause for people; starts with the name of the actor or proc

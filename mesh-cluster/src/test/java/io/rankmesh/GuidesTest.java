@@ -20,6 +20,7 @@ class GuidesTest {
         source("Ring.java"),
         source("Counter.java"),
         source("SlicesExample.java"),
+        source("StatusRepliesTest.java"),
         source("OwnerExample.java"),
         source("RespawnExample.java"));
     Documentation.assertJavaIsPartOf("docs/how-to/move-data.md", source("DataExample.java"));

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Why a message was returned to its sender, a member did not reply to an ask, or a member has
- * failed. {@code toString} returns readable text.
+ * Why a message was returned to its sender, a member did not reply to an ask with a value, or a
+ * member has failed. {@code toString} returns readable text.
  */
 public sealed interface FailureCause {
   /**
@@ -52,6 +52,21 @@ public sealed interface FailureCause {
     @Override
     public String toString() {
       return how;
+    }
+  }
+
+  /**
+   * The member has answered {@code askWithStatus} with {@code StatusReply.error}.
+   *
+   * @param message the text of the error, or the message of its exception; empty if there is none
+   * @param exceptionClass the name of the exception's class; empty for a text
+   */
+  record ErrorReply(String message, Optional<String> exceptionClass) implements FailureCause {
+    @Override
+    public String toString() {
+      return "replied with "
+          + exceptionClass.orElse("an error")
+          + (message.isEmpty() ? "" : ": " + message);
     }
   }
 

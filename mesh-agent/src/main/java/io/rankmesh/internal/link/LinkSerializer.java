@@ -226,6 +226,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
           out.text(address.node());
           out.text(address.ask());
           out.optional(address.slot(), out::text);
+          out.octet(address.expectsStatus() ? 1 : 0);
           out.number(address.timeout().toNanos());
           out.octet(address.isLongRunning() ? 1 : 0);
         });
@@ -290,6 +291,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
         in.text(),
         in.text(),
         in.optional(in::text),
+        in.octet() != 0,
         Duration.ofNanos(in.number()),
         in.octet() != 0);
   }

@@ -2,6 +2,7 @@ package io.rankmesh.internal.messaging;
 
 import akka.Done;
 import akka.actor.typed.ActorRef;
+import akka.pattern.StatusReply;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.admin.WorldStacks.AskProgress;
 import io.rankmesh.internal.link.core.Outgoing;
@@ -194,7 +195,7 @@ public final class OpenRequests {
       ask.onReply(rank, now);
       MessageBody body;
       try {
-        body = router.serialize(reply);
+        body = router.serialize(withoutStatus(reply));
       } catch (RuntimeException | Error e) { // such as an OutOfMemoryError
         report(AskFailure.invalid(rank, e));
         return;
@@ -210,6 +211,19 @@ public final class OpenRequests {
               new Target(REPLIES, Target.FOR_REPLIES, lane),
               this);
       router.send(new Route.ToNode(replyTo.node()), List.of(message));
+    }
+
+    /**
+     * Unwraps an expected StatusReply. Akka's serializer for it refuses values such as a Double,
+     * and loses the class of most exceptions.
+     */
+    private Object withoutStatus(Object reply) {
+      if (replyTo.expectsStatus() && reply instanceof StatusReply<?> status) {
+        return status.isSuccess()
+            ? status.getValue()
+            : AskFailure.errorReply(rank, status.getError());
+      }
+      return reply;
     }
 
     @Override

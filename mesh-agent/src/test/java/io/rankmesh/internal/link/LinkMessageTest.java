@@ -130,6 +130,7 @@ class LinkMessageTest {
               name.apply("caller"),
               "a" + i,
               Optional.of(name.apply("slot")),
+              false,
               Duration.ofSeconds(1),
               false);
       Headers headers =

@@ -59,7 +59,7 @@ class LinkSerializerTest {
           Optional.of(Slice.parse("host=2,gpu=8[host=0]")),
           Optional.of(
               new ReplyAddress(
-                  ACK_TO, "ask-1", Optional.of("replyTo"), Duration.ofSeconds(3), true)),
+                  ACK_TO, "ask-1", Optional.of("replyTo"), false, Duration.ofSeconds(3), true)),
           Optional.of("ask-2"));
 
   private static final Head AWAITED =

@@ -108,7 +108,8 @@ final class TestCaster {
       refs.open(id, arrived.getRef()::tell);
       cast.send(
           Router.CLIENT,
-          Optional.of(new ReplyAddress(node.address(), id, slot, Duration.ofHours(1), false)),
+          Optional.of(
+              new ReplyAddress(node.address(), id, slot, false, Duration.ofHours(1), false)),
           back ->
               arrived
                   .getRef()

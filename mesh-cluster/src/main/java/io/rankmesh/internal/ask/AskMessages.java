@@ -1,6 +1,7 @@
 package io.rankmesh.internal.ask;
 
 import akka.actor.typed.ActorRef;
+import akka.pattern.StatusReply;
 import io.rankmesh.internal.messaging.Cast;
 import io.rankmesh.internal.messaging.ReplyRefs;
 import io.rankmesh.internal.messaging.Router;
@@ -28,19 +29,23 @@ public sealed interface AskMessages<M, R> {
    *
    * @param slot name of the message's {@code replyTo} component, as in {@link ReplyAddress}
    */
-  record Prepared(Cast cast, Optional<String> slot) {}
+  record Prepared(Cast cast, Optional<String> slot, boolean expectsStatus) {}
 
   /** The same message for all recipients. */
   record OfAll<M, R>(Class<R> replies, Function<ActorRef<R>, M> message)
       implements AskMessages<M, R> {
     @Override
     public Prepared prepare(Caller caller) {
-      ActorRef<R> placeholder = caller.refs().ref(caller.ask());
-      M template = message.apply(placeholder);
-      Optional<String> slot = Template.slot(template, placeholder);
-      return slot.isPresent()
-          ? new Prepared(Cast.ofAll(caller.router(), caller.recipients().group(), template), slot)
-          : caller.<R>withOwnRefs((position, replyTo) -> message.apply(replyTo));
+      return caller.forAll(message, /* expectsStatus= */ false);
+    }
+  }
+
+  /** The same message for all recipients, which wrap their replies in a {@link StatusReply}. */
+  record WithStatus<M, R>(Class<R> replies, Function<ActorRef<StatusReply<R>>, M> message)
+      implements AskMessages<M, R> {
+    @Override
+    public Prepared prepare(Caller caller) {
+      return caller.forAll(message, /* expectsStatus= */ true);
     }
   }
 
@@ -49,7 +54,8 @@ public sealed interface AskMessages<M, R> {
       implements AskMessages<M, R> {
     @Override
     public Prepared prepare(Caller caller) {
-      return caller.withOwnRefs(message);
+      return new Prepared(
+          caller.withOwnRefs(message), Optional.empty(), /* expectsStatus= */ false);
     }
   }
 
@@ -75,14 +81,26 @@ public sealed interface AskMessages<M, R> {
    * @param ask identifies the ask; the name under which this node receives the replies
    */
   record Caller(Router router, ReplyRefs refs, Recipients recipients, String ask) {
+    /** Creates the message once if it is a {@link Template}, and otherwise for each recipient. */
+    <R> Prepared forAll(Function<ActorRef<R>, ?> message, boolean expectsStatus) {
+      ActorRef<R> placeholder = refs.ref(ask);
+      Object template = message.apply(placeholder);
+      Optional<String> slot = Template.slot(template, placeholder);
+      Cast cast =
+          slot.isPresent()
+              ? Cast.ofAll(router, recipients.group(), template)
+              : this.<R>withOwnRefs((position, replyTo) -> message.apply(replyTo));
+      return new Prepared(cast, slot, expectsStatus);
+    }
+
     /** Creates each message with the reply reference that it will have on its recipient's node. */
-    <R> Prepared withOwnRefs(BiFunction<Integer, ActorRef<R>, ?> message) {
+    <R> Cast withOwnRefs(BiFunction<Integer, ActorRef<R>, ?> message) {
       BiFunction<Integer, String, ?> onNode =
           (rank, node) ->
               message.apply(
                   recipients.positions().applyAsInt(rank),
                   refs.refOn(node, ReplyRefs.nameOf(ask, rank)));
-      return new Prepared(Cast.ofEach(router, recipients.group(), onNode), Optional.empty());
+      return Cast.ofEach(router, recipients.group(), onNode);
     }
   }
 }

@@ -176,7 +176,12 @@ public final class Gather<R> implements WorldWatch.Listener {
     deadlines = new Deadlines(timeout, request.idleTimeout().forSize(bytes), now);
     ReplyAddress replyTo =
         new ReplyAddress(
-            router.links().self(), id, messages.slot(), timeout, request.timeout().isLongRunning());
+            router.links().self(),
+            id,
+            messages.slot(),
+            messages.expectsStatus(),
+            timeout,
+            request.timeout().isLongRunning());
     messages
         .cast()
         .send(

@@ -71,6 +71,10 @@ final class GatherState<R> {
     if (!isNew(position)) {
       return;
     }
+    if (reply.manifest().equals(AskFailure.class.getName())) { // the error of a StatusReply
+      onFailure(codec.consume(reply, AskFailure.class));
+      return;
+    }
     R value;
     try {
       value = codec.consume(reply, type);
@@ -164,7 +168,9 @@ final class GatherState<R> {
     FailureCause cause = reported.cause();
     Reply.Failure<R> failure =
         new Reply.Failure<>(reported.rank(), cause, member + ": " + reported.message());
-    if (cause instanceof FailureCause.InvalidReply || cause instanceof FailureCause.ReplyLost) {
+    if (cause instanceof FailureCause.ErrorReply
+        || cause instanceof FailureCause.InvalidReply
+        || cause instanceof FailureCause.ReplyLost) {
       settle(position, failure);
     } else if (recipients.areAgents()) {
       heldBack.put(position, failure);

@@ -19,6 +19,7 @@ public final class ProcUnavailableException extends RuntimeException {
    */
   public static boolean explains(FailureCause cause) {
     return !(cause instanceof FailureCause.ActorTerminated
+        || cause instanceof FailureCause.ErrorReply
         || cause instanceof FailureCause.InvalidReply
         || cause instanceof FailureCause.CannotDeserialize
         || cause instanceof FailureCause.TooLarge);

@@ -1,12 +1,15 @@
 package io.rankmesh.protocol.routing;
 
+import akka.pattern.StatusReply;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.protocol.ProtocolMessage;
+import java.util.Objects;
+import java.util.Optional;
 
 /**
- * Tells the caller of an ask that a receiver will not reply. The receiver's node sends it, possibly
- * twice. The first result for a rank counts.
+ * Tells the caller of an ask that a receiver will not reply with a value. The receiver's node sends
+ * it, possibly twice. The first result for a rank counts.
  *
  * @param rank the rank in the world
  * @param isReturned whether the request was returned to the caller
@@ -28,6 +31,16 @@ public record AskFailure(int rank, FailureCause cause, boolean isReturned)
     return of(
         rank,
         new FailureCause.InvalidReply(error.substring(0, Math.min(error.length(), LONGEST_ERROR))));
+  }
+
+  /** Returns the failure for the error of a {@link StatusReply}. */
+  public static AskFailure errorReply(int rank, Throwable error) {
+    Throwable cause = Throwables.unwrap(error);
+    Optional<String> type =
+        cause instanceof StatusReply.ErrorMessage
+            ? Optional.empty()
+            : Optional.of(cause.getClass().getName());
+    return of(rank, new FailureCause.ErrorReply(Objects.toString(cause.getMessage(), ""), type));
   }
 
   /** Returns the failure for a request that was returned. */

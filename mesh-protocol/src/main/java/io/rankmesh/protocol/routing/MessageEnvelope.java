@@ -54,12 +54,19 @@ public record MessageEnvelope(
    * @param ask identifies the ask in the whole mesh; valid as the name of an actor
    * @param slot name of the request's record component in which each receiver gets its own reply
    *     reference; empty if the request already contains that reference
+   * @param expectsStatus whether the receiver's node unwraps a {@code StatusReply}. It then replies
+   *     with the value, or with an {@link AskFailure} for an error.
    * @param timeout how long to wait for the reply after the request has arrived; positive
    * @param isLongRunning whether the ask waits for a whole job or task, so that a planned stop does
    *     not wait for its reply
    */
   public record ReplyAddress(
-      String node, String ask, Optional<String> slot, Duration timeout, boolean isLongRunning) {
+      String node,
+      String ask,
+      Optional<String> slot,
+      boolean expectsStatus,
+      Duration timeout,
+      boolean isLongRunning) {
     public ReplyAddress {
       Timeouts.checkPositive(timeout);
     }

@@ -46,7 +46,8 @@ class FrameSizeTest {
         Labels.of("key", "value"),
         Optional.of(cast),
         Optional.of(
-            new ReplyAddress("node", "ask", Optional.of("to"), Duration.ofSeconds(1), false)),
+            new ReplyAddress(
+                "node", "ask", Optional.of("to"), false, Duration.ofSeconds(1), false)),
         Optional.of("x".repeat(bytes - label - replyTo - cast.text().length())));
   }
 
