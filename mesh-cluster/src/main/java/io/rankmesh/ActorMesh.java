@@ -153,15 +153,18 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
   }
 
   /**
-   * Returns a reference to the member at one rank, for use with Akka's own API. Messages to this
-   * reference are delivered at most once, and are not ordered with casts.
+   * Looks up the member at one rank, for use with Akka's own API. Messages to its reference are
+   * delivered at most once, are not ordered with casts, and do not reach a member that replaces it.
    *
    * <p>To another node, such a message must fit into an Artery frame, 256 KiB by default. Akka
    * drops a larger one and logs the error "Failed to serialize oversized message". Use {@code
    * at(rank).cast(message)} instead, which has no such limit.
+   *
+   * @return fails with {@link MeshException} if the member is not running, or is busy or
+   *     unreachable for the default timeout of an ask
    */
-  public ActorRef<M> member(int rank) {
-    return world.actor(slice.baseRank(rank), shared.name());
+  public CompletableFuture<ActorRef<M>> member(int rank) {
+    return Callbacks.forCaller(world.actor(slice.baseRank(rank), shared.name()));
   }
 
   /**

@@ -25,7 +25,6 @@ import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.launch.ProcHost;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.recorder.Recorder;
 import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.topology.Labels;
@@ -139,9 +138,8 @@ public final class Mesh implements Extension, AutoCloseable {
    *
    * <p>The application's {@code akka.actor.provider} must be {@code remote}, or {@code cluster}
    * without having joined. Nodes and procs send replies to its {@code akka.remote.artery.canonical}
-   * address, so they must be able to reach it. Set {@code
-   * akka.remote.artery.advanced.compression.actor-refs.max = off}. Any system name and roles will
-   * do. An attached mesh does not need to be closed.
+   * address, so they must be able to reach it. Any system name, roles and other settings will do.
+   * An attached mesh does not need to be closed.
    *
    * <p>Akka's death watch works only within a cluster, but requests do not depend on it: the nodes
    * of the members report terminated actors, and the control plane reports lost procs.
@@ -394,8 +392,7 @@ public final class Mesh implements Extension, AutoCloseable {
     public Mesh createExtension(ActorSystem<?> system) {
       Optional<String> host = ProcHost.of(system).filter(of -> !hasCluster(system));
       if (host.isPresent()) {
-        ControlPlaneClient client =
-            new ControlPlaneClient(system, NodeActors.receptionist(system, host.get()));
+        ControlPlaneClient client = new ControlPlaneClient(system, host.get());
         return new Mesh(client, client.pending(), () -> {});
       }
       MeshNode node = MeshNode.get(system);

@@ -1,12 +1,10 @@
 package io.rankmesh;
 
 import akka.Done;
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.javadsl.AskPattern;
 import io.rankmesh.internal.client.ControlPlaneClient;
-import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.InputWritten;
 import io.rankmesh.protocol.host.HostMessage.WriteInput;
@@ -28,7 +26,7 @@ import java.util.concurrent.TimeoutException;
 public final class ProcInput {
   private final ControlPlaneClient client;
   private final ProcIncarnation proc;
-  private final ActorRef<HostMessage> host;
+  private final TypedSelection<HostMessage> host;
   private final String id = UUID.randomUUID().toString();
   private volatile long position;
 
@@ -71,12 +69,9 @@ public final class ProcInput {
     int end = Math.min(bytes.length, from + WriteInput.MAX_BYTES);
     byte[] part = Arrays.copyOfRange(bytes, from, end);
     long start = position;
-    Background.fromAkka(
-            AskPattern.<HostMessage, InputWritten>ask(
-                host,
-                replyTo -> new WriteInput(proc, id, start, part, replyTo),
-                client.settings().retryInterval(),
-                client.system().scheduler()))
+    host.<InputWritten>ask(
+            replyTo -> new WriteInput(proc, id, start, part, replyTo),
+            client.settings().retryInterval())
         .whenComplete(
             (reply, failure) -> {
               if (failure instanceof TimeoutException) {

@@ -101,7 +101,7 @@ class ActorsByNameTest {
           + "the cause")
   void aWorldWithAFailedActorStaysUsable() {
     World world = create("hurt");
-    spawn(world, "echo").member(1).tell(new Echo.Throw());
+    get(spawn(world, "echo").member(1)).tell(new Echo.Throw());
     awaitUnhealthy(world.id());
 
     World found = get(local.mesh().world(world.id()));
@@ -111,6 +111,18 @@ class ActorsByNameTest {
             new Status.Failed("java.lang.IllegalStateException: told to in hurt[1].echo[0]"));
     assertThat(spawn(found, "other").size()).isEqualTo(3);
     assertThat(found.procs()).hasSize(3);
+  }
+
+  @Test
+  void theLookupOfAMemberThatHasEndedFails() {
+    World world = create("ended");
+    var members = spawn(world, "echo");
+    get(members.member(1)).tell(new Echo.Throw());
+    awaitUnhealthy(world.id());
+
+    assertThatThrownBy(() -> get(members.member(1)))
+        .isInstanceOf(MeshException.class)
+        .hasMessageStartingWith("ended[1].echo[0]: the actor is not running");
   }
 
   private static void awaitUnhealthy(WorldId world) {

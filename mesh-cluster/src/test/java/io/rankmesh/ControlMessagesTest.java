@@ -22,6 +22,7 @@ import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.protocol.ReplyInTransit;
+import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.testing.Waiting;
@@ -110,7 +111,7 @@ class ControlMessagesTest {
             .withFallback(ConfigFactory.defaultApplication());
     try (LocalMesh small = LocalMesh.start(1, shortQueue)) {
       ActorSystem<Void> client = outside.client("remote");
-      ActorRef<SystemMessage> controlPlane =
+      TypedSelection<SystemMessage> controlPlane =
           NodeActors.receptionist(client, small.mesh().address());
       Queue<Object> events = new ConcurrentLinkedQueue<>();
       ActorRef<Object> subscriber =
@@ -143,7 +144,8 @@ class ControlMessagesTest {
     WorldSpec spec = WorldSpec.named("labelled").withShape("slot=100");
     World world = get(local.mesh().createWorld(spec.withProcLabel("note", "x".repeat(5_000))));
     ActorSystem<Void> client = outside.client("remote");
-    ActorRef<SystemMessage> controlPlane = NodeActors.receptionist(client, local.mesh().address());
+    TypedSelection<SystemMessage> controlPlane =
+        NodeActors.receptionist(client, local.mesh().address());
     TestProbe<Object> caller = TestProbe.create(client);
     var request = new SystemMessage.Snapshot(SnapshotFilter.all(), caller.ref().narrow());
 
@@ -168,9 +170,7 @@ class ControlMessagesTest {
       WorldSpec spec = WorldSpec.named("wordy").withShape("slot=100");
       get(mesh.mesh().createWorld(spec.withProcLabel("note", "x".repeat(5_000))));
       ActorSystem<Void> withoutLinks = outside.client("remote", Nodes.QUICK_RETRY);
-      ControlPlaneClient client =
-          new ControlPlaneClient(
-              withoutLinks, NodeActors.receptionist(withoutLinks, mesh.mesh().address()));
+      ControlPlaneClient client = new ControlPlaneClient(withoutLinks, mesh.mesh().address());
 
       assertThatThrownBy(() -> get(client.snapshot(SnapshotFilter.all())))
           .isInstanceOf(MeshException.class)

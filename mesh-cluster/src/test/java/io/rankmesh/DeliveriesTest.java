@@ -211,7 +211,7 @@ class DeliveriesTest {
         .expect(
             attached.system(),
             () -> {
-              stores.member(0).tell(chunk(1, 300_000));
+              get(stores.member(0)).tell(chunk(1, 300_000));
               return Done.getInstance();
             });
   }

@@ -103,7 +103,7 @@ class LostRanksTest {
     Queue<Undeliverable> returned = new ConcurrentLinkedQueue<>();
     ActorMesh<Command> mesh =
         spawn(world, Ownership.restartOnFailure()).withReturnHandler(returned::add);
-    ActorRef<Command> before = mesh.member(1);
+    ActorRef<Command> before = get(mesh.member(1));
     var open = mesh.ask(Heard.class, Echo.StaySilent::new).gather().toCompletableFuture();
     List<String> casts = new ArrayList<>();
 
@@ -126,7 +126,7 @@ class LostRanksTest {
     assertThat(returned) // the previous actor may have handled the first ones
         .hasSizeLessThanOrEqualTo(missed)
         .allMatch(back -> back.destination().owner().toString().equals("gap[1].echo[0]"));
-    assertThat(mesh.member(1)).isNotEqualTo(before);
+    assertThat(get(mesh.member(1))).isNotEqualTo(before);
     assertThat(open).isNotDone();
     get(world.stop());
     assertThat(get(open).failures()).hasSize(3);

@@ -68,6 +68,17 @@ final class Nodes implements AutoCloseable {
   }
 
   private ActorSystem<Void> node(int port, Config settings, String... roles) {
+    ActorSystem<Void> node = withoutMesh(port, settings, roles);
+    Mesh.get(node);
+    return node;
+  }
+
+  /** Starts a node that has not called {@link Mesh#get} yet. */
+  ActorSystem<Void> withoutMesh(int port, String... roles) {
+    return withoutMesh(port, settings, roles);
+  }
+
+  private ActorSystem<Void> withoutMesh(int port, Config settings, String... roles) {
     Config config = NodeConfig.withRoles(roles).withAddress("127.0.0.1", port).over(settings);
     ActorSystem<Void> node =
         ActorSystem.create(
@@ -76,7 +87,6 @@ final class Nodes implements AutoCloseable {
             ActorSystemSetup.create(
                 BootstrapSetup.create(config), MeshSetup.withActorTypes(Ring.TYPE)));
     all.add(node);
-    Mesh.get(node);
     return node;
   }
 

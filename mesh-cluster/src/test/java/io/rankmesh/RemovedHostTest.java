@@ -20,7 +20,7 @@ import akka.remote.RemoteActorRefProvider;
 import akka.remote.artery.ArteryTransport;
 import akka.remote.artery.Association;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
-import akka.remote.artery.compress.CompressionProtocol$Events$ReceivedClassManifestCompressionTable;
+import akka.remote.artery.compress.CompressionProtocol$Events$ReceivedActorRefCompressionTable;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.testing.Waiting;
 import java.util.List;
@@ -47,7 +47,7 @@ class RemovedHostTest {
       }
       akka.remote.artery.advanced {
         test-mode = on
-        compression.manifests.advertisement-interval = 500ms
+        compression.actor-refs.advertisement-interval = 500ms
       }
       """;
 
@@ -90,11 +90,14 @@ class RemovedHostTest {
   @DisplayName(
       "a host ignores the silent quarantine with which a terminating node drops all others")
   void aHarmlessQuarantineIsNoRemoval() {
-    // Without compression, the control plane can still read the host's messages, and react to them.
+    // Before the first compression table, the control plane can still read the host's messages.
     start(
         """
         akka.cluster.split-brain-resolver.stable-after = 1h
-        akka.remote.artery.advanced.compression.manifests.max = off
+        akka.remote.artery.advanced.compression {
+          actor-refs.advertisement-interval = 1h
+          manifests.advertisement-interval = 1h
+        }
         """);
 
     Option<Object> uid = Option.apply(transport(host).localAddress().uid());
@@ -146,12 +149,11 @@ class RemovedHostTest {
   /** A quarantine discards the tables, so that compressed messages can no longer be read. */
   private void awaitCompression() {
     var tables =
-        TestProbe.create(
-            CompressionProtocol$Events$ReceivedClassManifestCompressionTable.class, host);
+        TestProbe.create(CompressionProtocol$Events$ReceivedActorRefCompressionTable.class, host);
     host.eventStream()
         .tell(
             new EventStream.Subscribe<>(
-                CompressionProtocol$Events$ReceivedClassManifestCompressionTable.class,
+                CompressionProtocol$Events$ReceivedActorRefCompressionTable.class,
                 tables.getRef()));
     tables.receiveMessage();
   }

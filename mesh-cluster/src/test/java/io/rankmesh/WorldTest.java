@@ -174,7 +174,7 @@ class WorldTest {
         get(
             create("ended", "slot=3")
                 .spawn("echo", Echo.TYPE, new Echo.Params(-1), Ownership.continueOnFailure()));
-    mesh.member(2).tell(new Echo.Throw());
+    get(mesh.member(2)).tell(new Echo.Throw());
     Gathered<Heard> gathered = recall(mesh);
     assertThat(gathered.failures())
         .containsExactly("ended[2].echo[0]: failed: java.lang.IllegalStateException: told to");

@@ -440,6 +440,22 @@ class ArchitectureTest {
         .check(MAIN);
   }
 
+  /**
+   * These classes resolve only references with a uid, local paths, or the temporary path of one
+   * ask.
+   */
+  @Test
+  void resolvesNoRemotePathToAReference() {
+    noClasses()
+        .that()
+        .haveNameNotMatching(
+            ".*[.](ActorRefPort|EffectRunner|LinkEndpoint|ProcAgent|RecordCopier|ReplyRefs|TestMesh)([$].*)?")
+        .should()
+        .accessTargetWhere(target(name("resolveActorRef")))
+        .because("Artery may drop all messages to a reference without a uid; use TypedSelection")
+        .check(MAIN);
+  }
+
   @Test
   void neverSleeps() {
     noClasses().should().callMethodWhere(target(name("sleep"))).check(MAIN);

@@ -37,6 +37,7 @@ import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.internal.wire.PayloadCodec;
+import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Epoch.OfEpoch;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
@@ -412,8 +413,13 @@ public final class ProcAgent {
       message.replyTo().tell(new ConfigureReply.NotConfigured(refusal.get()));
       return;
     }
+    String address = message.forwarder().reference();
     ActorRef<SystemMessage> forwarder =
-        ActorRefResolver.get(context.getSystem()).resolveActorRef(message.forwarder().reference());
+        message.forwarder().uid().isPresent()
+            ? ActorRefResolver.get(context.getSystem()).resolveActorRef(address)
+            : context.spawnAnonymous(
+                new TypedSelection<SystemMessage>(context.getSystem(), address).forwarder(),
+                MeshProps.SAME_AS_PARENT);
     messaging.addresses().configure(forwarder, message.addressBook());
     message.replyTo().tell(new ConfigureReply.Configured(message.rank()));
   }

@@ -132,7 +132,7 @@ class EmbeddingIT {
   private ActorSystem<Void> updatedNode(String seed, Runnable onSingleton) {
     String abruptExit = "akka.coordinated-shutdown.run-by-actor-system-terminate = off";
     Config config =
-        ConfigFactory.parseString(String.join("\n", SHOP, BLOCKS.get(0), seeds(seed), abruptExit));
+        ConfigFactory.parseString(String.join("\n", SHOP, BLOCKS.get(1), seeds(seed), abruptExit));
     ActorSystem<Void> node =
         PlainShop.start(config.withFallback(ConfigFactory.load()), onSingleton);
     nodes.add(node);

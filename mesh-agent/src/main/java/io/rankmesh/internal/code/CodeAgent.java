@@ -14,6 +14,7 @@ import io.rankmesh.internal.protocol.CodeMessage.Kept;
 import io.rankmesh.internal.protocol.CodeMessage.Piece;
 import io.rankmesh.internal.protocol.MessageAdapters;
 import io.rankmesh.internal.settings.MeshProps;
+import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.topology.WorldId;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -52,7 +53,7 @@ public final class CodeAgent {
   private final TimerScheduler<Command> timers;
   private final CodeSettings settings;
   private final InstantSource clock;
-  private final Supplier<List<ActorRef<CodeMessage>>> keepers;
+  private final Supplier<List<String>> keepers;
   private final ActorRef<Piece> pieces;
   private final String node;
   private final Map<Object, Load> users = new HashMap<>();
@@ -92,7 +93,7 @@ public final class CodeAgent {
       TimerScheduler<Command> timers,
       CodeSettings settings,
       InstantSource clock,
-      Supplier<List<ActorRef<CodeMessage>>> keepers) {
+      Supplier<List<String>> keepers) {
     context.setLoggerName(CodeAgent.class);
     this.context = context;
     this.timers = timers;
@@ -108,10 +109,10 @@ public final class CodeAgent {
   /**
    * Creates the behaviour, which accepts {@link Command} and {@link CodeMessage}.
    *
-   * @param keepers returns the agents of the reachable control plane nodes
+   * @param keepers returns the paths of the agents on the reachable control plane nodes
    */
   public static Behavior<Command> create(
-      CodeSettings settings, InstantSource clock, Supplier<List<ActorRef<CodeMessage>>> keepers) {
+      CodeSettings settings, InstantSource clock, Supplier<List<String>> keepers) {
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
@@ -273,7 +274,7 @@ public final class CodeAgent {
     for (Download download : downloads.values()) {
       free -= download.inFlight();
     }
-    List<ActorRef<CodeMessage>> others = free > 0 ? otherKeepers() : List.of();
+    List<TypedSelection<CodeMessage>> others = free > 0 ? otherKeepers() : List.of();
     for (Download download : downloads.values()) {
       while (free > 0 && !download.isRequested()) {
         download.request(others, pieces);
@@ -286,9 +287,11 @@ public final class CodeAgent {
     }
   }
 
-  private List<ActorRef<CodeMessage>> otherKeepers() {
+  private List<TypedSelection<CodeMessage>> otherKeepers() {
+    String self = TypedSelection.pathOf(context.getSystem(), context.getSelf());
     return keepers.get().stream()
-        .filter(keeper -> !keeper.path().equals(context.getSelf().path()))
+        .filter(path -> !path.equals(self))
+        .map(path -> new TypedSelection<CodeMessage>(context.getSystem(), path))
         .toList();
   }
 
@@ -347,7 +350,7 @@ public final class CodeAgent {
 
   /** Requests missing chunks again, and fails downloads that make no progress. */
   private Behavior<Command> onCheckProgress() {
-    List<ActorRef<CodeMessage>> others = otherKeepers();
+    List<TypedSelection<CodeMessage>> others = otherKeepers();
     for (Download download : List.copyOf(downloads.values())) {
       download
           .check(others)

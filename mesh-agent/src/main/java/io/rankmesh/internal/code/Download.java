@@ -4,12 +4,14 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.Environment.CodeJar;
 import io.rankmesh.internal.protocol.CodeMessage;
 import io.rankmesh.internal.protocol.CodeMessage.Piece;
+import io.rankmesh.internal.wire.TypedSelection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -62,11 +64,12 @@ final class Download {
   }
 
   /** Requests the next chunk. Does nothing if there is no source. */
-  void request(List<ActorRef<CodeMessage>> keepers, ActorRef<Piece> replyTo) {
-    List<ActorRef<CodeMessage>> sources = new ArrayList<>(clients);
-    sources.addAll(keepers);
+  void request(List<TypedSelection<CodeMessage>> keepers, ActorRef<Piece> replyTo) {
+    List<Consumer<CodeMessage>> sources = new ArrayList<>();
+    clients.forEach(client -> sources.add(client::tell));
+    keepers.forEach(keeper -> sources.add(keeper::tell));
     if (!sources.isEmpty()) {
-      sources.get(source % sources.size()).tell(new CodeMessage.Read(jar, requested, replyTo));
+      sources.get(source % sources.size()).accept(new CodeMessage.Read(jar, requested, replyTo));
       requested = Math.min(jar.bytes(), requested + Piece.MAX_BYTES);
     }
   }
@@ -121,7 +124,7 @@ final class Download {
    * @return the latest problem if the download has failed. A download that is still queued does not
    *     fail while it has a source.
    */
-  Optional<String> check(List<ActorRef<CodeMessage>> keepers) {
+  Optional<String> check(List<TypedSelection<CodeMessage>> keepers) {
     boolean isWaiting = inFlight() > 0 || (clients.isEmpty() && keepers.isEmpty());
     if (!isWaiting || received() > receivedAtLastCheck) {
       idleChecks = 0;

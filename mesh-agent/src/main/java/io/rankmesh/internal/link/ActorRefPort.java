@@ -2,6 +2,7 @@ package io.rankmesh.internal.link;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import akka.actor.ActorPath;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import io.rankmesh.actor.FailureCause;
@@ -29,10 +30,9 @@ record ActorRefPort(ActorRefResolver resolver, PayloadCodec codec) implements In
   private record Addressed(ActorRef<Object> recipient, Object message) {}
 
   /** Addresses a message to an actor on another node. */
-  Outgoing address(
-      ActorRef<?> recipient, Payload message, String lane, Outgoing.Listener listener) {
+  Outgoing address(ActorPath recipient, Payload message, String lane, Outgoing.Listener listener) {
     List<byte[]> attachments = new ArrayList<>(message.attachments());
-    attachments.add(resolver.toSerializationFormat(recipient).getBytes(UTF_8));
+    attachments.add(recipient.toSerializationFormat().getBytes(UTF_8));
     MessageBody body =
         MessageBody.serialized(Object.class, withAttachments(message, attachments), this::decode);
     Target target = new Target(ID, Target.FOR_REPLIES, lane);

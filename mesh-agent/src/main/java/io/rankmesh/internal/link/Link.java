@@ -3,9 +3,9 @@ package io.rankmesh.internal.link;
 import static java.util.Objects.requireNonNull;
 
 import akka.Done;
+import akka.actor.ActorIdentity;
 import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
@@ -15,7 +15,6 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.SenderTerminated;
 import io.rankmesh.admin.MeshLinks.LinkStats;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
-import io.rankmesh.internal.link.LinkMessage.FrameMessage;
 import io.rankmesh.internal.link.core.Frame;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Sender;
@@ -182,17 +181,18 @@ public final class Link {
     private final Links links;
     private final Link link;
     private final Sender sender;
-    private final String self;
-    private final ActorRef<FrameMessage> endpoint;
+    private final RemoteEndpoint endpoint;
     private final List<Drain> drains = new ArrayList<>();
     private final AckMessage.Joiner acks = new AckMessage.Joiner();
     private long pausedNanos = AwakeClock.pausedNanos();
 
     sealed interface Command extends DeadLetterSuppression
-        permits AckMessage, Posted, Tick, GetStats, Drain, Forget {}
+        permits AckMessage, Identified, Posted, Tick, GetStats, Drain, Forget {}
 
     /** Messages have been posted, or node events reported, since the last notification. */
     record Posted() implements Command {}
+
+    private record Identified(ActorIdentity identity) implements Command {}
 
     private record Tick() implements Command {}
 
@@ -206,10 +206,13 @@ public final class Link {
         ActorContext<Command> context, TimerScheduler<Command> timers, Links links, Link link) {
       this.timers = timers;
       this.links = links;
-      ActorRefResolver resolver = ActorRefResolver.get(context.getSystem());
       this.link = link;
-      this.self = resolver.toSerializationFormat(context.getSelf());
-      this.endpoint = resolver.resolveActorRef(link.peer + LinkEndpoint.PATH);
+      this.endpoint =
+          new RemoteEndpoint(
+              context.getSystem(),
+              link.peer,
+              context.getSelf().narrow(),
+              context.messageAdapter(ActorIdentity.class, Identified::new));
       this.sender =
           new Sender(
               link.peer, links.uid(), links.settings(), links.firstEpoch(), AwakeClock.nanos());
@@ -226,6 +229,7 @@ public final class Link {
       return Behaviors.receive(Command.class)
           .onMessage(Posted.class, posted -> onPosted())
           .onMessage(AckMessage.class, this::onAck)
+          .onMessage(Identified.class, this::onIdentified)
           .onMessage(Tick.class, tick -> onTick())
           .onMessage(GetStats.class, this::onGetStats)
           .onMessage(Drain.class, this::onDrain)
@@ -264,8 +268,14 @@ public final class Link {
 
     private Behavior<Command> onAck(AckMessage part) {
       long now = now();
+      endpoint.onAck(part.ack());
       acks.add(part).ifPresent(ack -> sender.onAck(ack, now));
       return flush(now);
+    }
+
+    private Behavior<Command> onIdentified(Identified identified) {
+      endpoint.onIdentity(identified.identity());
+      return Behaviors.same();
     }
 
     private Behavior<Command> onTick() {
@@ -314,10 +324,10 @@ public final class Link {
     }
 
     private Behavior<Command> flush(long now) {
+      endpoint.onEpoch(sender.epoch());
       long sentBefore = sender.sentBytes();
       for (Frame frame = sender.frame(now); frame != null; frame = sender.frame(now)) {
-        boolean mayBeFirst = frame.number() == 1 || frame.chunks().isEmpty();
-        endpoint.tell(new FrameMessage(frame, mayBeFirst ? self : ""));
+        endpoint.send(frame);
       }
       links.sentBytes.add(sender.sentBytes() - sentBefore);
       if (!drains.isEmpty() && link.posted.isEmpty()) {

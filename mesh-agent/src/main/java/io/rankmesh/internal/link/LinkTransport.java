@@ -1,6 +1,8 @@
 package io.rankmesh.internal.link;
 
 import akka.Done;
+import akka.actor.ActorPath;
+import akka.actor.ActorPaths;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -11,6 +13,7 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.protocol.ControlTransport;
 import io.rankmesh.internal.wire.PayloadCodec;
+import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import java.io.IOException;
@@ -19,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,8 +45,11 @@ public final class LinkTransport implements ControlTransport, Extension {
   private final PayloadCodec codec;
   private final Executor serializers;
 
-  /** The last message to each recipient, while it is in transit. The next one waits for it. */
-  private final Map<ActorRef<?>, Transfer> latest = new ConcurrentHashMap<>();
+  /**
+   * The last message to each recipient, by its path and uid, while it is in transit. The next one
+   * waits for it.
+   */
+  private final Map<String, Transfer> latest = new ConcurrentHashMap<>();
 
   /**
    * The progress of one message.
@@ -95,12 +102,21 @@ public final class LinkTransport implements ControlTransport, Extension {
 
   @Override
   public <T> CompletionStage<Done> send(ActorRef<T> recipient, T message) {
-    CompletionStage<Done> outcome = enqueue(recipient, message, /* isReliable= */ false);
+    return send(recipient.path(), recipient::tell, message);
+  }
+
+  /** Sends a message to the actor at a path, like {@link #send(ActorRef, Object)}. */
+  public <T> CompletionStage<Done> send(TypedSelection<T> recipient, T message) {
+    return send(ActorPaths.fromString(recipient.path()), recipient::tell, message);
+  }
+
+  private <T> CompletionStage<Done> send(ActorPath recipient, Consumer<T> tell, T message) {
+    CompletionStage<Done> outcome = enqueue(recipient, tell, message, /* isReliable= */ false);
     outcome.whenComplete(
         (done, why) -> {
           if (why != null) {
             String kind = message.getClass().getSimpleName();
-            LOG.warn("{} was not delivered to {}: {}", kind, recipient.path(), why.getMessage());
+            LOG.warn("{} was not delivered to {}: {}", kind, recipient, why.getMessage());
           }
         });
     return outcome;
@@ -108,12 +124,16 @@ public final class LinkTransport implements ControlTransport, Extension {
 
   @Override
   public <T> CompletionStage<Done> deliver(ActorRef<T> recipient, T message) {
-    return enqueue(recipient, message, /* isReliable= */ true);
+    return enqueue(recipient.path(), recipient::tell, message, /* isReliable= */ true);
   }
 
   @Override
   public boolean isSendingTo(ActorRef<?> recipient) {
-    return latest.containsKey(recipient);
+    return latest.containsKey(recipient.path().toSerializationFormat());
+  }
+
+  public boolean isSendingTo(TypedSelection<?> recipient) {
+    return latest.containsKey(recipient.path());
   }
 
   /**
@@ -121,15 +141,17 @@ public final class LinkTransport implements ControlTransport, Extension {
    * until the previous one is posted, because the link keeps their order. Any other message may
    * bypass the link, so it waits for the outcome of the previous one.
    */
-  private <T> CompletionStage<Done> enqueue(ActorRef<T> recipient, T message, boolean isReliable) {
-    if (recipient.path().address().hasLocalScope()) {
-      recipient.tell(message);
+  private <T> CompletionStage<Done> enqueue(
+      ActorPath recipient, Consumer<T> tell, T message, boolean isReliable) {
+    if (recipient.address().hasLocalScope() || recipient.address().equals(system.address())) {
+      tell.accept(message);
       return CompletableFuture.completedFuture(Done.getInstance());
     }
     Transfer transfer = new Transfer();
-    Transfer previous = latest.put(recipient, transfer);
-    transfer.outcome().whenComplete((done, why) -> latest.remove(recipient, transfer));
-    Runnable post = () -> post(recipient, message, isReliable, transfer);
+    String key = recipient.toSerializationFormat();
+    Transfer previous = latest.put(key, transfer);
+    transfer.outcome().whenComplete((done, why) -> latest.remove(key, transfer));
+    Runnable post = () -> post(recipient, tell, message, isReliable, transfer);
     if (previous == null) {
       serializers.execute(post);
     } else {
@@ -139,14 +161,15 @@ public final class LinkTransport implements ControlTransport, Extension {
     return transfer.outcome();
   }
 
-  private <T> void post(ActorRef<T> recipient, T message, boolean isReliable, Transfer transfer) {
+  private <T> void post(
+      ActorPath recipient, Consumer<T> tell, T message, boolean isReliable, Transfer transfer) {
     try {
       Links links = Links.get(system);
       Payload payload = codec.encode(message);
       if (isReliable || payload.size() > links.settings().frameBytes()) {
         links.tellRemote(recipient, payload, LANE, transfer);
       } else {
-        recipient.tell(message);
+        tell.accept(message);
         transfer.outcome().complete(Done.getInstance());
       }
     } catch (RuntimeException | OutOfMemoryError e) { // later messages must not wait for ever

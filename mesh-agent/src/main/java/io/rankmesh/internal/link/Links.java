@@ -1,6 +1,7 @@
 package io.rankmesh.internal.link;
 
 import akka.Done;
+import akka.actor.ActorPath;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRef;
@@ -263,13 +264,13 @@ public final class Links implements Extension {
       recipient.tell(message);
       listener.onBegun();
     } else {
-      tellRemote(recipient, refs.codec().encode(message), lane, listener);
+      tellRemote(recipient.path(), refs.codec().encode(message), lane, listener);
     }
   }
 
   /** Sends a serialized reply to an actor on another node, like {@link #tell}. */
-  void tellRemote(ActorRef<?> recipient, Payload message, String lane, Outgoing.Listener listener) {
-    to(recipient.path().address().toString())
+  void tellRemote(ActorPath recipient, Payload message, String lane, Outgoing.Listener listener) {
+    to(recipient.address().toString())
         .post(List.of(refs.address(recipient, message, lane, listener)));
   }
 

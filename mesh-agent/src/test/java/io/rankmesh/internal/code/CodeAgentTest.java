@@ -88,7 +88,10 @@ class CodeAgentTest {
     CodeSettings settings = new CodeSettings(cache, 2 * BYTES, TIMEOUT);
     ActorRef<Object> agent =
         kit.spawn(
-                CodeAgent.create(settings, InstantSource.system(), () -> keepers),
+                CodeAgent.create(
+                    settings,
+                    InstantSource.system(),
+                    () -> keepers.stream().map(keeper -> keeper.path().toString()).toList()),
                 MeshProps.BLOCKING)
             .unsafeUpcast();
     agents.add(agent);

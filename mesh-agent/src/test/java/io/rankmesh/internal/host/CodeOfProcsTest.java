@@ -55,7 +55,8 @@ class CodeOfProcsTest {
         new CodeSettings(directory.resolve("cache"), 1_000_000, Duration.ofHours(1));
     ActorRef<CodeAgent.Command> agent =
         kit.spawn(
-            CodeAgent.create(settings, InstantSource.system(), () -> List.of(keeper.getRef())),
+            CodeAgent.create(
+                settings, InstantSource.system(), () -> List.of(keeper.getRef().path().toString())),
             MeshProps.BLOCKING);
     host = new TestHost(kit, TestHost.LONG, START_TIMEOUT, agent);
     host.isLeased = true;

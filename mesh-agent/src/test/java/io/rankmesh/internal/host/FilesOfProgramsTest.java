@@ -63,7 +63,8 @@ class FilesOfProgramsTest {
         new CodeSettings(directory.resolve("cache"), 1_000_000, Duration.ofHours(1));
     ActorRef<CodeAgent.Command> agent =
         kit.spawn(
-            CodeAgent.create(settings, InstantSource.system(), () -> List.of(keeper.getRef())),
+            CodeAgent.create(
+                settings, InstantSource.system(), () -> List.of(keeper.getRef().path().toString())),
             MeshProps.BLOCKING);
     host = new TestHost(kit, TestHost.LONG, Duration.ZERO, agent);
   }

@@ -1,16 +1,12 @@
 package io.rankmesh.internal.client;
 
-import akka.actor.ActorRef;
 import akka.actor.AddressFromURIString;
-import akka.actor.Identify;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.MeshException;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.discovery.SeedDiagnosis;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.membership.CompressionCheck;
 import io.rankmesh.internal.membership.MeshVersion;
-import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.UnknownSettings;
 import io.rankmesh.internal.settings.UnsupportedSettings;
@@ -41,7 +37,6 @@ public final class Attachment {
       Optional<AddressSource> source,
       Duration timeout) {
     UnknownSettings.warn(system);
-    CompressionCheck.warn(system);
     Links.get(system); // receives events and large replies
     CompletableFuture<ControlPlaneClient> result = new CompletableFuture<>();
     AtomicBoolean hasReply = new AtomicBoolean();
@@ -85,9 +80,6 @@ public final class Attachment {
       Duration timeout,
       CompletableFuture<ControlPlaneClient> result,
       Runnable onReply) {
-    // Send an Identify first. Akka sends nothing else to a restarted node until that node has
-    // replied to an actor selection.
-    NodeActors.receptionists(system, contact).tell(new Identify(contact), ActorRef.noSender());
     Supplier<CompletableFuture<Void>> comparison =
         () ->
             MeshVersion.conflict(system, contact, timeout)
@@ -96,7 +88,7 @@ public final class Attachment {
                         conflict.ifPresent(
                             why -> result.completeExceptionally(new MeshException(why))));
     var unused = comparison.get(); // fails result if the protocol versions conflict
-    return ControlPlaneClient.ping(system, NodeActors.receptionist(system, contact), timeout)
+    return ControlPlaneClient.ping(system, contact, timeout)
         .thenCompose(reply -> comparison.get())
         .thenRun(onReply);
   }

@@ -35,7 +35,7 @@ public final class BackupRequest {
   /**
    * The {@link CodeAgent}s of the control plane nodes, from which the worlds' jars are downloaded.
    */
-  private volatile List<ActorRef<CodeMessage>> keepers = List.of();
+  private volatile List<String> keepers = List.of();
 
   private sealed interface Command {}
 

@@ -1,8 +1,6 @@
 package io.rankmesh.internal.client;
 
-import akka.actor.ActorPath;
 import akka.actor.DeadLetterSuppression;
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
@@ -23,6 +21,7 @@ import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.shell.NativeText;
 import io.rankmesh.internal.shell.UserEnvironment;
 import io.rankmesh.internal.time.Timers;
+import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.topology.WorldId.WorldUid;
 import java.io.IOException;
@@ -59,8 +58,8 @@ public final class CodeUpload {
   private final Duration idleTimeout;
   private final ControlPlaneClient client;
   private final CompletableFuture<WorldSpec> result;
-  private final Set<ActorPath> kept = new HashSet<>();
-  private List<ActorRef<CodeMessage>> keepers = List.of();
+  private final Set<String> kept = new HashSet<>();
+  private List<String> keepers = List.of();
   private long requestedBytes;
   private long sentBytes;
   private long reportedBytes;
@@ -276,13 +275,14 @@ public final class CodeUpload {
 
   private Behavior<Command> onFound(Keepers found) {
     keepers = found.nodes();
-    for (ActorRef<CodeMessage> keeper : keepers) {
-      if (!kept.contains(keeper.path())) {
-        keeper.tell(
-            new CodeMessage.Keep(
-                code.jars(),
-                context.messageAdapter(CodeMessage.class, Received::new),
-                context.messageAdapter(Kept.class, Replied::new)));
+    for (String keeper : keepers) {
+      if (!kept.contains(keeper)) {
+        new TypedSelection<CodeMessage>(context.getSystem(), keeper)
+            .tell(
+                new CodeMessage.Keep(
+                    code.jars(),
+                    context.messageAdapter(CodeMessage.class, Received::new),
+                    context.messageAdapter(Kept.class, Replied::new)));
       }
     }
     return stopIfKept();
@@ -292,13 +292,13 @@ public final class CodeUpload {
     if (reply.problem().isPresent()) {
       return fail(reply.problem().get());
     }
-    kept.add(reply.keeper().path());
+    kept.add(TypedSelection.pathOf(context.getSystem(), reply.keeper()));
     awaitProgress();
     return stopIfKept();
   }
 
   private Behavior<Command> stopIfKept() {
-    if (keepers.isEmpty() || !keepers.stream().map(ActorRef::path).allMatch(kept::contains)) {
+    if (keepers.isEmpty() || !kept.containsAll(keepers)) {
       return Behaviors.same();
     }
     result.complete(spec);

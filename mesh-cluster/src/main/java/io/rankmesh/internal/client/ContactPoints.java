@@ -1,7 +1,6 @@
 package io.rankmesh.internal.client;
 
 import akka.actor.ActorIdentity;
-import akka.actor.ActorRef;
 import akka.actor.ActorSelection;
 import akka.actor.DeadLetterSuppression;
 import akka.actor.Identify;
@@ -124,8 +123,7 @@ final class ContactPoints {
     } else if (message instanceof Refresh) {
       onRefresh(context);
     } else if (message instanceof Forward forward) {
-      NodeActors.receptionists(context.getSystem(), contact(context))
-          .tell(forward.message(), ActorRef.noSender());
+      NodeActors.receptionist(context.getSystem(), contact(context)).tell(forward.message());
     }
     return Behaviors.same();
   }
@@ -198,7 +196,8 @@ final class ContactPoints {
   }
 
   private void identify(String node, ActorContext<?> context) {
-    NodeActors.receptionists(context.getSystem(), node)
+    NodeActors.receptionist(context.getSystem(), node)
+        .toClassic()
         .tell(new Identify(node), Adapter.toClassic(context.getSelf()));
   }
 }

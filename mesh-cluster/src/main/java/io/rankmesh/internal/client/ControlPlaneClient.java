@@ -1,7 +1,6 @@
 package io.rankmesh.internal.client;
 
 import akka.Done;
-import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
@@ -22,6 +21,7 @@ import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.client.RetriedRequest.Request;
+import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
@@ -59,6 +59,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Sends requests of the public API to the control plane. Thread-safe. */
@@ -73,7 +74,7 @@ public final class ControlPlaneClient {
   private static final AtomicLong NAMES = new AtomicLong();
 
   private final ActorSystem<?> system;
-  private final ActorRef<SystemMessage> controlPlane;
+  private final Consumer<SystemMessage> controlPlane;
   private final Supplier<String> contact;
   private final ClientSettings settings;
   private final Outage outage;
@@ -85,11 +86,16 @@ public final class ControlPlaneClient {
   private volatile boolean isTerminated;
 
   public ControlPlaneClient(ActorSystem<?> system, ActorRef<SystemMessage> controlPlane) {
-    this(system, controlPlane, () -> address(system, controlPlane));
+    this(system, controlPlane::tell, () -> system.address().toString());
+  }
+
+  /** Creates a client that reaches the control plane through the node at this address. */
+  public ControlPlaneClient(ActorSystem<?> system, String contact) {
+    this(system, NodeActors.receptionist(system, contact)::tell, () -> contact);
   }
 
   private ControlPlaneClient(
-      ActorSystem<?> system, ActorRef<SystemMessage> controlPlane, Supplier<String> contact) {
+      ActorSystem<?> system, Consumer<SystemMessage> controlPlane, Supplier<String> contact) {
     this.system = system;
     this.controlPlane = controlPlane;
     this.contact = contact;
@@ -110,13 +116,9 @@ public final class ControlPlaneClient {
     this(
         system,
         system.systemActorOf(
-            contacts.behavior(), "mesh-contacts-" + NAMES.incrementAndGet(), MeshProps.DEFAULT),
+                contacts.behavior(), "mesh-contacts-" + NAMES.incrementAndGet(), MeshProps.DEFAULT)
+            ::tell,
         contacts::current);
-  }
-
-  private static String address(ActorSystem<?> system, ActorRef<?> actor) {
-    Address node = actor.path().address();
-    return (node.hasLocalScope() ? system.address() : node).toString();
   }
 
   /**
@@ -141,8 +143,9 @@ public final class ControlPlaneClient {
     return system;
   }
 
-  ActorRef<SystemMessage> controlPlane() {
-    return controlPlane;
+  /** Sends a message to the control plane, without retries. */
+  void tell(SystemMessage message) {
+    controlPlane.accept(message);
   }
 
   /**
@@ -240,9 +243,8 @@ public final class ControlPlaneClient {
    * Completes when the control plane has replied. Sends ten requests within the timeout, because a
    * node that is starting loses the first ones.
    */
-  static CompletableFuture<?> ping(
-      ActorSystem<?> system, ActorRef<SystemMessage> controlPlane, Duration timeout) {
-    ControlPlaneClient temporary = new ControlPlaneClient(system, controlPlane);
+  static CompletableFuture<?> ping(ActorSystem<?> system, String contact, Duration timeout) {
+    ControlPlaneClient temporary = new ControlPlaneClient(system, contact);
     return temporary
         .request(snapshotRequest(NOTHING, timeout), timeout.dividedBy(10))
         .whenComplete((reply, failure) -> temporary.terminationWatch.tell(Done.getInstance()));
@@ -301,7 +303,7 @@ public final class ControlPlaneClient {
    */
   private void withdraw(WorldRef world) {
     StopScope scope = new StopScope.Worlds(List.of(world));
-    controlPlane.tell(new SystemMessage.Stop(scope, Optional.empty(), false, system.ignoreRef()));
+    tell(new SystemMessage.Stop(scope, Optional.empty(), false, system.ignoreRef()));
   }
 
   /** Compares a specification with the existing world of its name. */
@@ -426,11 +428,11 @@ public final class ControlPlaneClient {
    * without retries.
    */
   public void reportResult(WorldRef world, WorldProblems failure) {
-    controlPlane.tell(new SystemMessage.ReportResult(world, failure));
+    tell(new SystemMessage.ReportResult(world, failure));
   }
 
   public void markFailed(FinishedWorld world, String cause) {
-    controlPlane.tell(new SystemMessage.MarkFailed(world.id(), new WorldCause.JobFailed(cause)));
+    tell(new SystemMessage.MarkFailed(world.id(), new WorldCause.JobFailed(cause)));
   }
 
   /**

@@ -1,12 +1,10 @@
 package io.rankmesh.internal.client;
 
 import akka.Done;
-import akka.actor.typed.javadsl.AskPattern;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.Signal;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.host.HostMessage;
@@ -70,12 +68,10 @@ public final class RankSignal {
   }
 
   private CompletionStage<Ack> ask(String node, RankSet ranks, long attempts) {
-    return Background.fromAkka(
-            AskPattern.<HostMessage, Ack>ask(
-                NodeActors.hostAgent(client.system(), node),
-                replyTo -> new HostMessage.SignalProcs(id, world.ref(), ranks, signal, replyTo),
-                client.settings().retryInterval(),
-                client.system().scheduler()))
+    return NodeActors.hostAgent(client.system(), node)
+        .<Ack>ask(
+            replyTo -> new HostMessage.SignalProcs(id, world.ref(), ranks, signal, replyTo),
+            client.settings().retryInterval())
         .exceptionallyCompose(
             timeout ->
                 attempts > 1

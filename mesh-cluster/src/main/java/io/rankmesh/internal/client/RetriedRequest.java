@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -33,7 +34,7 @@ final class RetriedRequest<T> {
   private static final int MAX_RETURNED = 3;
 
   private final Timers<Command> timers;
-  private final ActorRef<SystemMessage> controlPlane;
+  private final Consumer<SystemMessage> controlPlane;
   private final Request<T> request;
   private final SystemMessage message;
   private final CompletableFuture<T> result;
@@ -87,7 +88,7 @@ final class RetriedRequest<T> {
   private RetriedRequest(
       ActorRef<Command> self,
       Timers<Command> timers,
-      ActorRef<SystemMessage> controlPlane,
+      Consumer<SystemMessage> controlPlane,
       Request<T> request,
       CompletableFuture<T> result) {
     this.timers = timers;
@@ -104,7 +105,7 @@ final class RetriedRequest<T> {
    * @param retry interval between the attempts
    */
   static <T> Behavior<Command> create(
-      ActorRef<SystemMessage> controlPlane,
+      Consumer<SystemMessage> controlPlane,
       Request<T> request,
       Duration retry,
       CompletableFuture<T> result) {
@@ -142,7 +143,7 @@ final class RetriedRequest<T> {
   }
 
   private Behavior<Command> send() {
-    controlPlane.tell(message);
+    controlPlane.accept(message);
     return Behaviors.same();
   }
 

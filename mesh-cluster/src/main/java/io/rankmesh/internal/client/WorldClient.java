@@ -4,22 +4,26 @@ import static java.util.Objects.requireNonNull;
 
 import akka.Done;
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.javadsl.Adapter;
+import io.rankmesh.MeshException;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.cache.CachedWorld;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.system.Change;
+import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueMesh;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldRef;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -127,10 +131,40 @@ public record WorldClient(WorldWatch watch, Router router) {
     return WorldWaiter.follow(watch, new ProgramExits());
   }
 
-  /** Returns a reference to the actor with this name on a rank, whether or not it is running. */
-  public <M> ActorRef<M> actor(int rank, String name) {
-    ProcInfo proc = locations().proc(rank).orElseThrow();
-    String agent = proc.address().reference().split("#", 2)[0];
-    return ActorRefResolver.get(watch.client().system()).resolveActorRef(agent + "/" + name);
+  /**
+   * Looks up the actor with this name on a rank. Fails with {@link MeshException} if none replies.
+   */
+  public <M> CompletableFuture<ActorRef<M>> actor(int rank, String name) {
+    CompletableFuture<ActorRef<M>> result = controlPlaneClient().pending();
+    Runnable fail =
+        () ->
+            result.completeExceptionally(
+                new MeshException(
+                    id().proc(rank).actor(name, 0)
+                        + ": the actor is not running, or does not respond; see `"
+                        + controlPlaneClient().commands().line("world show", id())
+                        + "`"));
+    Optional<ProcAddress> agent =
+        locations().proc(rank).filter(proc -> !proc.health().hasEnded()).map(ProcInfo::address);
+    if (agent.isEmpty() || result.isDone()) {
+      fail.run();
+      return result;
+    }
+    String path = agent.get().node() + agent.get().path() + "/" + name;
+    Background.fromAkka(
+            controlPlaneClient()
+                .system()
+                .classicSystem()
+                .actorSelection(path)
+                .resolveOne(settings().askTimeout()))
+        .whenComplete(
+            (actor, notFound) -> {
+              if (notFound == null) {
+                result.complete(Adapter.toTyped(actor));
+              } else {
+                fail.run();
+              }
+            });
+    return result;
   }
 }

@@ -176,9 +176,7 @@ public final class WorldSubscription {
 
   private Behavior<Command> renew() {
     boolean isRecorder = listener.recorder().isPresent();
-    client
-        .controlPlane()
-        .tell(new SystemMessage.Subscribe(filter, isRecorder, requests, cache.version(), self));
+    client.tell(new SystemMessage.Subscribe(filter, isRecorder, requests, cache.version(), self));
     if (!timers.isTimerActive(Silence.class)) {
       timeSilence(new Silence(WallClock.now(), Duration.ZERO));
       timers.startSingleTimer(new WarningDue(), client.outage().warnAfter());
@@ -204,7 +202,7 @@ public final class WorldSubscription {
     Optional<WorldCache.Applied> applied = apply(update);
     if (applied.isEmpty()) {
       if (update instanceof WorldUpdate.Bookmark) {
-        client.controlPlane().tell(new SystemMessage.Unsubscribe(self));
+        client.tell(new SystemMessage.Unsubscribe(self));
       }
       return Behaviors.same();
     }
@@ -324,7 +322,7 @@ public final class WorldSubscription {
   }
 
   private Behavior<Command> onStopped() {
-    client.controlPlane().tell(new SystemMessage.Unsubscribe(self));
+    client.tell(new SystemMessage.Unsubscribe(self));
     client.outage().onClosed(self);
     listener.onClosed();
     return Behaviors.same();

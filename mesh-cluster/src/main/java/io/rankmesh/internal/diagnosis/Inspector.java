@@ -3,8 +3,6 @@ package io.rankmesh.internal.diagnosis;
 import akka.Done;
 import akka.NotUsed;
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorRefResolver;
-import akka.actor.typed.javadsl.AskPattern;
 import akka.stream.javadsl.Source;
 import io.rankmesh.admin.Inspection;
 import io.rankmesh.admin.Inspection.HostProcs;
@@ -26,6 +24,7 @@ import io.rankmesh.internal.client.WorldLookup;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.stacks.StackAnalysis;
+import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
@@ -200,8 +199,8 @@ public final class Inspector {
   }
 
   private CompletableFuture<MeshLinks> links(SystemSnapshot system) {
-    Map<String, ActorRef<HostMessage>> hosts = hostAgents(system);
-    Map<String, ActorRef<ProcMessage>> procs =
+    Map<String, TypedSelection<HostMessage>> hosts = hostAgents(system);
+    Map<String, TypedSelection<ProcMessage>> procs =
         canReply(system.worlds().stream().flatMap(world -> world.procs().stream()))
             .filter(proc -> !hosts.containsKey(proc.node()))
             .collect(Collectors.toMap(ProcInfo::node, this::agent, (first, second) -> first));
@@ -220,21 +219,21 @@ public final class Inspector {
   }
 
   /** Returns the agents of the hosts of these worlds and of idle hosts, by node address. */
-  private Map<String, ActorRef<HostMessage>> hostAgents(SystemSnapshot system) {
+  private Map<String, TypedSelection<HostMessage>> hostAgents(SystemSnapshot system) {
     return hostAgents(
         Stream.concat(
             system.worlds().stream().flatMap(world -> world.hosts().stream()).map(HostInfo::node),
             system.idleHosts().stream()));
   }
 
-  private Map<String, ActorRef<HostMessage>> hostAgents(Stream<String> nodes) {
+  private Map<String, TypedSelection<HostMessage>> hostAgents(Stream<String> nodes) {
     return nodes
         .distinct()
         .collect(
             Collectors.toMap(node -> node, node -> NodeActors.hostAgent(client.system(), node)));
   }
 
-  private Map<ProcId, ActorRef<ProcMessage>> agents(Stream<ProcInfo> procs) {
+  private Map<ProcId, TypedSelection<ProcMessage>> agents(Stream<ProcInfo> procs) {
     return canReply(procs).collect(Collectors.toMap(ProcInfo::proc, this::agent));
   }
 
@@ -242,18 +241,20 @@ public final class Inspector {
     return procs.filter(proc -> !proc.health().hasEnded());
   }
 
-  private ActorRef<ProcMessage> agent(ProcInfo proc) {
-    return ActorRefResolver.get(client.system()).resolveActorRef(proc.address().reference());
+  private TypedSelection<ProcMessage> agent(ProcInfo proc) {
+    return new TypedSelection<>(client.system(), proc.address().reference());
   }
 
   /** Sends a request to each recipient, and returns the replies that arrive in time. */
   <K, M, R> CompletableFuture<Map<K, R>> ask(
-      Map<K, ActorRef<M>> recipients, BiFunction<K, ActorRef<R>, M> request) {
+      Map<K, TypedSelection<M>> recipients, BiFunction<K, ActorRef<R>, M> request) {
     return ask(recipients, request, timeout);
   }
 
   private <K, M, R> CompletableFuture<Map<K, R>> ask(
-      Map<K, ActorRef<M>> recipients, BiFunction<K, ActorRef<R>, M> request, Duration within) {
+      Map<K, TypedSelection<M>> recipients,
+      BiFunction<K, ActorRef<R>, M> request,
+      Duration within) {
     Map<K, R> replies = new ConcurrentHashMap<>();
     CompletableFuture<Map<K, R>> result = client.pending();
     Source<Done, NotUsed> asks =
@@ -261,12 +262,8 @@ public final class Inspector {
             .mapAsyncUnordered(
                 MAX_OUTSTANDING,
                 to ->
-                    Background.fromAkka(
-                            AskPattern.<M, R>ask(
-                                to.getValue(),
-                                replyTo -> request.apply(to.getKey(), replyTo),
-                                within,
-                                client.system().scheduler()))
+                    to.getValue()
+                        .<R>ask(replyTo -> request.apply(to.getKey(), replyTo), within)
                         .thenAccept(reply -> replies.put(to.getKey(), reply))
                         .handle((replied, silence) -> Done.getInstance()));
     Background.fromAkka(asks.run(client.system()))

@@ -26,7 +26,6 @@ import io.rankmesh.internal.host.FailureDetection;
 import io.rankmesh.internal.host.HostSettings;
 import io.rankmesh.internal.host.HostSetup;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.membership.CompressionCheck;
 import io.rankmesh.internal.membership.ContactList;
 import io.rankmesh.internal.membership.DowningCheck;
 import io.rankmesh.internal.membership.ManualDowning;
@@ -34,7 +33,6 @@ import io.rankmesh.internal.membership.MeshVersion;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
-import io.rankmesh.internal.protocol.CodeMessage;
 import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.settings.UnknownSettings;
@@ -88,7 +86,6 @@ public final class MeshNode implements Extension {
         controlPlaneNode.map(ControlPlaneNode::whenElected).orElseGet(Behaviors::empty);
     this.controlPlane = ControlPlaneNode.find(system, whenElected);
     DowningCheck.warn(system);
-    CompressionCheck.warn(system);
     if (!self.hasRole(MeshRoles.PROC)) { // a proc's host has already logged these warnings
       UnknownSettings.warn(system);
     }
@@ -170,14 +167,14 @@ public final class MeshNode implements Extension {
         MeshProps.BLOCKING);
   }
 
-  /** Returns the CodeAgents of the control plane's nodes that are up and reachable. */
-  private static List<ActorRef<CodeMessage>> codeKeepers(ActorSystem<?> system) {
+  /** Returns the paths of the CodeAgents on the control plane's nodes that are up and reachable. */
+  private static List<String> codeKeepers(ActorSystem<?> system) {
     CurrentClusterState state = Cluster.get(system).state();
     return StreamSupport.stream(state.getMembers().spliterator(), false)
         .filter(member -> member.hasRole(MeshRoles.SYSTEM))
         .filter(member -> member.status().equals(MemberStatus.up()))
         .filter(member -> !state.getUnreachable().contains(member))
-        .map(member -> NodeActors.codeAgent(system, member.address().toString()))
+        .map(member -> NodeActors.codeAgent(system, member.address().toString()).path())
         .toList();
   }
 

@@ -19,7 +19,6 @@ import io.rankmesh.internal.subprocess.environment.ProcConfig;
 import io.rankmesh.internal.subprocess.environment.ProcEnvironment;
 import io.rankmesh.internal.subprocess.pipes.RankFrames;
 import io.rankmesh.internal.time.AwakeClock;
-import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.topology.ProcId;
@@ -83,8 +82,7 @@ public final class ProcMain {
         System.setErr(framed(FileDescriptor.err));
       }
       ActorSystem<Void> system = start(environment);
-      ActorRef<HostMessage> hostAgent = NodeActors.hostAgent(system, environment.host().address());
-      sendHeartbeat.set(heartbeatSender(system, hostAgent, environment));
+      sendHeartbeat.set(heartbeatSender(system, environment));
       run(system, environment, procs);
     } catch (IllegalArgumentException e) {
       System.err.println("proc: " + e.getMessage() + "; this program is started by a mesh host");
@@ -113,9 +111,8 @@ public final class ProcMain {
     }
   }
 
-  private static Runnable heartbeatSender(
-      ActorSystem<?> system, ActorRef<HostMessage> hostAgent, ProcEnvironment environment) {
-    ActorSelection host = system.classicSystem().actorSelection(hostAgent.path());
+  private static Runnable heartbeatSender(ActorSystem<?> system, ProcEnvironment environment) {
+    ActorSelection host = NodeActors.hostAgent(system, environment.host().address()).toClassic();
     Heartbeat heartbeat =
         new Heartbeat(new ProcIncarnation(environment.proc(), environment.incarnation()));
     return () -> host.tell(heartbeat, akka.actor.ActorRef.noSender());

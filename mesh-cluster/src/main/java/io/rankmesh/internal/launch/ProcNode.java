@@ -27,8 +27,10 @@ import io.rankmesh.internal.settings.ProcStartTimeout;
 import io.rankmesh.internal.subprocess.environment.ProcEnvironment;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.WallClock;
+import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.ProcId.ProcAddress;
@@ -130,6 +132,18 @@ final class ProcNode {
     ProcSettings settings = ProcSettings.from(config);
     String node = system.address().toString();
     long uid = Links.get(system).uid();
+    String suffix = proc.equals(environment.proc()) ? "" : "-" + proc.rank();
+    String host = environment.host().address();
+    ActorRef<HostMessage> hostAgent =
+        system.systemActorOf(
+            NodeActors.hostAgent(system, host).forwarder(),
+            "mesh-to-host" + suffix,
+            MeshProps.AGENT);
+    ActorRef<SystemMessage> controlPlane =
+        system.systemActorOf(
+            NodeActors.receptionist(system, host).forwarder(),
+            "mesh-to-control-plane" + suffix,
+            MeshProps.AGENT);
     ProcSetup setup =
         new ProcSetup(
             proc,
@@ -141,13 +155,12 @@ final class ProcNode {
             HostSettings.from(config).labels(),
             types,
             environment.isPlannedRestart(),
-            Optional.of(NodeActors.hostAgent(system, environment.host().address())),
-            NodeActors.receptionist(system, environment.host().address()),
+            Optional.of(hostAgent),
+            controlPlane,
             settings,
             WallClock::now,
             AwakeClock::instant,
             onTerminated);
-    String suffix = proc.equals(environment.proc()) ? "" : "-" + proc.rank();
     return system.systemActorOf(
         ProcAgent.create(setup), ProcAddress.JVM_AGENT + suffix, MeshProps.AGENT);
   }

@@ -1,10 +1,8 @@
 package io.rankmesh.internal.membership;
 
-import akka.actor.ActorSelection;
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.internal.protocol.CodeMessage;
+import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.system.SystemMessage;
 
@@ -22,22 +20,17 @@ public final class NodeActors {
    *
    * @param node address of the node, {@code akka://mesh@127.0.0.1:25520}
    */
-  public static ActorRef<SystemMessage> receptionist(ActorSystem<?> system, String node) {
-    return ActorRefResolver.get(system).resolveActorRef(node + "/system/" + RECEPTIONIST);
-  }
-
-  /** Returns the receptionist of whichever node runs at this address when a message is sent. */
-  public static ActorSelection receptionists(ActorSystem<?> system, String address) {
-    return system.classicSystem().actorSelection(address + "/system/" + RECEPTIONIST);
+  public static TypedSelection<SystemMessage> receptionist(ActorSystem<?> system, String node) {
+    return new TypedSelection<>(system, node + "/system/" + RECEPTIONIST);
   }
 
   /** Returns the HostAgent of the node at this address, whether or not it exists. */
-  public static ActorRef<HostMessage> hostAgent(ActorSystem<?> system, String node) {
-    return ActorRefResolver.get(system).resolveActorRef(node + "/system/" + HOST_AGENT);
+  public static TypedSelection<HostMessage> hostAgent(ActorSystem<?> system, String node) {
+    return new TypedSelection<>(system, node + "/system/" + HOST_AGENT);
   }
 
   /** Returns the CodeAgent of the node at this address, whether or not it exists. */
-  public static ActorRef<CodeMessage> codeAgent(ActorSystem<?> system, String node) {
-    return ActorRefResolver.get(system).resolveActorRef(node + "/system/" + CODE_AGENT);
+  public static TypedSelection<CodeMessage> codeAgent(ActorSystem<?> system, String node) {
+    return new TypedSelection<>(system, node + "/system/" + CODE_AGENT);
   }
 }

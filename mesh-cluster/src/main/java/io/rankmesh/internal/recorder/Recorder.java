@@ -4,7 +4,6 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.ClusterEvent.MemberEvent;
@@ -18,7 +17,6 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.WorldSubscription;
-import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.controlplane.LargeReplies;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.membership.NodeActors;
@@ -209,12 +207,10 @@ public final class Recorder {
     Duration maxAge = interval.multipliedBy(3).dividedBy(4);
     for (String host : rounds.begin(hosts())) {
       context.pipeToSelf(
-          Background.fromAkka(
-              AskPattern.<HostMessage, HostUsage>ask(
-                  NodeActors.hostAgent(context.getSystem(), host),
+          NodeActors.hostAgent(context.getSystem(), host)
+              .<HostUsage>ask(
                   replyTo -> new HostMessage.ReadUsage(maxAge, replyTo),
-                  Timeouts.limited(interval.multipliedBy(SILENT_INTERVALS)),
-                  context.getSystem().scheduler())),
+                  Timeouts.limited(interval.multipliedBy(SILENT_INTERVALS))),
           (usage, silence) -> new HostReplied(host, Optional.ofNullable(usage)));
     }
     return Behaviors.same();

@@ -1,7 +1,6 @@
 package io.rankmesh.internal.store;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.SupervisorStrategy;
@@ -19,6 +18,7 @@ import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.store.core.Leader;
 import io.rankmesh.internal.store.core.Replica;
 import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.time.Instant;
@@ -191,7 +191,7 @@ final class ReplicaActor implements Replica.Context {
    */
   @Override
   public void send(ClusterNode to, ReplicaMessage request) {
-    ActorRef<ReplicaMessage> other = replicaOn(to);
+    TypedSelection<ReplicaMessage> other = replicaOn(to);
     if (!(request instanceof ReplicaMessage.Probe && transport.isSendingTo(other))) {
       transport.send(other, request);
     }
@@ -207,16 +207,13 @@ final class ReplicaActor implements Replica.Context {
 
   @Override
   public void reply(ClusterNode to, ReplicaMessage.Status status) {
-    ActorRef<ReplicaMessage> other = replicaOn(to);
+    TypedSelection<ReplicaMessage> other = replicaOn(to);
     Runnable send = () -> transport.send(other, status);
     disk.ifPresentOrElse(ref -> ref.tell(new DiskStore.WhenWritten(send)), send);
   }
 
-  private ActorRef<ReplicaMessage> replicaOn(ClusterNode node) {
-    return node.equals(members.self())
-        ? context.getSelf().unsafeUpcast()
-        : ActorRefResolver.get(context.getSystem())
-            .resolveActorRef(node.address() + "/system/" + NAME);
+  private TypedSelection<ReplicaMessage> replicaOn(ClusterNode node) {
+    return new TypedSelection<>(context.getSystem(), node.address() + "/system/" + NAME);
   }
 
   /**

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.Done;
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
@@ -16,6 +15,7 @@ import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.outputreader.OutputFeed;
+import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.Waiting;
@@ -61,8 +61,8 @@ class SilentControlPlaneTest {
 
   /** Passes messages to the control plane, unless that is silent. */
   private Behavior<SystemMessage> controlPlane() {
-    ActorRef<SystemMessage> real =
-        NodeActors.receptionist(LOCAL.system(), LOCAL.mesh().address()).narrow();
+    TypedSelection<SystemMessage> real =
+        NodeActors.receptionist(LOCAL.system(), LOCAL.mesh().address());
     return Behaviors.receiveMessage(
         message -> {
           if (isSilent.get()) {

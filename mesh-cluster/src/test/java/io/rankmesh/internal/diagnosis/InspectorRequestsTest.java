@@ -8,6 +8,7 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.ControlPlaneClient;
+import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.testing.Waiting;
 import java.time.Duration;
 import java.util.HashMap;
@@ -74,9 +75,9 @@ class InspectorRequestsTest {
   }
 
   private void start(int members) {
-    Map<Integer, ActorRef<Ask>> whom = new HashMap<>();
+    Map<Integer, TypedSelection<Ask>> whom = new HashMap<>();
     for (int i = 0; i < members; i++) {
-      whom.put(i, asked.ref());
+      whom.put(i, new TypedSelection<>(KIT.system(), asked.ref().path().toString()));
     }
     result =
         new Inspector(new ControlPlaneClient(KIT.system(), KIT.system().ignoreRef()))

@@ -69,8 +69,8 @@ public sealed interface CodeMessage extends ProtocolMessage {
    */
   record Kept(ActorRef<CodeMessage> keeper, Optional<String> problem) implements ProtocolMessage {}
 
-  /** The code agents of the control plane nodes that are up and reachable. */
-  record Keepers(List<ActorRef<CodeMessage>> nodes) implements ProtocolMessage {
+  /** The paths of the code agents on the control plane nodes that are up and reachable. */
+  record Keepers(List<String> nodes) implements ProtocolMessage {
     public Keepers {
       nodes = List.copyOf(nodes);
     }

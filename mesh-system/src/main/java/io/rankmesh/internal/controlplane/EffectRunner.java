@@ -62,20 +62,12 @@ public final class EffectRunner {
   }
 
   /**
-   * Returns the reference of a host's agent. The reference is not cached, because one that was
-   * resolved before a local actor has started would keep pointing to dead letters.
-   */
-  ActorRef<HostMessage> host(ProcAddress agent) {
-    return resolver.resolveActorRef(agent.reference());
-  }
-
-  /**
    * Returns a host's agent, or drops the messages if the host is not in this cluster. After a
    * restore, such a host may still serve the original mesh.
    */
   private ActorRef<HostMessage> host(HostNode host) {
     return setup.membership().isMember(host.clusterNode())
-        ? host(host.agent())
+        ? resolver.resolveActorRef(host.agent().reference())
         : context.getSystem().ignoreRef();
   }
 

@@ -23,8 +23,7 @@ public sealed interface MembershipEvent extends DeadLetterSuppression {
   /**
    * A node with the host role is up.
    *
-   * @param agent the address of its HostAgent, which may not have started yet. The address is text
-   *     because a reference to a local actor that has not started would never reach it.
+   * @param agent the path of its HostAgent, which may not have started yet
    * @param version the version of the node's program, {@code 0.2.0}
    */
   record HostUp(ClusterNode node, ProcAddress agent, String version) implements MembershipEvent {}

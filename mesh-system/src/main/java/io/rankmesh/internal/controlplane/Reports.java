@@ -10,6 +10,7 @@ import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.internal.time.Timers;
+import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostMessage;
@@ -222,8 +223,7 @@ public final class Reports {
    * failure detector has missed.
    */
   public void onPollHost(PollHost poll) {
-    effects
-        .host(poll.host().agent())
+    new TypedSelection<HostMessage>(context.getSystem(), poll.host().agent().reference())
         .tell(
             new HostMessage.Announce(
                 term.epoch(),

@@ -25,7 +25,6 @@ public final class EmbeddingProgram {
       ConfigFactory.parseString(
           """
           akka.actor.provider = cluster
-          akka.remote.artery.advanced.compression.actor-refs.max = off
           akka.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
           akka.cluster.roles = [mesh-system, mesh-host]
           akka.cluster.downing-provider-class = "akka.cluster.sbr.SplitBrainResolverProvider"
