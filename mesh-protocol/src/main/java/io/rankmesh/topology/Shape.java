@@ -4,11 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32;
 
 /**
  * The named dimensions of a world, outermost first. For example, {@code zone=2,host=3,gpu=4} has 24
@@ -110,6 +112,16 @@ public final class Shape {
    */
   public Point point(int rank) {
     return new Point(this, rank);
+  }
+
+  /**
+   * Returns the rank that a key selects: the CRC-32 of the key's UTF-8 bytes, modulo the {@link
+   * #size}. The result is the same in every JVM and in every version of this library.
+   */
+  public int rankOfKey(String key) {
+    CRC32 checksum = new CRC32();
+    checksum.update(key.getBytes(StandardCharsets.UTF_8));
+    return (int) (checksum.getValue() % size());
   }
 
   /**

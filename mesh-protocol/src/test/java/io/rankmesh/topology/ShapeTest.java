@@ -13,6 +13,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ShapeTest {
   @Test
+  void aKeySelectsTheRankOfItsCrc32() {
+    assertThat(Shape.of(1000).rankOfKey("123456789")).isEqualTo(0xCBF43926L % 1000);
+    assertThat(Shape.of(10, 100).rankOfKey("Zoë")).isEqualTo(378);
+  }
+
+  @Test
   @DisplayName("SH-1: zone=2,host=3,gpu=4 has 24 ranks in three named dimensions")
   void isAListOfNamedDimensions() {
     Shape shape =
