@@ -57,7 +57,8 @@ import java.util.function.Supplier;
  *
  * <p>During a planned restart, move or drain, a member finishes its mailbox. Later messages are
  * returned, and asks fail, with a cause that {@linkplain FailureCause#isPlanned is planned}, until
- * the member has been {@linkplain Ownership#withReplacementListener restarted}.
+ * the member has been {@linkplain Ownership#withReplacementListener restarted}. The messages to a
+ * {@linkplain Mesh#service service} wait instead.
  *
  * <p>Indices and ranks are relative to this mesh or slice: ranks are 0 to {@link #size} - 1, in
  * row-major order of its {@link #shape}.
@@ -152,6 +153,11 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
     return new ActorMesh<>(world, shared, Slice.ofRank(world.shape(), slice.baseRank(rank)));
   }
 
+  /** Returns a slice with the member that a key selects, by {@link Shape#rankOfKey}. */
+  public ActorMesh<M> forKey(String key) {
+    return at(shape().rankOfKey(key));
+  }
+
   /**
    * Looks up the member at one rank, for use with Akka's own API. Messages to its reference are
    * delivered at most once, are not ordered with casts, and do not reach a member that replaces it.
@@ -169,7 +175,8 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
 
   /**
    * Sends one message to every member. Members on this node receive the message object itself.
-   * Members on another node share one deserialized copy.
+   * Members on another node share one deserialized copy. The members of a service always receive a
+   * copy.
    *
    * @throws IllegalArgumentException if no serializer is bound for the class of the message, or if
    *     it exceeds {@code mesh.max-message-size}
@@ -182,8 +189,9 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
    * Casts a message and returns its outcome. A returned message is also passed to the {@linkplain
    * #withReturnHandler handler}, so it is not lost if the future is ignored.
    *
-   * <p>The future has no timeout, because the message may wait in the mailbox of a busy member.
-   * Cancelling it does not withdraw the message.
+   * <p>The future has no timeout, because the message may wait in the mailbox of a busy member. A
+   * message waits for a missing member of a service for {@code mesh.link.delivery-timeout}.
+   * Cancelling the future does not withdraw the message.
    *
    * @return completes when every member has begun to handle the message. Fails with {@link
    *     UndeliverableException} when all members have an outcome and the message was returned for
@@ -216,8 +224,7 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
   }
 
   private Cast toEach(IntFunction<M> messageOf) {
-    return Cast.ofEach(
-        world.router(), members.get(), (base, node) -> messageOf.apply(slice.rankOf(base)));
+    return Cast.ofEach(world.router(), members.get(), base -> messageOf.apply(slice.rankOf(base)));
   }
 
   /**
@@ -234,10 +241,23 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
    *     the stream continues instead.
    */
   public <T extends M> Sink<T, CompletionStage<Done>> sink() {
+    return sinkOf(this::toAll);
+  }
+
+  /**
+   * Returns a {@link #sink} that sends each element only to the member {@linkplain #forKey for its
+   * key}. The elements of one key arrive in order. All members share the sink's limits, so a slow
+   * member slows down the whole stream.
+   */
+  public <T extends M> Sink<T, CompletionStage<Done>> sinkByKey(Function<? super T, String> keyOf) {
+    return sinkOf(message -> forKey(keyOf.apply(message)).toAll(message));
+  }
+
+  private <T> Sink<T, CompletionStage<Done>> sinkOf(Function<T, Cast> castOf) {
     return window()
         .<T, Done>flow(
             message -> {
-              Cast cast = toAll(message);
+              Cast cast = castOf.apply(message);
               return new StreamWindow.Sent<>(
                   cast.sizeBytes(), cast.deliver(shared.onReturned(), shared.returns()));
             })
@@ -388,9 +408,16 @@ public sealed class ActorMesh<M> permits OwnedActorMesh {
    * mesh.client.stop-timeout} are interrupted, and their remaining messages are returned. A member
    * that ignores the interrupt keeps running and is reported as such.
    *
-   * @return the outcome for each member
+   * @return the outcome for each member; fails with {@link MeshException} for a service
    */
   public CompletableFuture<StopReport> stop() {
+    if (world.service().isPresent()) {
+      return CompletableFuture.failedFuture(
+          new MeshException(
+              "service "
+                  + name()
+                  + ": it runs as long as a node declares it; remove it from the application, or restart its ranks with MeshAdmin.restart"));
+    }
     Optional<SupervisorHandle> supervisor = shared.supervisor();
     CompletableFuture<StopReport> stopped =
         new ActorCalls(world, name(), supervisor.flatMap(own -> own.spawner().spawnId()))

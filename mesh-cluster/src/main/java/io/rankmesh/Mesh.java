@@ -2,9 +2,12 @@ package io.rankmesh;
 
 import akka.Done;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
+import akka.japi.function.Function;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
@@ -14,6 +17,7 @@ import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.CodeUpload;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.EventStream;
+import io.rankmesh.internal.client.ServiceClient;
 import io.rankmesh.internal.client.UnfinishedWork;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldCreator;
@@ -25,9 +29,12 @@ import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.launch.ProcHost;
 import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.proc.ServiceDeclaration;
 import io.rankmesh.internal.recorder.Recorder;
 import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
@@ -63,8 +70,18 @@ public final class Mesh implements Extension, AutoCloseable {
   private final ControlPlaneClient client;
   private final CompletableFuture<Done> ended;
   private final Runnable onClose;
+  private final Optional<MeshNode> node;
 
   Mesh(ControlPlaneClient client, CompletableFuture<Done> ended, Runnable onClose) {
+    this(client, ended, onClose, Optional.empty());
+  }
+
+  private Mesh(
+      ControlPlaneClient client,
+      CompletableFuture<Done> ended,
+      Runnable onClose,
+      Optional<MeshNode> node) {
+    this.node = node;
     this.client = client;
     this.ended = ended;
     this.onClose = onClose;
@@ -106,7 +123,8 @@ public final class Mesh implements Extension, AutoCloseable {
           }
           action.run();
           work.awaitHandlers();
-        });
+        },
+        node);
   }
 
   /**
@@ -191,6 +209,44 @@ public final class Mesh implements Extension, AutoCloseable {
     } catch (IllegalArgumentException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /**
+   * Declares a service: a world with one actor on each rank, which runs as long as any node
+   * declares it. Call this on every node when it starts, like {@code ShardedDaemonProcess.init}.
+   *
+   * <pre>{@code
+   * ActorMesh<Command> index =
+   *     Mesh.get(system).service("index", "part=6", Command.class, spawn -> Part.create(spawn, pool));
+   * }</pre>
+   *
+   * <p>The ranks run in the JVMs of the nodes that have the role {@code mesh-host} and have made
+   * this call. Any other caller only gets the handle. Ranks move when their node leaves or is lost,
+   * and a member that fails or stops is restarted with backoff. Each start begins without state.
+   *
+   * <p>Messages wait for a member that is starting, moving or restarting: an ask until its timeout,
+   * and others for {@code mesh.link.delivery-timeout}. They then fail with {@link
+   * io.rankmesh.actor.FailureCause.ServiceUnavailable}. They fail at once, and an error is logged,
+   * while the service runs with another shape.
+   *
+   * @param name the name of the world and of its members, {@code [A-Za-z_][A-Za-z0-9_-]*}
+   * @param shape such as {@code part=6} or {@code host=3,slot=2}. The ranks spread over as many
+   *     nodes as the first dimension has indices, and share the nodes if there are fewer.
+   * @param behavior creates the behaviour for each start of a member on this node, on the member's
+   *     thread. It may block or throw, and is never serialized. A further call with the same name
+   *     keeps the first function.
+   * @return the members, at once. The handle is valid as long as this node runs.
+   * @throws IllegalArgumentException if the name or shape is invalid, or if this node has declared
+   *     the name with another shape or message type
+   */
+  public <M> ActorMesh<M> service(
+      String name, String shape, Class<M> messages, Function<SpawnContext, Behavior<M>> behavior) {
+    var wanted =
+        new ServiceDeclaration<>(new WorldId(name), Shape.parse(shape), messages, behavior);
+    ServiceClient service = client.service(wanted);
+    service.declaration().requireSameAs(wanted);
+    node.ifPresent(own -> own.declare(service.declaration()));
+    return new WorldSlice(service.world(), Slice.all(wanted.shape())).actors(name, messages);
   }
 
   /**
@@ -402,7 +458,7 @@ public final class Mesh implements Extension, AutoCloseable {
       if (node.isControlPlaneNode()) {
         Recorder.start(client);
       }
-      return new Mesh(client, ended, () -> {});
+      return new Mesh(client, ended, () -> {}, Optional.of(node));
     }
   }
 }

@@ -150,6 +150,9 @@ public final class WorldSpec {
   }
 
   public WorldSpec withEnvironment(Environment environment) {
+    if (environment instanceof Environment.Service) {
+      throw new IllegalArgumentException("world " + id + ": declare a service with Mesh.service");
+    }
     return with(copy -> copy.environment = environment);
   }
 

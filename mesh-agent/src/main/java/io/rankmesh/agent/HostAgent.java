@@ -11,6 +11,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.japi.function.Function;
 import io.rankmesh.admin.Inspection.HostProcs;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.host.ChildSupervisor;
 import io.rankmesh.internal.host.ControlPlaneBatcher;
 import io.rankmesh.internal.host.HostAgentCommand;
@@ -44,6 +45,7 @@ import io.rankmesh.internal.host.outputstore.OutputStore;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.proc.EpochGuard;
+import io.rankmesh.internal.proc.ServiceDeclaration;
 import io.rankmesh.internal.protocol.ControlTransport;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.subprocess.pipes.OutputForwarder;
@@ -93,8 +95,8 @@ public final class HostAgent {
   private final RecordCopies records = new RecordCopies();
   private Epoch lastIgnoredAnnounce = new Epoch(0);
 
-  /** The id of the mesh that this host serves; empty before the first {@code Announce}. */
-  private Optional<String> mesh = Optional.empty();
+  /** The latest poll of the control plane, which names the mesh that this host serves. */
+  private Optional<HostMessage.Announce> lastPoll = Optional.empty();
 
   private HostAgent(
       ActorContext<HostAgentCommand> context, Timers<HostAgentCommand> timers, HostSetup setup) {
@@ -124,23 +126,57 @@ public final class HostAgent {
     this.stacks = new HostStacks(table, children, rejoins, system, context.getExecutionContext());
     this.usage = new HostUsageReader(table, rejoins, system);
     this.signals = new ProcSignals(table, children, MeshProps.blockingExecutor(system));
-    stopProcsFirst(CoordinatedShutdown.get(context.getSystem()), context.getSelf());
+    drainFirst(CoordinatedShutdown.get(system), context.getSelf());
+    stopProcsFirst(CoordinatedShutdown.get(system), context.getSelf());
+  }
+
+  /**
+   * Moves the restartable ranks to other hosts when this node shuts down in order. That begins
+   * after the application has finished its requests, and may continue into the next phase.
+   */
+  private void drainFirst(CoordinatedShutdown shutdown, ActorRef<HostAgentCommand> self) {
+    Duration wait = timeForProcs(shutdown, CoordinatedShutdown.PhaseServiceStop());
+    // Grace periods end before the next phase kills the procs, so that busy actors are interrupted.
+    Duration limit =
+        wait.plus(
+            timeForProcs(shutdown, CoordinatedShutdown.PhaseBeforeClusterShutdown())
+                .multipliedBy(3)
+                .dividedBy(4));
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseServiceStop(),
+        "mesh-host-drain",
+        () -> {
+          if (isDowned(shutdown)) {
+            return CompletableFuture.completedFuture(Done.getInstance());
+          }
+          CompletableFuture<Done> drained = new CompletableFuture<>();
+          self.tell(new HostAgentCommand.Leave(limit, drained));
+          stops.whenShutDown().thenAccept(drained::complete);
+          return Background.completeOnTimeout(drained, Done.getInstance(), wait);
+        });
+  }
+
+  /**
+   * Returns three quarters of the timeout that the application has set for a phase of the shutdown.
+   * The rest is needed to kill procs and to report their exits.
+   */
+  private static Duration timeForProcs(CoordinatedShutdown shutdown, String phase) {
+    return DurationConverters.toJava(shutdown.timeout(phase)).multipliedBy(3).dividedBy(4);
+  }
+
+  private static boolean isDowned(CoordinatedShutdown shutdown) {
+    return shutdown
+        .getShutdownReason()
+        .equals(Optional.of(CoordinatedShutdown.clusterDowningReason()));
   }
 
   /**
    * Stops the actors in the host's procs before the host's ActorSystem terminates. The procs of a
    * host that was removed from the cluster may already be running elsewhere, so they get no grace
    * period.
-   *
-   * <p>The application configures the timeout of the shutdown phase. Procs get three quarters of
-   * that timeout, which leaves time to kill them and to report their exits.
    */
   private void stopProcsFirst(CoordinatedShutdown shutdown, ActorRef<HostAgentCommand> self) {
-    Duration limit =
-        DurationConverters.toJava(
-                shutdown.timeout(CoordinatedShutdown.PhaseBeforeClusterShutdown()))
-            .multipliedBy(3)
-            .dividedBy(4);
+    Duration limit = timeForProcs(shutdown, CoordinatedShutdown.PhaseBeforeClusterShutdown());
     Duration actorStopTimeout =
         DurationConverters.toJava(
             shutdown.timeout(CoordinatedShutdown.PhaseActorSystemTerminate()));
@@ -148,9 +184,7 @@ public final class HostAgent {
         CoordinatedShutdown.PhaseBeforeClusterShutdown(),
         "mesh-host-procs",
         () -> {
-          if (shutdown
-              .getShutdownReason()
-              .equals(Optional.of(CoordinatedShutdown.clusterDowningReason()))) {
+          if (isDowned(shutdown)) {
             return CompletableFuture.completedFuture(Done.getInstance());
           }
           CompletableFuture<Boolean> isHandled = new CompletableFuture<>();
@@ -172,14 +206,20 @@ public final class HostAgent {
     Behavior<HostAgentCommand> behavior =
         Behaviors.setup(
             context ->
-                Timers.withTimers(timers -> new HostAgent(context, timers, setup).running()));
+                Timers.withTimers(timers -> new HostAgent(context, timers, setup).running(timers)));
     return Behaviors.transformMessages(
         HostMessage.class, behavior, builder -> builder.match(HostMessage.class, Received::new));
   }
 
-  private Behavior<HostAgentCommand> running() {
+  /** Lets the host on this node run ranks of a service. */
+  public static void declare(ActorRef<HostMessage> agent, ServiceDeclaration<?> service) {
+    agent.unsafeUpcast().tell(new HostAgentCommand.Declare(service));
+  }
+
+  private Behavior<HostAgentCommand> running(Timers<HostAgentCommand> timers) {
     return Behaviors.receive(HostAgentCommand.class)
         .onMessage(Received.class, then(received -> onReceived(received.message())))
+        .onMessage(HostAgentCommand.Declare.class, then(this::onDeclare))
         .onMessage(ChildLaunched.class, then(children::onLaunched))
         .onMessage(ChildExited.class, then(this::onChildExited))
         .onMessage(ProgramReady.class, then(ready -> children.onProgramReady(ready.proc())))
@@ -189,6 +229,7 @@ public final class HostAgent {
         .onMessage(KillDue.class, then(children.stopper()::onKillDue))
         .onMessage(OutputRead.class, read -> onOutputRead())
         .onMessage(StopReplySent.class, then(stops::onReplySent))
+        .onMessage(HostAgentCommand.Leave.class, then(leave -> stops.leave(leave, timers)))
         .onMessage(ShutDown.class, then(this::onShutDown))
         .onMessage(CheckLease.class, then(check -> children.checkLease()))
         .onMessage(NextHeartbeat.class, then(beat -> children.monitor().beat()))
@@ -302,11 +343,8 @@ public final class HostAgent {
     } else if (message instanceof HostMessage.ProcReady ready) {
       children.onReady(ready);
     } else if (message instanceof HostMessage.Announce announce) {
-      mesh = Optional.of(announce.executionId());
-      transport.send(
-          announce.replyTo(),
-          new HostMessage.Announcement(
-              identity(), ProcIncarnations.of(table.procs()), children.health().poll()));
+      lastPoll = Optional.of(announce);
+      announce(announce);
     } else if (message instanceof HostMessage.KeepRecord keep) {
       records.keep(keep.copy(), keep.time(), setup.now());
     } else if (message instanceof HostMessage.ReadRecords read) {
@@ -335,6 +373,22 @@ public final class HostAgent {
     }
   }
 
+  private void onDeclare(HostAgentCommand.Declare declare) {
+    if (children.declare(declare.service())) {
+      lastPoll.ifPresent(this::announce);
+    }
+  }
+
+  private void announce(HostMessage.Announce poll) {
+    transport.send(
+        poll.replyTo(),
+        new HostMessage.Announcement(
+            identity(),
+            ProcIncarnations.of(table.procs()),
+            children.health().poll(),
+            children.services()));
+  }
+
   private void stopWorld(HostMessage.StopWorld stop) {
     StoppedWorld world = new StoppedWorld(stop.world(), stop.newestIncarnation());
     if (!table.hasSuccessor(world)) {
@@ -349,7 +403,10 @@ public final class HostAgent {
     // A host without records or procs names no mesh, because it holds no state of one.
     boolean isUnused = copies.isEmpty() && table.procs().isEmpty();
     return new HostMessage.KeptRecords(
-        setup.node(), epochs.newest(), isUnused ? Optional.empty() : mesh, copies);
+        setup.node(),
+        epochs.newest(),
+        isUnused ? Optional.empty() : lastPoll.map(HostMessage.Announce::executionId),
+        copies);
   }
 
   private HostNode identity() {

@@ -18,11 +18,13 @@ import io.rankmesh.internal.proc.ProcAgentCommand.CloseClient;
 import io.rankmesh.internal.proc.ProcAgentCommand.NewClient;
 import io.rankmesh.internal.proc.ProcMode;
 import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.proc.ServiceDeclaration;
 import io.rankmesh.internal.proc.addressing.ProcMessaging;
 import io.rankmesh.internal.proc.agent.ActorRequests;
 import io.rankmesh.internal.proc.agent.Configuration;
 import io.rankmesh.internal.proc.agent.Handover;
 import io.rankmesh.internal.proc.agent.ProcStop;
+import io.rankmesh.internal.proc.agent.ServiceMember;
 import io.rankmesh.internal.proc.agent.Supervisor;
 import io.rankmesh.internal.proc.agent.SystemJoin;
 import io.rankmesh.internal.proc.core.ActorLeases;
@@ -125,6 +127,7 @@ public final class ProcAgent {
   private final Supervisor supervisor;
   private final ProcStop stop;
   private final LocalProc handle;
+  private final Optional<ServiceMember<?>> member;
   private Optional<ActorRef<?>> joining = Optional.empty();
 
   /** The newest epoch that this proc has joined, or has asked to join. */
@@ -136,7 +139,8 @@ public final class ProcAgent {
       ActorRef<ProcMessage> self,
       ProcSetup setup,
       Epoch known,
-      BooleanSupplier mayRun) {
+      BooleanSupplier mayRun,
+      Optional<ServiceDeclaration<?>> service) {
     context.setLoggerName(ProcAgent.class);
     this.context = context;
     this.timers = timers;
@@ -176,11 +180,12 @@ public final class ProcAgent {
             epochs,
             new ArrayList<>());
     handle = new LocalProc(setup.proc(), self, context.getSelf(), actors);
+    member = service.map(declared -> new ServiceMember<>(declared, timers, setup, actors));
   }
 
   /** Returns the behaviour of an agent that knows no control plane yet. */
   public static Behavior<ProcMessage> create(ProcSetup setup) {
-    return create(setup, new Epoch(0), () -> true);
+    return create(setup, new Epoch(0), () -> true, Optional.empty());
   }
 
   /**
@@ -189,8 +194,13 @@ public final class ProcAgent {
    * @param known newest known epoch of the control plane; commands of older epochs are ignored
    * @param mayRun checked before each message of an actor. Once it has returned false, it must stay
    *     false, and the caller must {@link #kill} the proc.
+   * @param service the service whose member the proc runs, if its world is one
    */
-  public static Behavior<ProcMessage> create(ProcSetup setup, Epoch known, BooleanSupplier mayRun) {
+  public static Behavior<ProcMessage> create(
+      ProcSetup setup,
+      Epoch known,
+      BooleanSupplier mayRun,
+      Optional<ServiceDeclaration<?>> service) {
     return Behaviors.setup(
         outer -> {
           ActorRef<ProcMessage> self = outer.getSelf();
@@ -199,7 +209,8 @@ public final class ProcAgent {
                   context ->
                       Timers.withTimers(
                           timers ->
-                              new ProcAgent(context, timers, self, setup, known, mayRun).start()));
+                              new ProcAgent(context, timers, self, setup, known, mayRun, service)
+                                  .start()));
           return Behaviors.transformMessages(
               ProcMessage.class, agent, cases -> cases.matchAny(ProcAgentCommand.Received::new));
         });
@@ -220,6 +231,7 @@ public final class ProcAgent {
 
   private Behavior<ProcAgentCommand> start() {
     LocalProcs.get(context.getSystem()).add(handle);
+    member.ifPresent(ServiceMember::start);
     if (setup.mode() == ProcMode.JOINING) {
       join(epochs.newest());
     }
@@ -233,6 +245,9 @@ public final class ProcAgent {
         .onMessage(
             ProcAgentCommand.RetryAddresses.class, then(retry -> messaging.addresses().retry()))
         .onMessage(ProcAgentCommand.SelfCheck.class, then(timer -> actors.onSelfCheck()))
+        .onMessage(
+            ProcAgentCommand.StartMember.class,
+            then(timer -> member.ifPresent(ServiceMember::start)))
         .onMessage(ProcAgentCommand.ActorBegan.class, then(actors::onBegan))
         .onMessage(ProcAgentCommand.StartTimeout.class, then(actors::onStartTimeout))
         .onMessage(
@@ -246,6 +261,9 @@ public final class ProcAgent {
         .onMessage(ProcAgentCommand.HandedOver.class, then(stop.handover()::onHandedOver))
         .onMessage(
             ProcAgentCommand.HandoverTimeout.class, then(timer -> stop.handover().stopActors()))
+        .onMessage(
+            ProcAgentCommand.MailboxTimeout.class,
+            then(timer -> member.ifPresent(ServiceMember::skipMailbox)))
         .onMessage(ProcAgentCommand.ProcStopTimeout.class, then(stop::onTimeout))
         .onMessage(ProcAgentCommand.SpawnLocally.class, this::onSpawnLocally)
         .onMessage(NewClient.class, then(this::onNewClient))
@@ -483,6 +501,7 @@ public final class ProcAgent {
   }
 
   private Behavior<ProcAgentCommand> onActorTerminated(Terminated signal) {
+    member.ifPresent(own -> own.onTerminated(signal.getRef()));
     return actors.onActorTerminated(signal, this::supervise)
         ? stop.terminateIfStopped()
         : stop.end(1);

@@ -157,11 +157,24 @@ public sealed interface FailureCause {
     }
   }
 
+  /**
+   * The member of a service could not take the message in time. The message was certainly not
+   * delivered, so it is safe to send it again.
+   *
+   * @param why what the rank is waiting for, or why this node can't use the service
+   */
+  record ServiceUnavailable(String why) implements FailureCause {
+    @Override
+    public String toString() {
+      return why;
+    }
+  }
+
   /** The sender's ActorSystem terminated before it had sent the message. */
   record SenderTerminated() implements FailureCause {
     @Override
     public String toString() {
-      return "its sender terminated first; wait for the outcome with deliver";
+      return "its sender terminated first; wait for the outcome of each deliver or ask";
     }
   }
 

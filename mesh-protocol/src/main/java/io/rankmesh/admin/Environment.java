@@ -2,6 +2,7 @@ package io.rankmesh.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rankmesh.topology.Labels;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +20,15 @@ public sealed interface Environment {
    * terminate with the host's JVM.
    */
   record Local() implements Environment {}
+
+  /**
+   * Runs the procs like {@link Local}, but only on hosts that have declared the world with {@code
+   * Mesh.service}. Each proc runs one member of the service. Only the mesh creates such worlds.
+   */
+  record Service() implements Environment {
+    /** The label that the world of each service has. */
+    public static final Labels LABEL = Labels.of("mesh-service", "true");
+  }
 
   /**
    * Runs the procs in JVMs that their host starts for the world, with the host's class path.
@@ -203,6 +213,11 @@ public sealed interface Environment {
         }
       }
     }
+  }
+
+  /** Returns whether the procs run inside the JVM of their host. */
+  default boolean runsInHost() {
+    return this instanceof Local || this instanceof Service;
   }
 
   /** Returns the jars and files that hosts need for the procs. */

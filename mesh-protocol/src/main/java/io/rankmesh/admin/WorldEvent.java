@@ -117,8 +117,8 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
   }
 
   /**
-   * The program of a rank may not work as its user expects, for example because it has left
-   * processes behind. Snapshots do not contain warnings, so only current subscribers see them.
+   * A rank may not work as its user expects, for example because its program has left processes
+   * behind. Snapshots do not contain warnings, so only current subscribers see them.
    *
    * @param warning completes a sentence that begins with the proc
    */

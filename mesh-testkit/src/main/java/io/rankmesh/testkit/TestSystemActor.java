@@ -36,6 +36,7 @@ import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -148,7 +149,7 @@ public final class TestSystemActor {
     polled
         .expectMessageClass(HostMessage.Announce.class)
         .replyTo()
-        .tell(new HostMessage.Announcement(node, List.of(), Optional.empty()));
+        .tell(new HostMessage.Announcement(node, List.of(), Optional.empty(), Map.of()));
     return agent;
   }
 

@@ -23,6 +23,7 @@ import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,7 +79,9 @@ class HostPollingTest {
     plane.timePasses(SystemSettings.from(KIT.system().settings().config()).hostReportInterval());
     poll()
         .replyTo()
-        .tell(new HostMessage.Announcement(idle.host(), List.of(unwanted), Optional.empty()));
+        .tell(
+            new HostMessage.Announcement(
+                idle.host(), List.of(unwanted), Optional.empty(), Map.of()));
 
     assertThat(agent.expectMessageClass(HostMessage.TerminateProcs.class).procs())
         .isEqualTo(unwanted);
@@ -106,7 +109,9 @@ class HostPollingTest {
     hostIsUp("h");
     HostNode host = plane.announcement("h", Optional.empty(), agent).host();
 
-    poll().replyTo().tell(new HostMessage.Announcement(host, List.of(), Optional.of("no fork")));
+    poll()
+        .replyTo()
+        .tell(new HostMessage.Announcement(host, List.of(), Optional.of("no fork"), Map.of()));
 
     assertThat(plane.snapshot().idleHosts()).containsExactly("h");
   }

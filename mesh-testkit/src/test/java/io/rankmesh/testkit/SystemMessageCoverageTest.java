@@ -12,6 +12,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.Change.Generation;
 import io.rankmesh.protocol.system.HistoryQuery;
@@ -77,6 +78,7 @@ class SystemMessageCoverageTest {
             new ProcAddress("akka://mesh/h"),
             List.of(7),
             anyone()),
+        new HostReport.Leaving(new ClusterNode("h", 1), anyone()),
         new HostReport.ProcLoading(PROC, 1, "loads"),
         new HostReport.ProcResponsiveness(PROC, 1, true),
         new HostReport.ProcWarning(PROC, 1, "warns"),

@@ -44,6 +44,7 @@ import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -141,7 +142,8 @@ final class TestPlane {
     return new HostMessage.Announcement(
         new HostNode(node, life(incarnation()), dedicated, addressOf(agent.ref())),
         List.of(),
-        Optional.empty());
+        Optional.empty(),
+        Map.of());
   }
 
   private ProcAddress addressOf(ActorRef<?> agent) {

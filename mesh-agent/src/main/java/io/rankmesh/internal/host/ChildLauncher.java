@@ -26,6 +26,7 @@ import io.rankmesh.internal.host.outputstore.OutputStore;
 import io.rankmesh.internal.os.Platform;
 import io.rankmesh.internal.os.Signals;
 import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.proc.ServiceDeclaration;
 import io.rankmesh.internal.settings.DebugTarget;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.shell.CommandException;
@@ -137,8 +138,9 @@ final class ChildLauncher {
    * Starts a LOCAL proc.
    *
    * @param epoch the epoch of the newest known control plane; the proc ignores older ones
+   * @param service the service whose member the proc runs, if its world is one
    */
-  LocalChild startLocal(Launch launch, Epoch epoch) {
+  LocalChild startLocal(Launch launch, Epoch epoch, Optional<ServiceDeclaration<?>> service) {
     ProcIncarnation proc = launch.proc();
     ActorRef<HostAgentCommand> host = context.getSelf();
     host.tell(new ChildLaunched(proc, setup.pid(), Optional.empty()));
@@ -148,6 +150,7 @@ final class ChildLauncher {
             setup.pid(),
             launch.isPlannedRestart(),
             epoch,
+            service,
             code -> host.tell(exited(proc, new Outcome.Exited(code))));
     return new LocalChild(
         agent,
@@ -168,6 +171,7 @@ final class ChildLauncher {
       long pid,
       boolean isPlannedRestart,
       Epoch epoch,
+      Optional<ServiceDeclaration<?>> service,
       IntConsumer onTerminated) {
     ActorRef<HostAgentCommand> host = context.getSelf();
     ProcSetup procSetup =
@@ -191,7 +195,7 @@ final class ChildLauncher {
     BooleanSupplier mayRun = term.isPresent() ? term.get()::isHeld : () -> true;
     ActorRef<ProcMessage> agent =
         context.spawn(
-            ProcAgent.create(procSetup, epoch, mayRun), proc.agentName(), MeshProps.AGENT);
+            ProcAgent.create(procSetup, epoch, mayRun, service), proc.agentName(), MeshProps.AGENT);
     context.watchWith(agent, new HostAgentCommand.AgentTerminated(proc));
     return agent;
   }
@@ -202,7 +206,7 @@ final class ChildLauncher {
    */
   ProcessChild startAgent(ProcIncarnation proc, ProcessChild program, Epoch epoch) {
     long pid = program.launched().join().pid();
-    ActorRef<ProcMessage> agent = startAgent(proc, pid, false, epoch, code -> {});
+    ActorRef<ProcMessage> agent = startAgent(proc, pid, false, epoch, Optional.empty(), code -> {});
     return new ProcessChild(
         program.code(),
         program.launched(),

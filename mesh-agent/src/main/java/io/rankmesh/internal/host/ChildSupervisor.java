@@ -2,6 +2,7 @@ package io.rankmesh.internal.host;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
+import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Inspection.ChildState;
 import io.rankmesh.admin.ProcExit;
@@ -24,6 +25,7 @@ import io.rankmesh.internal.host.core.SpawnPlanner.Exited;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
 import io.rankmesh.internal.host.core.StoppedWorld;
 import io.rankmesh.internal.host.outputstore.OutputStore;
+import io.rankmesh.internal.proc.ServiceDeclaration;
 import io.rankmesh.internal.subprocess.ChildProcess;
 import io.rankmesh.internal.subprocess.LeaseTerm;
 import io.rankmesh.internal.time.Timers;
@@ -45,6 +47,7 @@ import io.rankmesh.protocol.system.HostReport.ProcsExited;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,6 +57,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /**
  * Takes each proc of a host from its start to its exit. Reports both to the control plane once, and
@@ -82,6 +86,14 @@ public final class ChildSupervisor {
   private final LeasedProcs leased;
   private final ProcStopper stopper;
   private final Map<ProcIncarnation, RunningChild> running = new HashMap<>();
+  private final Map<WorldId, ServiceDeclaration<?>> services = new HashMap<>();
+
+  /**
+   * The procs of services whose actors have not all terminated, each with its exit if the host has
+   * abandoned it. That exit is not reported yet, because a blocked member would then run beside its
+   * successor.
+   */
+  private final Map<ProcIncarnation, Optional<Exited>> members = new HashMap<>();
 
   /**
    * @param batcher forwards reports to the control plane
@@ -111,6 +123,17 @@ public final class ChildSupervisor {
     this.stopper =
         new ProcStopper(
             timers, setup.settings().exitTimeout(), table, rejoins, monitor, running::get);
+  }
+
+  /** Lets this host run ranks of a service. Returns false if it was declared before. */
+  public boolean declare(ServiceDeclaration<?> service) {
+    return services.putIfAbsent(service.name(), service) == null;
+  }
+
+  /** Returns the shape of each declared service. */
+  public Map<WorldId, Shape> services() {
+    return services.values().stream()
+        .collect(Collectors.toMap(ServiceDeclaration::name, ServiceDeclaration::shape));
   }
 
   /**
@@ -171,10 +194,15 @@ public final class ChildSupervisor {
 
   private void startLocal(Launch launch) {
     ProcIncarnation proc = launch.proc();
-    LocalChild child = launcher.startLocal(launch, rejoins.newest());
+    Optional<ServiceDeclaration<?>> service =
+        launch.environment() instanceof Environment.Service
+            ? Optional.ofNullable(services.get(proc.proc().world()))
+            : Optional.empty();
+    LocalChild child = launcher.startLocal(launch, rejoins.newest(), service);
     rejoins.onJoined(proc, child.agent(), rejoins.newest());
     running.put(proc, child);
     lifecycle.agentStarted(proc);
+    service.ifPresent(any -> members.put(proc, Optional.empty()));
   }
 
   /**
@@ -282,6 +310,7 @@ public final class ChildSupervisor {
    * its process. Returns the requests to stop a world or the host that are now complete.
    */
   public List<StopDone> onAgentTerminated(ProcIncarnation proc) {
+    Optional.ofNullable(members.remove(proc)).ifPresent(exit -> report(exit.stream().toList()));
     if (!lifecycle.agentTerminated(proc)) {
       stopper.stop(proc, "its agent has stopped");
       return List.of();
@@ -404,8 +433,13 @@ public final class ChildSupervisor {
   /** Reports the procs of a JVM in one message, so that they are also restarted together. */
   private void report(List<Exited> exited) {
     Map<ProcExit, List<ProcIncarnation>> alike = new LinkedHashMap<>();
-    exited.forEach(
-        one -> alike.computeIfAbsent(one.exit(), first -> new ArrayList<>()).add(one.proc()));
+    for (Exited one : exited) {
+      if (members.containsKey(one.proc())) {
+        members.put(one.proc(), Optional.of(one));
+      } else {
+        alike.computeIfAbsent(one.exit(), first -> new ArrayList<>()).add(one.proc());
+      }
+    }
     alike.forEach((exit, procs) -> ProcIncarnations.of(procs).forEach(some -> report(some, exit)));
   }
 

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.AskPattern;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.host.HostAgentCommand.OutputRead;
 import io.rankmesh.internal.host.HostAgentCommand.StopReplySent;
 import io.rankmesh.internal.host.core.ChildTable;
@@ -14,7 +16,12 @@ import io.rankmesh.internal.host.core.StoppedWorld;
 import io.rankmesh.internal.host.outputstore.OutputStore;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.protocol.ControlTransport;
+import io.rankmesh.internal.time.Timers;
+import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.system.HostReport;
+import io.rankmesh.protocol.system.SystemMessage;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +35,9 @@ import java.util.concurrent.CompletionStage;
  * plane, or the shutdown of the host's process.
  */
 public final class HostStops {
+  /** The interval at which a leaving host asks the control plane whether its ranks have moved. */
+  private static final Duration LEAVE_INTERVAL = Duration.ofMillis(200);
+
   private final ActorContext<HostAgentCommand> context;
   private final HostSetup setup;
   private final ChildTable table;
@@ -37,6 +47,7 @@ public final class HostStops {
   private final ActorRef<ControlPlaneBatcher.Command> controlPlane;
   private final Map<Long, ActorRef<HostStopResult>> callers = new HashMap<>();
   private final CompletableFuture<Done> shutDown = new CompletableFuture<>();
+  private boolean awaitsDrain;
 
   /**
    * @param controlPlane the {@link ControlPlaneBatcher}
@@ -68,6 +79,32 @@ public final class HostStops {
     callers.put(stop, caller);
     table.awaited(stop).forEach(proc -> children.stopper().stopWithWorld(proc, gracePeriod));
     table.complete().forEach(this::reply);
+  }
+
+  /** Asks the control plane to move the restartable ranks, because the host's node shuts down. */
+  public void leave(HostAgentCommand.Leave leave, Timers<HostAgentCommand> timers) {
+    if (shutDown.isDone()) {
+      return;
+    }
+    children.stopper().limitGracePeriods(leave.limit());
+    ClusterNode node = new ClusterNode(setup.node(), setup.incarnation().nodeUid());
+    Background.fromAkka(
+            AskPattern.<SystemMessage, Ack>ask(
+                setup.controlPlane(),
+                replyTo -> new HostReport.Leaving(node, replyTo),
+                setup.procSettings().retryInterval(),
+                context.getSystem().scheduler()))
+        .thenRun(() -> leave.drained().complete(Done.getInstance()));
+    if (!awaitsDrain && table.running().stream().anyMatch(child -> child.launch().isLeased())) {
+      awaitsDrain = true;
+      context
+          .getLog()
+          .info("host on {}: draining, because its node is shutting down", setup.node());
+    }
+    if (!awaitsDrain) {
+      leave.drained().complete(Done.getInstance());
+    }
+    timers.startSingleTimer(leave, LEAVE_INTERVAL);
   }
 
   /** Stops all procs because the host's own process exits, and kills them after the limit. */

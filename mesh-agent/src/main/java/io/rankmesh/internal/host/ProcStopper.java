@@ -13,6 +13,7 @@ import io.rankmesh.internal.host.RunningChild.LocalChild;
 import io.rankmesh.internal.host.RunningChild.ProcessChild;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.subprocess.ChildProcess;
+import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.proc.ProcMessage;
@@ -54,6 +55,9 @@ public final class ProcStopper {
    */
   private final Map<ProcIncarnation, UnaryOperator<ProcExit>> causes = new HashMap<>();
 
+  /** When all grace periods must end, once the host's node has begun to shut down. */
+  private Optional<Instant> lastGraceEnds = Optional.empty();
+
   /** Why a proc stops. */
   private enum Kind {
     PLANNED_CHANGE,
@@ -84,6 +88,32 @@ public final class ProcStopper {
     this.rejoins = rejoins;
     this.monitor = monitor;
     this.children = children;
+  }
+
+  /**
+   * Limits the grace periods of restarts and moves to the time that the host has left, including
+   * those of LOCAL procs that are already stopping. Only the first call has an effect.
+   */
+  void limitGracePeriods(Duration left) {
+    if (lastGraceEnds.isPresent()) {
+      return;
+    }
+    lastGraceEnds = Optional.of(AwakeClock.instant().plus(left));
+    stops.forEach(
+        (proc, stop) -> {
+          if (stop.kind == Kind.PLANNED_CHANGE
+              && left.compareTo(stop.gracePeriod) < 0
+              && children.apply(proc) instanceof LocalChild local) {
+            local.agent().tell(new ProcMessage.HandOver("its host is shutting down", left));
+          }
+        });
+  }
+
+  private Duration gracePeriod(ProcIncarnation proc) {
+    Duration own = table.launch(proc).gracePeriod();
+    Duration left =
+        lastGraceEnds.map(end -> Duration.between(AwakeClock.instant(), end)).orElse(own);
+    return left.isNegative() ? Duration.ZERO : Collections.min(List.of(own, left));
   }
 
   /** Stops a proc within the grace period of its world. */
@@ -121,7 +151,7 @@ public final class ProcStopper {
     }
     for (ProcIncarnation each : table.sharing(proc)) {
       if (!stops.containsKey(each)) {
-        begin(each, new Stop(table.launch(each).gracePeriod(), kind));
+        begin(each, new Stop(gracePeriod(each), kind));
         notifyProc(each, reason);
       }
     }

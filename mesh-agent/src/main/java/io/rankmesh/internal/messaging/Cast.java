@@ -26,11 +26,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Serialized messages for many receivers, ready to be sent as one envelope for each. Receivers on
- * this node get the message object itself.
+ * this node get the message object itself, unless they are members of a service.
  */
 public final class Cast {
   private final Router router;
@@ -38,6 +39,7 @@ public final class Cast {
   private final Map<Integer, Message> ofRank = new HashMap<>();
   private @Nullable Message ofAll; // null if each receiver has its own message
   private long payloadBytes;
+  private Outbox.Bodies onOtherNode = (rank, node) -> Optional.empty();
 
   /** The two bodies of a message: one for receivers on this node, and one for all others. */
   private record Message(MessageBody here, MessageBody elsewhere) {}
@@ -62,23 +64,46 @@ public final class Cast {
    * Serializes a message for each receiver. Messages often differ only in a small part, such as the
    * reply reference, so consecutive messages share their large arrays if these are equal.
    *
-   * @param messageOf creates a message from the rank in the world and the address of its node
+   * @param messageOf creates a message from the rank in the world
    * @throws IllegalArgumentException as {@link #ofAll}
    */
-  public static Cast ofEach(
-      Router router, Receivers receivers, BiFunction<Integer, String, ?> messageOf) {
+  public static Cast ofEach(Router router, Receivers receivers, IntFunction<?> messageOf) {
     Cast cast = new Cast(router, receivers);
     Payload last = null;
-    for (Map.Entry<Route, List<Target>> group : receivers.byRoute().entrySet()) {
-      String node = group.getKey() instanceof Route.ToNode to ? to.node() : router.links.self();
-      for (Target target : group.getValue()) {
-        int rank = Receivers.rankOf(target);
-        Object message = messageOf.apply(rank, node);
-        Payload own = router.codec.encode(message);
-        last = last == null ? own : own.sharingAttachmentsWith(last);
-        cast.ofRank.put(rank, cast.add(message, last));
-      }
+    for (int rank : receivers.ranks().toArray()) {
+      Object message = messageOf.apply(rank);
+      Payload own = router.codec.encode(message);
+      last = last == null ? own : own.sharingAttachmentsWith(last);
+      cast.ofRank.put(rank, cast.add(message, last));
     }
+    return cast;
+  }
+
+  /**
+   * Serializes a message for each receiver that is valid only on the receiver's node.
+   *
+   * @param messageOf creates a message from the rank in the world and the address of its node. It
+   *     is called again if the rank of a service moves before the message is delivered.
+   * @throws IllegalArgumentException as {@link #ofAll}
+   */
+  public static Cast ofEachNode(
+      Router router, Receivers receivers, BiFunction<Integer, String, ?> messageOf) {
+    Map<Integer, String> nodes = new HashMap<>();
+    receivers
+        .byRoute()
+        .forEach(
+            (route, targets) ->
+                targets.stream()
+                    .map(Receivers::rankOf)
+                    .forEach(
+                        rank -> nodes.put(rank, route.nodeOf(rank).orElse(router.links.self()))));
+    Cast cast =
+        ofEach(router, receivers, rank -> messageOf.apply(rank, requireNonNull(nodes.get(rank))));
+    cast.onOtherNode =
+        (rank, node) ->
+            node.equals(nodes.get(rank))
+                ? Optional.empty()
+                : Optional.of(router.serialize(messageOf.apply(rank, node)));
     return cast;
   }
 
@@ -139,7 +164,11 @@ public final class Cast {
                 : last.copyFor(target, body);
         messages.add(last);
       }
-      router.send(group.getKey(), messages);
+      if (group.getKey() instanceof Route.ToService service) {
+        service.outbox().post(messages, onOtherNode);
+      } else {
+        router.send(group.getKey(), messages);
+      }
     }
   }
 

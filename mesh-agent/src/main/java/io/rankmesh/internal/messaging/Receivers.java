@@ -29,6 +29,13 @@ public record Receivers(
     return byRoute.values().stream().flatMap(List::stream).mapToInt(Receivers::rankOf);
   }
 
+  /** Returns the outbox in which messages wait, if the actors are the members of a service. */
+  public Optional<Outbox> outbox() {
+    return byRoute.size() == 1 && byRoute.keySet().iterator().next() instanceof Route.ToService to
+        ? Optional.of(to.outbox())
+        : Optional.empty();
+  }
+
   public int size() {
     int size = 0;
     for (List<Target> targets : byRoute.values()) {

@@ -26,6 +26,9 @@ public sealed interface ProcAgentCommand extends DeadLetterSuppression {
   /** The next check for actors whose lease has expired is due. */
   record SelfCheck() implements ProcAgentCommand {}
 
+  /** The backoff after the termination of a service's member is over. */
+  record StartMember() implements ProcAgentCommand {}
+
   /** The behaviour of an actor has been created. */
   record ActorBegan(ActorId actor, ActorRef<?> ref) implements ProcAgentCommand {}
 
@@ -68,6 +71,11 @@ public sealed interface ProcAgentCommand extends DeadLetterSuppression {
    * expired.
    */
   record HandoverTimeout() implements ProcAgentCommand {}
+
+  /**
+   * In a planned stop, the member of a service must leave the rest of its mailbox to its successor.
+   */
+  record MailboxTimeout() implements ProcAgentCommand {}
 
   /** The time for all actors of a stopping proc has expired. */
   record ProcStopTimeout(Duration after) implements ProcAgentCommand {}

@@ -10,11 +10,15 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.admin.Environment;
+import io.rankmesh.agent.HostAgent;
+import io.rankmesh.internal.proc.ServiceDeclaration;
 import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
 import io.rankmesh.protocol.proc.MeshAgentMessage.GspawnResult;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.testing.Waiting;
+import io.rankmesh.topology.WorldId;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -46,6 +50,16 @@ final class BlockedActors {
             Optional.empty(),
             Optional.empty(),
             caller.getRef()));
+    Waiting.await(entered);
+  }
+
+  /**
+   * Starts such an actor as the member of a service on rank 0. Returns when it blocks its thread.
+   */
+  void serve(TestHost host, WorldId service) {
+    HostAgent.declare(
+        host.agent, new ServiceDeclaration<>(service, TestHost.SHAPE, String.class, this::block));
+    host.spawn(new Environment.Service(), service, 0);
     Waiting.await(entered);
   }
 

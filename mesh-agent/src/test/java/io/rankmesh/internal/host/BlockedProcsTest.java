@@ -17,6 +17,7 @@ import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.testing.TestKits;
+import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
@@ -114,6 +115,22 @@ class BlockedProcsTest {
         .containsExactly(TestHost.START + 1);
     assertThat(second.incarnation().number()).isEqualTo(TestHost.START + 1);
     host.exits.expectNoMessage(Duration.ZERO);
+  }
+
+  @Test
+  void theRankOfAServiceStaysTakenWhileItsMemberIsBlocked() {
+    host = new TestHost(kit);
+    host.blockedActors.serve(host, TestHost.SERVE);
+    proc = host.joins.receiveMessage();
+    proc.agent().tell(new ProcMessage.HandOver("a move", TestHost.LONG));
+    proc.agent().tell(new ProcMessage.HandOver("a shutdown", SHORT));
+    Waiting.until("the host to give up", () -> host.procs().isEmpty());
+
+    host.spawn(TestHost.sh("exit 0"), TRAIN, 0);
+    host.exits.expectMessage(TestHost.exited(TRAIN.proc(0), new Exited(0)));
+    host.blockedActors.release();
+
+    host.exits.expectMessage(TestHost.exited(TestHost.SERVE.proc(0), new Exited(1)));
   }
 
   @Test

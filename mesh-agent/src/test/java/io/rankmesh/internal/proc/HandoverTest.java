@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.NoSuchName;
@@ -19,6 +20,7 @@ import io.rankmesh.protocol.proc.ProcMessage.Snapshot;
 import io.rankmesh.protocol.proc.ResourceMessage.StopAll;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.PortId;
+import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
@@ -100,6 +102,29 @@ class HandoverTest {
     awaitExit();
     send(5);
     expectReturned(5, 6);
+  }
+
+  @Test
+  void theMemberOfAServiceReturnsTheRestOfALongMailbox() {
+    proc =
+        new NodeProc(
+            shared,
+            new ServiceDeclaration<>(world, Shape.parse("part=2"), Object.class, spawn -> busy()));
+    proc.join();
+    sender.hears(proc);
+    PortId member = proc.actor(world.name()).inbox();
+    client.send(member, 0);
+    heard.expectMessage(0);
+    client.send(member, 1);
+    here.awaitInMailboxes(shared, 1);
+    handOver(LONG);
+
+    proc.agent.<Object>unsafeUpcast().tell(new ProcAgentCommand.MailboxTimeout());
+    proc.settle();
+    released.countDown();
+
+    expectReturned(1);
+    awaitExit();
   }
 
   @Test
@@ -244,19 +269,20 @@ class HandoverTest {
   private void startBusyActor(NodeProc on) {
     proc = on;
     sender.hears(proc);
-    proc.spawn(
-        "worker",
-        Object.class,
-        Behaviors.receiveMessage(
-            message -> {
-              heard.getRef().tell(message);
-              Waiting.await(released);
-              return Behaviors.same();
-            }));
+    proc.spawn("worker", Object.class, busy());
     client.send(inbox, 0);
     heard.expectMessage(0);
     send(1);
     here.awaitInMailboxes(proc.node, 2);
+  }
+
+  private Behavior<Object> busy() {
+    return Behaviors.receiveMessage(
+        message -> {
+          heard.getRef().tell(message);
+          Waiting.await(released);
+          return Behaviors.same();
+        });
   }
 
   /** Sends a number by name, and casts the next one. */

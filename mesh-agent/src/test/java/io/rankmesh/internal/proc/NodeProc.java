@@ -58,6 +58,29 @@ final class NodeProc {
       long number,
       boolean isSole,
       boolean isPlannedRestart) {
+    this(node, id, mode, number, isSole, isPlannedRestart, Optional.empty());
+  }
+
+  /** Creates the proc of a service's rank 0. */
+  NodeProc(TestNode node, ServiceDeclaration<?> service) {
+    this(
+        node,
+        service.name().proc(0).toString(),
+        ProcMode.JOINING,
+        1,
+        false,
+        false,
+        Optional.of(service));
+  }
+
+  private NodeProc(
+      TestNode node,
+      String id,
+      ProcMode mode,
+      long number,
+      boolean isSole,
+      boolean isPlannedRestart,
+      Optional<ServiceDeclaration<?>> service) {
     this.node = node;
     this.id = ProcId.parse(id);
     this.incarnation = new Incarnation(number, node.uid());
@@ -85,7 +108,8 @@ final class NodeProc {
             ? node.kit
                 .system()
                 .systemActorOf(ProcAgent.create(setup), ProcAddress.JVM_AGENT, MeshProps.AGENT)
-            : node.kit.spawn(ProcAgent.create(setup), MeshProps.AGENT);
+            : node.kit.spawn(
+                ProcAgent.create(setup, new Epoch(0), () -> true, service), MeshProps.AGENT);
   }
 
   void join() {

@@ -75,7 +75,7 @@ final class TestCaster {
   }
 
   void scatter(Receivers to, IntFunction<?> ofRank) {
-    Cast.ofEach(router, to, (rank, at) -> ofRank.apply(rank)).send(onReturned, Runnable::run);
+    Cast.ofEach(router, to, ofRank::apply).send(onReturned, Runnable::run);
   }
 
   /** Sends one request, in which each receiver finds its own reply reference. */
@@ -95,7 +95,7 @@ final class TestCaster {
     BiFunction<Integer, String, ?> onNode =
         (rank, at) ->
             request.apply(rank, answers.refs.refOn(at, ReplyRefs.nameOf(answers.id, rank)));
-    return answers.of(Cast.ofEach(router, to, onNode), Optional.empty());
+    return answers.of(Cast.ofEachNode(router, to, onNode), Optional.empty());
   }
 
   /** The replies to an ask, and a {@link AskFailure} for each failure. */

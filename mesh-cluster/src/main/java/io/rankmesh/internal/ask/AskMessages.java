@@ -100,7 +100,7 @@ public sealed interface AskMessages<M, R> {
               message.apply(
                   recipients.positions().applyAsInt(rank),
                   refs.refOn(node, ReplyRefs.nameOf(ask, rank)));
-      return Cast.ofEach(router, recipients.group(), onNode);
+      return Cast.ofEachNode(router, recipients.group(), onNode);
     }
   }
 }

@@ -7,12 +7,14 @@ import akka.actor.typed.ActorSystem;
 import io.rankmesh.Reply;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent.ProcLost;
+import io.rankmesh.internal.cache.CachedRank;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.messaging.Outbox;
 import io.rankmesh.internal.messaging.ReplyRefs;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.settings.MeshProps;
@@ -25,6 +27,7 @@ import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +67,16 @@ public final class Gather<R> implements WorldWatch.Listener {
   private final AtomicInteger unhandled = new AtomicInteger(1);
 
   private final Executor threads;
+
+  /** Where the requests to a service wait. Such a request survives the loss of its rank's proc. */
+  private final Optional<Outbox> outbox;
+
+  /** The incarnation that has begun to handle the request, for each such rank of a service. */
+  private final Map<Integer, Long> delivered = new HashMap<>();
+
+  private final String id;
+  private @Nullable WorldWatch watch; // set before the first event is handled
+
   private @Nullable Deadlines deadlines; // set before the first event is handled
   private boolean isAwaitingCauses;
 
@@ -102,10 +115,16 @@ public final class Gather<R> implements WorldWatch.Listener {
     this.settled = settled;
     this.state = new GatherState<>(request, new PayloadCodec(system));
     this.recipients = request.recipients();
+    this.outbox = recipients.group().outbox();
+    this.id = ReplyRefs.get(system).newName();
   }
 
   /** Sends a request to actors of a world, and diagnoses failures. */
   public static <R, T> CompletableFuture<T> ask(WorldClient world, Request<R, T> request) {
+    if (world.service().isPresent()) {
+      return askOnly(
+          world, request); // the outbox names the cause, and a diagnosis would outlast the timeout
+    }
     FailureDiagnosis diagnosis = new FailureDiagnosis(world, request.recipients());
     return send(world, request).thenCompose(diagnosis::of).thenApply(request.sink()::result);
   }
@@ -133,9 +152,12 @@ public final class Gather<R> implements WorldWatch.Listener {
    */
   void start(Request<R, ?> request, WorldWatch world) {
     try {
+      watch = world;
       CachedWorld known = world.add(this);
       settled.whenComplete((failures, error) -> world.remove(this));
-      if (known.end().isPresent()) {
+      if (outbox.isPresent()) {
+        send(request);
+      } else if (known.end().isPresent()) {
         enqueue(() -> state.failOutstanding(known.end().get()));
       } else {
         onLost(
@@ -156,7 +178,7 @@ public final class Gather<R> implements WorldWatch.Listener {
 
   private void send(Request<R, ?> request) {
     ReplyRefs refs = ReplyRefs.get(system);
-    String id = refs.newName();
+    String ask = id; // a request that referred to this gather would keep its replies in memory
     if (!state.hasAllProcs() || state.isComplete()) {
       enqueue(state::failAbsent);
     }
@@ -165,6 +187,9 @@ public final class Gather<R> implements WorldWatch.Listener {
     settled.whenComplete(
         (failures, error) -> {
           refs.close(id, handler);
+          if (error != null) {
+            outbox.ifPresent(waiting -> waiting.withdraw(id, recipients.ranks(), () -> {}));
+          }
           timers.forEach(Cancellable::cancel);
         });
     Router router = Router.get(system);
@@ -187,7 +212,7 @@ public final class Gather<R> implements WorldWatch.Listener {
         .send(
             request.caller().orElse(Router.CLIENT),
             Optional.of(replyTo),
-            returned -> onReturned(refs, id, returned));
+            returned -> onReturned(refs, ask, returned));
     checkDeadlinesAfter(deadlines.remaining(now));
   }
 
@@ -206,6 +231,12 @@ public final class Gather<R> implements WorldWatch.Listener {
       Payload payload = reply.body().payload().orElseThrow();
       int rank = reply.sender().owner().rank().value();
       enqueue(() -> onResult(() -> state.onReply(rank, payload)));
+    } else if (message instanceof Outbox.Delivered request) {
+      enqueue(
+          () -> {
+            delivered.put(request.rank(), request.incarnation());
+            failIfLost(request.rank());
+          });
     } else if (message instanceof AskFailure failure) {
       enqueue(() -> onResult(() -> state.onFailure(failure)));
     } else {
@@ -231,8 +262,20 @@ public final class Gather<R> implements WorldWatch.Listener {
 
   @Override
   public void onChange(WorldDiff change) {
+    if (outbox.isPresent()) {
+      enqueue(() -> change.ranks().stream().forEach(this::failIfLost));
+      return;
+    }
     onLost(change.ends());
     change.after().end().ifPresent(this::onTerminated);
+  }
+
+  /** Fails the member of a service if the proc that has taken its request has ended. */
+  private void failIfLost(int rank) {
+    CachedRank now = requireNonNull(watch).state().rank(rank);
+    Optional.ofNullable(delivered.get(rank))
+        .flatMap(now::endOf)
+        .ifPresent(end -> onLost(new ProcLost(now.id(), end)));
   }
 
   private void onLost(List<ProcLost> procs) {
@@ -289,8 +332,22 @@ public final class Gather<R> implements WorldWatch.Listener {
       checkDeadlinesAfter(Math.max(0, deadlines().remaining(timing.clock().getAsLong())));
       return;
     }
+    if (outbox.isEmpty()) {
+      timeOut(expired.get());
+      return;
+    }
+    int[] undelivered =
+        state
+            .outstanding()
+            .map(position -> recipients.ranks()[position])
+            .filter(rank -> !delivered.containsKey(rank))
+            .toArray();
+    outbox.get().withdraw(id, undelivered, () -> enqueue(() -> timeOut(expired.get())));
+  }
+
+  private void timeOut(String why) {
     for (int position : state.outstanding().toArray()) {
-      state.onTimeout(position, expired.get());
+      state.onTimeout(position, why);
     }
   }
 

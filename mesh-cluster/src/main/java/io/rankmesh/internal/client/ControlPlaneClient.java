@@ -22,6 +22,7 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.client.RetriedRequest.Request;
 import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.internal.proc.ServiceDeclaration;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
@@ -82,6 +83,7 @@ public final class ControlPlaneClient {
   private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
   private final RequestedStops stops = new RequestedStops();
   private final Map<WorldRef, WorldWatch> watches = new ConcurrentHashMap<>();
+  private final Map<WorldId, ServiceClient> services = new ConcurrentHashMap<>();
   private final Set<WorldRef> owned = ConcurrentHashMap.newKeySet();
   private volatile boolean isTerminated;
 
@@ -262,6 +264,12 @@ public final class ControlPlaneClient {
     }
     watch.start();
     return watch;
+  }
+
+  /** Returns this client's connection to a service. The first declaration of the name starts it. */
+  public ServiceClient service(ServiceDeclaration<?> declaration) {
+    return services.computeIfAbsent(
+        declaration.name(), first -> ServiceClient.start(this, declaration));
   }
 
   void forget(WorldWatch watch) {

@@ -34,10 +34,12 @@ import java.util.function.Supplier;
  *
  * <p>Its messages never reach a later world of the same name: the {@link WorldWatch} follows one
  * world uid, and messages address procs by incarnation numbers, which no later world reuses.
+ *
+ * @param service present for a service, whose messages do reach the later worlds of its name
  */
-public record WorldClient(WorldWatch watch, Router router) {
+public record WorldClient(WorldWatch watch, Router router, Optional<ServiceClient> service) {
   public WorldClient(WorldWatch watch) {
-    this(watch, Router.get(watch.client().system()));
+    this(watch, Router.get(watch.client().system()), Optional.empty());
   }
 
   public ControlPlaneClient controlPlaneClient() {
@@ -57,7 +59,9 @@ public record WorldClient(WorldWatch watch, Router router) {
   }
 
   public Shape shape() {
-    return watch.state().summary().shape();
+    return service.isPresent()
+        ? service.get().declaration().shape()
+        : watch.state().summary().shape();
   }
 
   /** Returns where the procs run now. */
@@ -88,6 +92,10 @@ public record WorldClient(WorldWatch watch, Router router) {
 
   /** Returns a supplier of the members of an actor mesh. */
   public Supplier<Receivers> members(String actor, Slice slice) {
+    if (service.isPresent()) {
+      Receivers members = service.get().members(slice);
+      return () -> members;
+    }
     return group(now -> now.group(actor, slice));
   }
 

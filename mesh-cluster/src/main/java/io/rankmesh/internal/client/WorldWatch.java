@@ -21,7 +21,9 @@ import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldRef;
+import io.rankmesh.topology.WorldId.WorldUid;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +44,7 @@ public final class WorldWatch implements WorldSubscription.Listener {
 
   private final ControlPlaneClient client;
   private final WorldRef ref;
+  private final boolean followsName;
   private final Links links;
   private final Set<Listener> listeners = new LinkedHashSet<>();
   private final CompletableFuture<Done> terminated = new CompletableFuture<>();
@@ -59,16 +62,32 @@ public final class WorldWatch implements WorldSubscription.Listener {
   }
 
   WorldWatch(ControlPlaneClient client, WorldRef ref) {
+    this(client, ref, false);
+  }
+
+  private WorldWatch(ControlPlaneClient client, WorldRef ref, boolean followsName) {
+    this.followsName = followsName;
     this.client = client;
     this.ref = ref;
     this.links = Links.get(client.system());
     this.state = CachedWorld.unknown(ref);
   }
 
+  /**
+   * Returns a watch that follows each world of this name in turn, and never terminates. Between two
+   * worlds, its state is unknown.
+   */
+  static WorldWatch ofName(ControlPlaneClient client, WorldId name) {
+    return new WorldWatch(client, new WorldRef(name, WorldUid.NONE), true);
+  }
+
   /** Subscribes to the world. */
   void start() {
     Behavior<WorldSubscription.Command> behavior =
-        WorldSubscription.create(client, SnapshotFilter.world(ref), this);
+        WorldSubscription.create(
+            client,
+            followsName ? SnapshotFilter.world(ref.name()) : SnapshotFilter.world(ref),
+            this);
     subscription.complete(
         client.start(
             Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume()), "watch"));
@@ -143,6 +162,10 @@ public final class WorldWatch implements WorldSubscription.Listener {
   @Override
   public void onUpdate(WorldCache.Applied update) {
     for (WorldDiff diff : update.diffs()) {
+      if (followsName && diff.after().end().isPresent()) {
+        apply(last -> new WorldDiff(last, CachedWorld.unknown(ref), RankSet.none()));
+        continue;
+      }
       if (diff.after().end().equals(Optional.of(new TerminationCause.Forgotten(false)))) {
         terminate(client.whyMissing(ref));
       } else {
@@ -167,6 +190,9 @@ public final class WorldWatch implements WorldSubscription.Listener {
   }
 
   private void terminate(TerminationCause cause) {
+    if (followsName) {
+      return;
+    }
     apply(last -> new WorldDiff(last, last.terminated(cause), RankSet.none()));
     if (!client.owned().contains(ref) || !(cause instanceof TerminationCause.Unobservable)) {
       close();

@@ -13,8 +13,10 @@ import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
+import akka.cluster.MemberStatus;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
+import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.ProtocolMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,6 +42,7 @@ final class LeaseAgent {
   private final ActorSystem<?> system;
   private final Cluster cluster;
   private final LeaseSettings settings;
+  private final RemovalMargin margin;
   private final BooleanSupplier isServing;
   private final Consumer<Leases.State> publish;
   private final String self;
@@ -110,11 +113,13 @@ final class LeaseAgent {
   private LeaseAgent(
       ActorContext<Command> context,
       LeaseSettings settings,
+      RemovalMargin margin,
       BooleanSupplier isServing,
       Consumer<Leases.State> publish) {
     this.system = context.getSystem();
     this.cluster = Cluster.get(system);
     this.settings = settings;
+    this.margin = margin;
     this.isServing = isServing;
     this.publish = publish;
     this.self = ClusterView.name(cluster.selfUniqueAddress());
@@ -137,11 +142,15 @@ final class LeaseAgent {
   }
 
   static Behavior<Command> create(
-      LeaseSettings settings, BooleanSupplier isServing, Consumer<Leases.State> publish) {
+      LeaseSettings settings,
+      RemovalMargin margin,
+      BooleanSupplier isServing,
+      Consumer<Leases.State> publish) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new LeaseAgent(context, settings, isServing, publish).running(timers)));
+                timers ->
+                    new LeaseAgent(context, settings, margin, isServing, publish).running(timers)));
   }
 
   /** Sends a message to the LeaseAgent at a node address, even if that node has restarted. */
@@ -192,6 +201,14 @@ final class LeaseAgent {
    * state anyway.
    */
   private Behavior<Command> onClusterChanged(ClusterChanged changed) {
+    if (changed.event instanceof ClusterEvent.MemberRemoved removed) {
+      margin.removed(ClusterView.name(removed.member()), AwakeClock.nanos());
+      if (!removed.previousStatus().equals(MemberStatus.exiting())
+          && ClusterView.isVoter(removed.member())
+          && removed.member().isOlderThan(cluster.selfMember())) {
+        margin.predecessorDowned(AwakeClock.nanos());
+      }
+    }
     Object event = isExiting ? cluster.state() : changed.event;
     if (!(event instanceof CurrentClusterState state)) {
       cluster.sendCurrentClusterState(subscriber);
@@ -236,6 +253,7 @@ final class LeaseAgent {
       send(system, sender, new Exited(request.recipient));
     } else if (isMember() && view.members().containsKey(request.node)) {
       List<String> lostVoters = view.roster().voters().stream().filter(this::isLost).toList();
+      margin.confirmed(request.node, AwakeClock.nanos());
       send(system, sender, new Confirmed(request, self, settings, renews(), lostVoters));
     }
     return Behaviors.same();
@@ -303,11 +321,13 @@ final class LeaseAgent {
             && settings.majority() == 1
             && view.roster().voters().contains(self)
             && view.roster().names(node -> node.isVoter() || !isStandalone).size() == 1;
+    // A downed node of an application stops its ranks now, however long its shutdown takes.
+    long expiryNs = isMember() || isStandalone ? lease.expiryNs() : System.nanoTime();
     publish.accept(
         new Leases.State(
             isUnlimited,
             Set.copyOf(view.members().keySet()),
-            lease.expiryNs(),
+            expiryNs,
             view.roster().voters().stream()
                 .mapToInt(voter -> majorities.getOrDefault(voter, settings.majority()))
                 .min()

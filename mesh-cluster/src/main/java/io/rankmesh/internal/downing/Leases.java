@@ -1,5 +1,6 @@
 package io.rankmesh.internal.downing;
 
+import akka.Done;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -9,12 +10,16 @@ import akka.cluster.Member;
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
 import io.rankmesh.internal.host.HostLease;
 import io.rankmesh.internal.settings.MeshProps;
+import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import scala.jdk.javaapi.DurationConverters;
 
 /**
  * The extension that holds this host's lease, its permission to run ranks, and helps other hosts to
@@ -27,6 +32,7 @@ public final class Leases implements Extension, HostLease {
   private final Cluster cluster;
   private final LeaseSettings settings;
   private final String self;
+  private final RemovalMargin margin;
   private volatile State state =
       new State(false, Set.of(), System.nanoTime(), 1, List.of(), Set.of(), Set.of());
 
@@ -66,8 +72,15 @@ public final class Leases implements Extension, HostLease {
     this.cluster = Cluster.get(system);
     this.self = ClusterView.name(cluster.selfUniqueAddress());
     this.settings = LeaseSettings.from(system.settings().config());
+    this.margin =
+        new RemovalMargin(
+            cluster.downingProvider() instanceof MeshDowning
+                ? Duration.ZERO
+                : DurationConverters.toJava(cluster.downingProvider().downRemovalMargin()),
+            settings.expiry(),
+            AwakeClock.nanos());
     system.systemActorOf(
-        LeaseAgent.create(settings, this::isServing, next -> state = next),
+        LeaseAgent.create(settings, margin, this::isServing, next -> state = next),
         LeaseAgent.NAME,
         MeshProps.AGENT);
   }
@@ -136,6 +149,22 @@ public final class Leases implements Extension, HostLease {
   public static boolean isRemoved(ClusterNode node, CurrentClusterState state) {
     return ClusterInternals.removed(state)
         .anyMatch(removed -> ClusterView.name(removed).equals(ClusterView.name(node)));
+  }
+
+  /**
+   * Returns how much longer a host that this cluster has removed may run local procs. Empty without
+   * a split brain resolver; they then stop only with the host's lease.
+   */
+  public Optional<Duration> timeOfLocalProcs(ClusterNode host) {
+    return margin.left(ClusterView.name(host), AwakeClock.nanos());
+  }
+
+  /** Completes when the split brain resolver must have stopped each downed control plane node. */
+  public CompletableFuture<?> whenPredecessorsStopped() {
+    Duration left = margin.untilTakeover(AwakeClock.nanos());
+    return left.isZero()
+        ? CompletableFuture.completedFuture(Done.getInstance())
+        : AwakeClock.after(left);
   }
 
   /**

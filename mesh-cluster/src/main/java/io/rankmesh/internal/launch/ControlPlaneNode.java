@@ -39,9 +39,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.concurrent.duration.FiniteDuration;
 
 /**
  * A node with role {@code mesh-system}. Stores the state that a control plane leaves to its
@@ -54,6 +56,13 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
 
   /** How many messages a node buffers while it looks for the control plane; Akka's maximum. */
   private static final int PROXY_BUFFER_SIZE = 10_000;
+
+  /**
+   * The longest removal margin of the singleton. Akka applies its margin even to a node that has
+   * left in order, which stalls the next hand-over of a quick rolling update. A takeover therefore
+   * waits for the resolver's margin itself, and only after a node was downed.
+   */
+  private static final FiniteDuration SINGLETON_MARGIN = FiniteDuration.create(1, TimeUnit.SECONDS);
 
   private final ActorSystem<?> system;
   private final WorldCode code;
@@ -91,11 +100,13 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
     // Only the classic API can choose the mailboxes of the manager and the proxy.
     ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
     if (Cluster.get(system).selfMember().hasRole(MeshRoles.SYSTEM)) {
+      FiniteDuration margin = Cluster.get(system).downingProvider().downRemovalMargin();
       Props manager =
           ClusterSingletonManager.props(
               Adapter.props(() -> whenElected, MeshProps.AGENT),
               PoisonPill.getInstance(),
               ClusterSingletonManagerSettings.create(classic)
+                  .withRemovalMargin(margin.min(SINGLETON_MARGIN))
                   .withSingletonName(SINGLETON)
                   .withRole(MeshRoles.SYSTEM));
       classic.systemActorOf(manager.withMailbox(MeshProps.MAILBOX), MANAGER);

@@ -1,7 +1,6 @@
 package io.rankmesh.internal.launch;
 
 import akka.Done;
-import akka.actor.CoordinatedShutdown;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -14,7 +13,6 @@ import akka.cluster.ClusterEvent.MemberRemoved;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Leave;
 import akka.cluster.typed.Subscribe;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.MeshSetup;
@@ -33,6 +31,7 @@ import io.rankmesh.internal.membership.MeshVersion;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
+import io.rankmesh.internal.proc.ServiceDeclaration;
 import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.settings.UnknownSettings;
@@ -41,6 +40,7 @@ import io.rankmesh.internal.store.StoreSettings;
 import io.rankmesh.internal.subprocess.pipes.OutputSink;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.WallClock;
+import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.ProcId.Incarnation;
@@ -48,7 +48,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,6 +64,7 @@ public final class MeshNode implements Extension {
   private final Optional<ControlPlaneNode> controlPlaneNode;
   private final ActorRef<SystemMessage> controlPlane;
   private final CompletableFuture<Done> terminated = new CompletableFuture<>();
+  private final Optional<ActorRef<HostMessage>> host;
 
   private MeshNode(ActorSystem<?> system) {
     UnsupportedSettings.check(system.settings().config());
@@ -103,7 +103,12 @@ public final class MeshNode implements Extension {
       ExitWatch.startForHost(system);
       // The host gets a separate CodeAgent, because programs run in its directory and must not fill
       // the store's disk.
-      startHost(stored.isEmpty() ? codeAgent : startCodeAgent(system, cached, "mesh-host-code"));
+      this.host =
+          Optional.of(
+              startHost(
+                  stored.isEmpty() ? codeAgent : startCodeAgent(system, cached, "mesh-host-code")));
+    } else {
+      this.host = Optional.empty();
     }
   }
 
@@ -225,7 +230,12 @@ public final class MeshNode implements Extension {
     return self.address().toString();
   }
 
-  private void startHost(ActorRef<CodeAgent.Command> codeAgent) {
+  /** Lets this node run ranks of a service, if it is a host. */
+  public void declare(ServiceDeclaration<?> service) {
+    host.ifPresent(agent -> HostAgent.declare(agent, service));
+  }
+
+  private ActorRef<HostMessage> startHost(ActorRef<CodeAgent.Command> codeAgent) {
     HostSetup setup =
         new HostSetup(
             address(),
@@ -243,9 +253,7 @@ public final class MeshNode implements Extension {
             ProcSettings.from(system.settings().config()),
             AwakeClock::instant,
             this::onHostStopped);
-    system.systemActorOf(HostAgent.create(setup), NodeActors.HOST_AGENT, MeshProps.AGENT);
-    CoordinatedShutdown.get(system)
-        .addTask(CoordinatedShutdown.PhaseServiceStop(), "mesh-host-leave", this::leave);
+    return system.systemActorOf(HostAgent.create(setup), NodeActors.HOST_AGENT, MeshProps.AGENT);
   }
 
   /**
@@ -256,12 +264,6 @@ public final class MeshNode implements Extension {
     if (extent == Extent.HOST || controlPlaneNode.isEmpty()) {
       terminated.complete(Done.getInstance());
     }
-  }
-
-  /** Leaves the cluster before the host stops its procs, so that none are restarted here. */
-  private CompletionStage<Done> leave() {
-    Cluster.get(system).manager().tell(Leave.create(self.address()));
-    return CompletableFuture.completedFuture(Done.getInstance());
   }
 
   private long uid() {

@@ -69,6 +69,8 @@ final class MembershipFeed {
 
   private record Expired(ClusterNode host) implements Command {}
 
+  private record MarginOver(ClusterNode host) implements Command {}
+
   private MembershipFeed(
       ActorContext<Command> context, Timers<Command> timers, ActorRef<MembershipEvent> subscriber) {
     context.setLoggerName(MembershipFeed.class);
@@ -110,6 +112,8 @@ final class MembershipFeed {
         .onMessage(ReachabilityChanged.class, changed -> onReachability(changed.event()))
         .onMessage(Check.class, check -> onCheck())
         .onMessage(Expired.class, expired -> stopped(expired.host::equals))
+        .onMessage(
+            MarginOver.class, over -> report(new MembershipEvent.LocalProcsLost(over.host())))
         .onSignal(Terminated.class, signal -> Behaviors.stopped())
         .build();
   }
@@ -123,22 +127,26 @@ final class MembershipFeed {
     state.getMembers().forEach(member -> nodes.add(node(member)));
     stored.stream()
         .filter(nodes::add)
-        .forEach(host -> lose(host, Optional.of(leaseLeft(Leases.isRemoved(host, state)))));
+        .forEach(host -> loseFormerMember(host, Leases.isRemoved(host, state)));
     state.getUnreachable().forEach(member -> report(new NodeUnreachable(node(member))));
     state.getMembers().forEach(this::onMember);
     return report(new MembershipEvent.Members(nodes));
   }
 
   private Behavior<Command> onMember(Member member) {
+    if (Cluster.get(context.getSystem()).isTerminated()) {
+      return Behaviors.same(); // a node that exits sees all members as removed
+    }
     ClusterNode node = node(member);
     MemberStatus status = member.status();
     boolean isHost = member.hasRole(MeshRoles.HOST);
     if (status.equals(MemberStatus.down()) || status.equals(MemberStatus.removed())) {
-      return isHost
-          ? lose(
-              node,
-              Optional.of(leaseLeft(true)).filter(any -> status.equals(MemberStatus.removed())))
-          : report(new NodeRemoved(node));
+      if (!isHost) {
+        return report(new NodeRemoved(node));
+      }
+      return status.equals(MemberStatus.removed())
+          ? loseFormerMember(node, true)
+          : lose(node, Optional.empty());
     }
     if (isHost
         && (status.equals(MemberStatus.joining()) || status.equals(MemberStatus.weaklyUp()))) {
@@ -150,8 +158,9 @@ final class MembershipFeed {
     if (isHost && status.equals(MemberStatus.up())) {
       ProcAddress agent = new ProcAddress(member.address() + "/system/" + NodeActors.HOST_AGENT);
       report(new MembershipEvent.HostUp(node, agent, member.appVersion().version()));
-    } else if (isHost && status.equals(MemberStatus.leaving())) {
-      report(new NodeUnreachable(node)); // a leaving host must get no new procs
+    } else if ((isHost || member.hasRole(MeshRoles.SYSTEM))
+        && (status.equals(MemberStatus.leaving()) || status.equals(MemberStatus.exiting()))) {
+      report(new MembershipEvent.NodeLeaving(node));
     }
     return Behaviors.same();
   }
@@ -183,8 +192,18 @@ final class MembershipFeed {
     return Behaviors.same();
   }
 
-  private Duration leaseLeft(boolean isRemoved) {
-    return settings.afterLoss(isRemoved).plus(margin);
+  /**
+   * Starts the waits for the ranks of a host that is no longer a member.
+   *
+   * @param isRemoved false if the host belongs to a former cluster
+   */
+  private Behavior<Command> loseFormerMember(ClusterNode host, boolean isRemoved) {
+    if (isRemoved) {
+      leases
+          .timeOfLocalProcs(host)
+          .ifPresent(left -> timers.startSingleTimer(new MarginOver(host), left));
+    }
+    return lose(host, Optional.of(settings.afterLoss(isRemoved).plus(margin)));
   }
 
   private void logWait(ClusterNode host, Duration left) {
@@ -213,6 +232,7 @@ final class MembershipFeed {
       lost.remove(host);
       leases.await(lost.keySet());
       timers.cancel(new Expired(host));
+      timers.cancel(new MarginOver(host));
       report(new NodeRemoved(host));
     }
     return Behaviors.same();

@@ -5,6 +5,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.MeshException;
 import io.rankmesh.internal.controlplane.WorldStore;
+import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
 import io.rankmesh.internal.protocol.StoredData;
 import io.rankmesh.internal.protocol.StoredData.Bucket;
@@ -99,8 +100,12 @@ public final class DistributedWorldStore implements WorldStore {
   @Override
   public CompletionStage<StoredState> takeOver() {
     boolean isCaughtUp = members.isCaughtUp();
-    return RecordCollector.collect(
-            system, settings.replyTimeout(), isCaughtUp ? 1 : ATTEMPTS_AFTER_START)
+    return Leases.get(system)
+        .whenPredecessorsStopped()
+        .thenCompose(
+            stopped ->
+                RecordCollector.collect(
+                    system, settings.replyTimeout(), isCaughtUp ? 1 : ATTEMPTS_AFTER_START))
         .thenCompose(
             hosts -> {
               Leader.Takeover takeover =

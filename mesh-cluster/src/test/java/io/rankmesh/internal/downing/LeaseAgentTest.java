@@ -33,6 +33,8 @@ import scala.collection.immutable.TreeSet;
 
 /** Tests a second agent on a sole control plane node. Only the test confirms its lease. */
 class LeaseAgentTest {
+  private final RemovalMargin margin = new RemovalMargin(Duration.ZERO, Duration.ZERO, 0);
+
   private static final LeaseSettings SETTINGS =
       new LeaseSettings(Duration.ofHours(1), Duration.ofHours(2), 1);
   private static ActorTestKit kit;
@@ -40,7 +42,7 @@ class LeaseAgentTest {
 
   private final AtomicReference<Leases.State> published = new AtomicReference<>();
   private final ActorRef<Command> agent =
-      kit.spawn(LeaseAgent.create(SETTINGS, () -> false, published::set));
+      kit.spawn(LeaseAgent.create(SETTINGS, margin, () -> false, published::set));
 
   @BeforeAll
   static void formACluster() {
@@ -130,7 +132,7 @@ class LeaseAgentTest {
   void onlyASoleNodeHasAnUnlimitedLease() {
     LeaseSettings ofThree = new LeaseSettings(SETTINGS.duration(), SETTINGS.grace(), 2);
     AtomicReference<Leases.State> ofLast = new AtomicReference<>();
-    ActorRef<Command> last = kit.spawn(LeaseAgent.create(ofThree, () -> true, ofLast::set));
+    ActorRef<Command> last = kit.spawn(LeaseAgent.create(ofThree, margin, () -> true, ofLast::set));
 
     assertThat(state().isUnlimited()).isTrue();
     assertThat(state(last, ofLast).isUnlimited()).isFalse();
@@ -153,7 +155,8 @@ class LeaseAgentTest {
   @DisplayName("SY-3: a node that is catching up renews neither its own lease nor that of a host")
   void renewsNothingWhileCatchingUp() {
     Waiting.until("the agent's first view of the cluster", () -> published.get() != null);
-    ActorRef<Command> serving = kit.spawn(LeaseAgent.create(SETTINGS, () -> true, state -> {}));
+    ActorRef<Command> serving =
+        kit.spawn(LeaseAgent.create(SETTINGS, margin, () -> true, state -> {}));
 
     assertAll(
         () -> assertThat(state().expiryNs() - System.nanoTime()).isNotPositive(),

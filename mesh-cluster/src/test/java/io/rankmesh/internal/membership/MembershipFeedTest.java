@@ -46,6 +46,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.event.Level;
 
 class MembershipFeedTest {
+  private static final String RESOLVER =
+      """
+      akka.cluster.downing-provider-class = "akka.cluster.sbr.SplitBrainResolverProvider"
+      akka.cluster.down-removal-margin = 300ms
+      akka.cluster.run-coordinated-shutdown-when-down = off
+      """;
+
   private final List<ActorTestKit> kits = new ArrayList<>();
 
   @AfterEach
@@ -229,6 +236,44 @@ class MembershipFeedTest {
             new NodeUnreachable(ClusterMembership.node(downed)),
             new NodeUnreachable(ClusterMembership.node(removed)),
             new NodeRemoved(ClusterMembership.node(removed)));
+  }
+
+  @Test
+  @DisplayName("SY-3: with Akka's resolver, a downed host drops its lease at once")
+  void aDownedHostOfAnApplicationHasNoLease() {
+    String settings = RESOLVER + "akka.cluster.split-brain-resolver.stable-after = 1d";
+    node(MeshRoles.SYSTEM, settings);
+    ActorSystem<Void> host = node(MeshRoles.HOST, settings);
+    kits.forEach(kit -> Leases.get(kit.system()));
+    Waiting.until("the lease", () -> !Leases.get(host).remaining().isZero());
+
+    Cluster.get(host).down(Cluster.get(host).selfAddress());
+
+    Waiting.until("the end of the lease", () -> Leases.get(host).remaining().isZero());
+  }
+
+  @Test
+  @DisplayName(
+      "SY-3: with Akka's resolver, local procs are lost before the processes of their host")
+  void localProcsWaitOnlyForTheMargin() {
+    ActorSystem<Void> control =
+        node(
+            MeshRoles.HOST,
+            RESOLVER
+                + """
+        akka.cluster.failure-detector.acceptable-heartbeat-pause = 200ms
+        akka.cluster.split-brain-resolver.stable-after = 200ms
+        """);
+    Member removed = hostLike(Cluster.get(control).selfMember(), 1, MemberStatus.removed());
+    TestProbe<MembershipEvent> events = TestProbe.create(control);
+
+    kits.get(0)
+        .spawn(MembershipFeed.create(events.ref(), Set.of()))
+        .unsafeUpcast()
+        .tell(new ClusterEvent.MemberRemoved(removed, MemberStatus.down()));
+
+    assertThat(until(events, NodeRemoved.class::isInstance))
+        .contains(new MembershipEvent.LocalProcsLost(ClusterMembership.node(removed)));
   }
 
   /** Returns another incarnation at the address of a running host, so that its port is open. */

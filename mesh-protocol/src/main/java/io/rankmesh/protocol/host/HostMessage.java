@@ -56,12 +56,17 @@ public sealed interface HostMessage extends ProtocolMessage {
 
   /**
    * Reply to {@link Announce}. The control plane stops each listed proc that is not part of its
-   * desired state.
+   * desired state. A host sends it again when it declares a service.
    *
    * @param procs the incarnations that have not exited
    * @param fault why the host can't start processes; empty if it can
+   * @param services the shape of each service that the host has declared
    */
-  record Announcement(HostNode host, List<ProcIncarnations> procs, Optional<String> fault)
+  record Announcement(
+      HostNode host,
+      List<ProcIncarnations> procs,
+      Optional<String> fault,
+      Map<WorldId, Shape> services)
       implements ProtocolMessage {}
 
   /**

@@ -55,11 +55,11 @@ public sealed interface ProcMessage extends ProtocolMessage
 
   /**
    * Stops a proc for a planned change: its actors receive no further messages, and stop when they
-   * have handled the earlier ones. The proc's host sends this message once, and kills the proc if
-   * it does not exit in time. There is no reply.
+   * have handled the earlier ones. The proc's host kills the proc if it does not exit in time, and
+   * may repeat the message to shorten the grace period. There is no reply.
    *
    * @param gracePeriod how long the actors may take; they may work through their mailboxes during
-   *     the first half
+   *     the first half, the member of a service during the first quarter
    */
   record HandOver(String reason, Duration gracePeriod) implements ProcMessage {
     public HandOver {

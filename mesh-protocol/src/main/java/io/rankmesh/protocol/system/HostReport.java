@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
@@ -72,6 +73,14 @@ public sealed interface HostReport extends SystemMessage {
    * changes nothing.
    */
   record AckRequested(ExitReport report, ActorRef<Ack> replyTo) implements HostReport {}
+
+  /**
+   * The host's node is shutting down in order. The control plane moves its restartable ranks, and
+   * gives it no new ones. The host repeats this message until its procs have exited, which also
+   * informs a control plane that takes over. The reply is an {@link Ack}, but only once these ranks
+   * have left the host.
+   */
+  record Leaving(ClusterNode node, ActorRef<Ack> replyTo) implements HostReport {}
 
   /**
    * Reports how procs have stopped after a StopProcs. The host may send several of these messages;

@@ -151,6 +151,9 @@ public record WorldRequest(
   }
 
   private static String kind(Environment environment) {
+    if (environment instanceof Environment.Service) {
+      return "a service";
+    }
     return environment instanceof Jvm
         ? "JVM procs"
         : environment instanceof Exec ? "programs" : "local procs";

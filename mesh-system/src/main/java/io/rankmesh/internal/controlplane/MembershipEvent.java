@@ -28,11 +28,20 @@ public sealed interface MembershipEvent extends DeadLetterSuppression {
    */
   record HostUp(ClusterNode node, ProcAddress agent, String version) implements MembershipEvent {}
 
+  /** A host or control plane node is leaving the cluster in order. */
+  record NodeLeaving(ClusterNode node) implements MembershipEvent {}
+
   /** The failure detector reports the node as unreachable. */
   record NodeUnreachable(ClusterNode node) implements MembershipEvent {}
 
   /** The node is reachable again. */
   record NodeReachable(ClusterNode node) implements MembershipEvent {}
+
+  /**
+   * The split brain resolver has stopped the ActorSystem of a removed host, and with it the local
+   * procs. Its child processes may run until {@link NodeRemoved}.
+   */
+  record LocalProcsLost(ClusterNode node) implements MembershipEvent {}
 
   /**
    * The node was removed from the cluster because it left or was downed. If it was a host, its

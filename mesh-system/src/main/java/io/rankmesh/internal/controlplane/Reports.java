@@ -116,6 +116,10 @@ public final class Reports {
     } else if (report instanceof HostReport.AckRequested important) {
       onReport(important.report());
       return () -> important.replyTo().tell(new Ack());
+    } else if (report instanceof HostReport.Leaving leaving) {
+      return worlds.hosts().leaving(leaving.node())
+          ? () -> leaving.replyTo().tell(new Ack())
+          : NO_REPLY;
     } else if (report instanceof HostReport.ProcsStopped stopped) {
       stopped.each().forEach(worlds::procStopped);
       return () -> stopped.replyTo().tell(new Ack());
@@ -200,16 +204,21 @@ public final class Reports {
       worlds.hosts().expect(joining.node());
     } else if (event instanceof MembershipEvent.HostUp up) {
       worlds.hosts().expect(up.node());
+      worlds.services().expect(up.node());
       worlds.hosts().hasVersion(up.node(), up.version());
       Duration interval = setup.settings().announceInterval();
       polls.put(up.node(), new PollHost(up));
       timers.startTimerWithFixedDelay(up.node(), new PollHost(up), Duration.ZERO, interval);
+    } else if (event instanceof MembershipEvent.NodeLeaving leaving) {
+      worlds.hosts().leaving(leaving.node());
     } else if (event instanceof MembershipEvent.Members members) {
       worlds.hosts().present(members.nodes(), setup.now());
     } else if (event instanceof MembershipEvent.NodeUnreachable unreachable) {
       worlds.hosts().unreachable(unreachable.node(), setup.now());
     } else if (event instanceof MembershipEvent.NodeReachable reachable) {
       worlds.hosts().reachable(reachable.node(), setup.now());
+    } else if (event instanceof MembershipEvent.LocalProcsLost lost) {
+      worlds.hosts().localProcsLost(lost.node(), setup.now());
     } else if (event instanceof MembershipEvent.NodeRemoved removed) {
       polls.remove(removed.node());
       timers.cancel(removed.node());
@@ -243,6 +252,7 @@ public final class Reports {
           host.clusterNode(), poll, setup.settings().hostReportInterval());
       worlds.hosts().reported(host, announcement.procs(), setup.now());
       worlds.hosts().hasFault(host, announcement.fault());
+      worlds.services().announced(host, announcement.procs(), announcement.services());
     }
   }
 }

@@ -59,7 +59,7 @@ public final class SpawnPlanner {
 
     /** Returns whether the proc runs in the host's own JVM. */
     public boolean isInsideHost() {
-      return environment instanceof Environment.Local;
+      return environment.runsInHost();
     }
 
     public boolean isProgram() {

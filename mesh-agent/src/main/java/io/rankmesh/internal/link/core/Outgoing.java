@@ -11,6 +11,7 @@ import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.topology.ProcId;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ public final class Outgoing {
   private Target target;
   final Content content;
   SendMemory.@Nullable Account account; // where the message is counted until its outcome
+  boolean isAttempt; // its memory is counted with the message that it is a copy of
 
   // The state in the current epoch of a link, which only the sender's thread uses.
   Lanes.@Nullable Lane lane; // until the other node has accepted all of the message
@@ -88,6 +90,25 @@ public final class Outgoing {
     return new Outgoing(copy, other, listener, content);
   }
 
+  /**
+   * Returns a copy for one attempt to deliver this message. The copy has an outcome of its own, and
+   * takes no further {@link SendMemory}.
+   *
+   * @param other a body that replaces that of this message
+   */
+  public Outgoing attempt(long incarnation, Optional<MessageBody> other, Listener outcome) {
+    Outgoing copy =
+        other
+            .map(
+                body ->
+                    new MessageEnvelope(envelope.sender(), target.port(), body, envelope.headers()))
+            .map(replaced -> new Outgoing(replaced, target, outcome))
+            .orElseGet(() -> new Outgoing(envelope, target, outcome, content));
+    copy.bind(incarnation);
+    copy.isAttempt = true;
+    return copy;
+  }
+
   public MessageEnvelope envelope() {
     return envelope;
   }
@@ -150,7 +171,7 @@ public final class Outgoing {
     }
   }
 
-  boolean isAwaited() {
+  public boolean isAwaited() {
     return listener.isAwaited();
   }
 

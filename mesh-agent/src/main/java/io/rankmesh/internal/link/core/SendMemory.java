@@ -41,7 +41,7 @@ public final class SendMemory {
    * @param receiver equal for the messages that share a queue
    */
   public Optional<Overflow> admit(Outgoing message, Object receiver) {
-    if (message.account != null) {
+    if (message.account != null || message.isAttempt) {
       return Optional.empty();
     }
     Account account = accountOf(receiver);

@@ -15,6 +15,7 @@ import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.proc.ProcMessage.HandOver;
 import io.rankmesh.topology.ProcId.ProcAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +38,7 @@ public final class Handover {
   private final ProcMessaging messaging;
   private Optional<ProcLost> reason = Optional.empty(); // present if the stop is planned
   private boolean isWaiting;
+  private Duration gracePeriod = Duration.ZERO;
 
   public Handover(
       ActorContext<ProcAgentCommand> context,
@@ -62,8 +64,24 @@ public final class Handover {
       ProcAgentCommand finished = new ProcAgentCommand.HandedOver(actor.id(), actor.ref());
       actor.ref().tell(new MailboxMarker(context.getSelf(), finished, OptionalLong.empty()));
     }
-    timers.startSingleTimer(
-        new ProcAgentCommand.HandoverTimeout(), request.gracePeriod().dividedBy(2));
+    startTimers(request.gracePeriod());
+  }
+
+  /** Adds the deadlines of a grace period that begins now. Returns false unless it is shorter. */
+  boolean shorten(Duration other) {
+    boolean isShorter = other.compareTo(gracePeriod) < 0;
+    if (isShorter) {
+      startTimers(other);
+    }
+    return isShorter;
+  }
+
+  private void startTimers(Duration period) {
+    gracePeriod = period;
+    ProcAgentCommand mailboxes = new ProcAgentCommand.MailboxTimeout();
+    ProcAgentCommand replies = new ProcAgentCommand.HandoverTimeout();
+    timers.startSingleTimer(List.of(mailboxes, period), mailboxes, period.dividedBy(4));
+    timers.startSingleTimer(List.of(replies, period), replies, period.dividedBy(2));
   }
 
   /** Stops the actor when it has replied to its asks. */

@@ -76,10 +76,16 @@ public record ProcStop(
         : begin(setup.settings().stopActorTimeout(), "another proc of its JVM has terminated");
   }
 
+  /**
+   * Begins a planned stop. A further request with a shorter grace period brings its end forward.
+   */
   public Behavior<ProcAgentCommand> onHandOver(ProcMessage.HandOver request) {
     if (!ledger.isStopping()) {
       handover.begin(request);
       markStopping(request.gracePeriod(), request.reason());
+    } else if (handover.shorten(request.gracePeriod())) {
+      timers.startSingleTimer(
+          new ProcAgentCommand.ProcStopTimeout(request.gracePeriod()), request.gracePeriod());
     }
     return terminateIfStopped();
   }

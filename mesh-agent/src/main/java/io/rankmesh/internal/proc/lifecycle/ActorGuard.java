@@ -33,12 +33,20 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   private final BooleanSupplier mayRun;
   private volatile Optional<akka.actor.ActorContext> started = Optional.empty();
   private @Nullable Delivery handed; // accessed only by the thread that runs the actor
+  private volatile boolean skipsDeliveries;
   private OptionalLong skippedAt = OptionalLong.empty();
 
   public ActorGuard(ActorId actor, BooleanSupplier mayRun) {
     super(Object.class);
     this.thread = new ActorThread(actor);
     this.mayRun = mayRun;
+  }
+
+  /**
+   * Skips all further casts and messages by name, which are returned when the actor has stopped.
+   */
+  public void skipDeliveries() {
+    skipsDeliveries = true;
   }
 
   /** Returns the tracker of the thread that runs the actor's handlers. */
@@ -67,7 +75,7 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
     if (!(message instanceof Delivery delivery)) {
       return receive(context, message, target);
     }
-    if (!delivery.begin()) {
+    if (skipsDeliveries || !delivery.begin()) {
       skippedAt = OptionalLong.of(AwakeClock.nanos());
       return Behaviors.same();
     }

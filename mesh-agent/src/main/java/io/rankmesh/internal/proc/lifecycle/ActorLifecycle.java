@@ -182,6 +182,21 @@ public final class ActorLifecycle {
     return begun;
   }
 
+  /**
+   * Starts an actor for which no caller waits. It may take any time to create its behaviour, and an
+   * exception during that time is an ordinary failure of the actor.
+   */
+  public <M> void startUnawaited(
+      String name,
+      Origin origin,
+      Class<M> messages,
+      BiFunction<Ports, ActorRuntime, Behavior<M>> behavior) {
+    if (!start(name, origin, messages, behavior).isCompletedExceptionally()) {
+      ActorId actor = setup.proc().actor(name, 0);
+      onBegan(new ProcAgentCommand.ActorBegan(actor, requireNonNull(children.get(actor)).ref()));
+    }
+  }
+
   /** Reports a committed checkpoint to the control plane. Thread-safe. */
   private void sendCheckpoint(String checkpoint) {
     if (setup.mode() == ProcMode.JOINING) {

@@ -3,6 +3,7 @@ package io.rankmesh.internal.controlplane.core;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.controlplane.core.reconcile.Drains;
 import io.rankmesh.internal.controlplane.core.reconcile.Launcher;
+import io.rankmesh.internal.controlplane.core.reconcile.Services;
 import io.rankmesh.internal.controlplane.core.reconcile.WorldAdmission;
 import io.rankmesh.internal.controlplane.core.routing.Routing;
 import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
@@ -34,6 +35,7 @@ public record HostEvents(
     WorldAdmission admission,
     Launcher launcher,
     Drains drains,
+    Services services,
     Supervision supervision,
     Shutdowns shutdowns,
     Routing routing) {
@@ -109,6 +111,13 @@ public record HostEvents(
     }
   }
 
+  /**
+   * Handles a host whose node shuts down in order. Returns whether its restartable ranks have left.
+   */
+  public boolean leaving(ClusterNode node) {
+    return state.isRemoved(node) || drains.leave(node);
+  }
+
   /** Handles a node that the failure detector reports as unreachable. */
   public void unreachable(ClusterNode node, Instant now) {
     state.hosts().unreachable(node, now);
@@ -169,19 +178,42 @@ public record HostEvents(
     }
   }
 
+  /**
+   * Handles a removed host whose ActorSystem has stopped, while its child processes may still run.
+   * Its restartable local procs are lost, and can start elsewhere.
+   */
+  public void localProcsLost(ClusterNode node, Instant now) {
+    Optional<HostNode> host = state.hosts().on(node);
+    ProcHealth health = new ProcHealth.Expired(Optional.of(node.address()), wasSilent(node, now));
+    host.ifPresent(state::hostUnusable);
+    for (WorldState world : host.map(state::worldsOn).orElse(List.of())) {
+      if (world.isConverging() && world.respawns() && world.hasLocalProcs()) {
+        supervision.ended(world.hosts().processesOn(host.get()), health, now);
+        world.hosts().remove(host.get());
+      }
+    }
+    if (host.map(state::worldsOn).filter(List::isEmpty).isPresent()) {
+      takeover.confirm(node);
+    }
+  }
+
+  private boolean wasSilent(ClusterNode node, Instant now) {
+    return state
+        .hosts()
+        .unreachableSince(node)
+        .filter(since -> takeover.awaits(node) || state.limits().isSilence(since, now))
+        .isPresent();
+  }
+
   /** Handles a node that was removed from the cluster. Its procs and its host are lost. */
   public void removed(ClusterNode node, Instant now) {
-    boolean wasSilent =
-        state
-            .hosts()
-            .unreachableSince(node)
-            .filter(since -> takeover.awaits(node) || state.limits().isSilence(since, now))
-            .isPresent();
+    boolean wasSilent = wasSilent(node, now);
     takeover.confirm(node);
     state.removed(node);
     review(node);
     state.hosts().on(node).ifPresent(host -> gone(host, wasSilent, now));
-    state.hosts().reachable(node); // forgets the node
+    state.hosts().forget(node);
+    services.forget(node);
     supervision.nodeReported(node, new ProcHealth.Expired(Optional.empty(), wasSilent), now);
     routing.detachedLost(node);
     for (WorldId world : state.unconfirmedStopsOn(node)) {
@@ -193,6 +225,7 @@ public record HostEvents(
 
   /** Handles a host that was removed or has shut down. The procs that it started are lost. */
   private void gone(HostNode host, boolean wasSilent, Instant now) {
+    drains.limitWaits(host);
     state.hostUnusable(host);
     List<ProcSlot> procs = new ArrayList<>();
     for (WorldState world : state.worldsOn(host)) {

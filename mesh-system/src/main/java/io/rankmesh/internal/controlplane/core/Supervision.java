@@ -354,7 +354,11 @@ public record Supervision(
             .filter(failure -> !failure.isAboutPeer()) // the stop itself causes such errors
             .ifPresent(world.failures()::add);
       } else {
-        world.slot(report.proc()).ifPresent(slot -> world.failures().add(slot.failure(event)));
+        boolean staysUp = world.isService() && world.status().isUp();
+        world
+            .slot(report.proc())
+            .map(slot -> slot.failure(event))
+            .ifPresent(staysUp ? world.failures()::addHandled : world.failures()::add);
         world.changed();
         world.unpublished().rank(report.proc().rank().value(), Causes.failedActor(event));
       }

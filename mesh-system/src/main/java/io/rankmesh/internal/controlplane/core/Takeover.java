@@ -174,6 +174,7 @@ final class Takeover {
     isOver = true;
     isClusterKnown = true;
     state.hosts().drains().keySet().forEach(state::hostUnusable); // drains continue
+    state.hostUsable(); // and so do services
   }
 
   /** Returns whether the nodes of the cluster are known, so that no lost host is used. */

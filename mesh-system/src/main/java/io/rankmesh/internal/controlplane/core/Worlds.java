@@ -13,6 +13,7 @@ import io.rankmesh.internal.controlplane.core.reconcile.ChangeTracker;
 import io.rankmesh.internal.controlplane.core.reconcile.Drains;
 import io.rankmesh.internal.controlplane.core.reconcile.Launcher;
 import io.rankmesh.internal.controlplane.core.reconcile.Reconciler;
+import io.rankmesh.internal.controlplane.core.reconcile.Services;
 import io.rankmesh.internal.controlplane.core.reconcile.WorldAdmission;
 import io.rankmesh.internal.controlplane.core.routing.Routing;
 import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
@@ -73,6 +74,7 @@ public final class Worlds {
   private final ChangeTracker changes;
   private final Drains drains;
   private final WorldAdmission creation;
+  private final Services services;
   private final Admission admission;
   private final Reconciler reconciler;
   private final Supervision supervision;
@@ -98,14 +100,15 @@ public final class Worlds {
     this.changes = new ChangeTracker(state);
     this.drains = new Drains(state, launcher, shutdowns);
     this.creation = new WorldAdmission(state);
+    this.services = new Services(state, creation, shutdowns);
     this.admission = new Admission(state, changes, drains);
-    this.reconciler = new Reconciler(state, launcher, changes, drains, evictions);
+    this.reconciler = new Reconciler(state, launcher, changes, drains, services, evictions);
     this.joining = new Joining(state, routing, shutdowns, evictions);
     this.supervision = new Supervision(state, joining, launcher, shutdowns, routing);
     this.takeover = new Takeover(state, shutdowns, evictions);
     this.hosts =
         new HostEvents(
-            state, takeover, creation, launcher, drains, supervision, shutdowns, routing);
+            state, takeover, creation, launcher, drains, services, supervision, shutdowns, routing);
   }
 
   // Results
@@ -192,6 +195,11 @@ public final class Worlds {
     return hosts;
   }
 
+  /** Returns the handler of the services that hosts declare. */
+  public Services services() {
+    return services;
+  }
+
   /** Returns the handler of reports about the starts, health and exits of procs. */
   public Supervision procs() {
     return supervision;
@@ -273,6 +281,8 @@ public final class Worlds {
       state.emit(new Effect.StartDeadline(deadline, state.limits().retry()));
     } else if (deadline instanceof Deadline.StopTimeout) {
       shutdowns.deadlineExpired(deadline.world());
+    } else if (deadline instanceof Deadline.Declarations) {
+      services.deadlineExpired(deadline.world());
     } else if (deadline instanceof Deadline.ProgramsKilled) {
       hosts.hold(deadline.world(), false);
     } else if (deadline.world().equals(WorldId.SYSTEM)) {

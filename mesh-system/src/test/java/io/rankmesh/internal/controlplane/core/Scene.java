@@ -202,6 +202,11 @@ final class Scene {
     keep();
   }
 
+  /** Reports that a node shuts down. Returns whether its ranks have left. */
+  boolean leaves(String node) {
+    return keep(worlds.hosts().leaving(Given.node(node)));
+  }
+
   void removed(String node) {
     removed(node, 1);
   }

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.controlplane.core.health;
 
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldStatus;
@@ -201,10 +202,14 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     }
   }
 
-  /** Returns the unhealthy procs, except those that were asked to stop. */
+  /**
+   * Returns the unhealthy procs, except those that were asked to stop. A failed member of a service
+   * does not count, because its proc restarts it.
+   */
   private Stream<ProcSupervisionState> unhealthy(WorldState world) {
     Predicate<ProcSlot> isStopping = slot -> slot.state() instanceof Stopping;
     return state.ledger().unhealthy(world.id()).stream()
+        .filter(proc -> !world.isService() || !(proc.health() instanceof ProcHealth.Alive))
         .filter(proc -> world.slot(proc.proc()).filter(isStopping).isEmpty());
   }
 }

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.controlplane.core.reconcile;
 
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.health.Causes;
 import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
 import io.rankmesh.internal.controlplane.core.state.ChangeLog;
@@ -17,8 +18,10 @@ import io.rankmesh.internal.protocol.RankGoal.Cause;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.Change.Progress;
+import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
@@ -122,6 +125,9 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
    * Returns new hosts for the ranks of a draining host; none unless the world restarts lost ranks.
    */
   private Map<Integer, Target> plan(WorldState world, List<ProcSlot> slots, HostNode from) {
+    if (world.isService()) {
+      return Placement.ofServiceDrain(state, world, slots, from);
+    }
     return world.respawns()
         ? Placement.ofMove(state, world, slots, host -> !host.equals(from))
         : Map.of();
@@ -153,12 +159,42 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
       world.goal().outdate(world.ranks().get(RankSet.of(plan.keySet())), Cause.MOVE);
       plan.forEach(world.hosts()::reserve);
     } else if (isForced && world.respawns() && !active(world, host).isEmpty()) {
-      // No host has room. Stop the ranks now, and restart them when one has.
-      world.goal().outdate(active(world, host), Cause.RESTART);
-      launcher.stop(world, active(world, host));
+      stopForRestart(world, host); // no host has room
     } else {
       world.hosts().removeIfEmpty(host);
     }
+  }
+
+  /** Stops a world's ranks on a host now. They restart as soon as another host has room. */
+  private void stopForRestart(WorldState world, HostNode host) {
+    List<ProcSlot> active = active(world, host);
+    if (!active.isEmpty()) {
+      world.goal().outdate(active, Cause.RESTART);
+      launcher.stop(world, active);
+    }
+  }
+
+  /**
+   * Drains a host whose node is shutting down by itself. The node does not wait long, so its
+   * restartable ranks stop at once, without waiting for room or for other moves.
+   *
+   * @return whether these ranks have exited, and those of services have started again. The node may
+   *     run the control plane, whose hand-over would delay their start.
+   */
+  public boolean leave(ClusterNode node) {
+    state.hosts().leaving(node);
+    Optional<HostNode> host = state.hosts().on(node);
+    host.ifPresent(state::hostUnusable);
+    boolean haveExited = true;
+    for (WorldState world : host.map(state::worldsOn).orElse(List.of())) {
+      if (world.isConverging() && world.respawns()) {
+        stopForRestart(world, host.get());
+        haveExited &= world.hosts().processesOn(host.get()).isEmpty();
+      }
+    }
+    return haveExited
+        && state.worlds().stream()
+            .noneMatch(world -> world.isService() && world.ranks().count(Starting.class) > 0);
   }
 
   /**
@@ -206,6 +242,32 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
   }
 
   // Outcomes
+
+  /**
+   * Starts the recovery timeout for the ranks that have found no room by the time their host is
+   * gone. After a forced drain, they wait without a limit instead, because the operator has chosen
+   * that.
+   */
+  public void limitWaits(HostNode host) {
+    for (WorldState world : isForced(host) ? List.<WorldState>of() : state.worldsOn(host)) {
+      List<ProcSlot> stranded =
+          toMove(world, host).stream()
+              .filter(
+                  slot ->
+                      world.goal().isHandedOver(slot.rank())
+                          && world.queue().needHost().contains(slot.rank()))
+              .toList();
+      if (!stranded.isEmpty() && world.isConverging() && world.respawns() && !world.isService()) {
+        stranded.forEach(
+            slot -> world.goal().edit(slot.rank(), goal -> goal.withCause(Cause.RECOVERY)));
+        String warning =
+            "has left the host on %s, and no other host has room; start one within %s s, or the world is evicted"
+                .formatted(host.node(), state.limits().worldRecovery().toSeconds());
+        world.publish(
+            new WorldUpdate.Notice(new WorldEvent.ProcWarning(stranded.get(0).proc(), warning)));
+      }
+    }
+  }
 
   /** Completes the drain of a host that has shut down or is lost. */
   public void hostGone(HostNode host) {

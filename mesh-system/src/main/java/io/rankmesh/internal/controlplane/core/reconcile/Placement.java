@@ -9,6 +9,8 @@ import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.RankGoal;
 import io.rankmesh.protocol.host.HostNode;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -24,14 +27,16 @@ import java.util.stream.Stream;
  * admission checks use the same plan as the reconciler.
  *
  * <ol>
- *   <li>A rank stays with its host rank. If that has no host, the least used spare one takes it, so
- *       the ranks of a lost host stay together.
- *   <li>A rank that must leave, or whose host is draining, broken or full, goes to the first host
- *       with room: the newest version first, because the others are drained next in an upgrade;
- *       then the hosts of the world before spare ones.
+ *   <li>A rank stays with its host rank. If that has no host, a spare one takes it, so the ranks of
+ *       a lost host stay together.
+ *   <li>A rank that must leave, or whose host is draining, leaving, broken or full, goes to the
+ *       first host with room: the newest version first, because the others are drained next in an
+ *       upgrade; then the hosts of the world before spare ones.
  *   <li>Without a spare host, rule 2 applies only if ranks have moved before. Otherwise the rank
  *       waits, and the world keeps its regular layout.
  * </ol>
+ *
+ * <p>The ranks of a service never wait for room. They share the hosts that have declared it.
  */
 final class Placement {
   private final MeshState state;
@@ -95,9 +100,83 @@ final class Placement {
     return placement.plan;
   }
 
+  /** Chooses other hosts for the ranks of a service that must leave a host. */
+  static Map<Integer, Target> ofServiceDrain(
+      MeshState state, WorldState world, Collection<ProcSlot> slots, HostNode from) {
+    Placement placement = new Placement(state, world);
+    slots.forEach(slot -> placement.share(slot.rank(), host -> !host.equals(from)));
+    return placement.plan;
+  }
+
+  /**
+   * Returns the moves that relieve the hosts with more ranks of a service than its shape gives
+   * them. As in Cluster Sharding, nothing moves while the hosts differ in version, because a
+   * rolling update is about to move the ranks anyway.
+   */
+  static Map<Integer, Target> ofRebalance(MeshState state, WorldState world) {
+    Placement placement = new Placement(state, world);
+    List<HostNode> hosts = placement.candidates();
+    if (!hosts.isEmpty()
+        && hosts.containsAll(world.hosts().byRank().values())
+        && state.hosts().newestFirst().compare(hosts.get(0), hosts.get(hosts.size() - 1)) == 0) {
+      placement.rebalance();
+    }
+    return placement.plan;
+  }
+
+  private void rebalance() {
+    Map<Integer, Iterator<Integer>> movable = new HashMap<>();
+    while (true) {
+      HostNode from = Collections.max(candidates(), Comparator.comparingInt(this::load));
+      HostNode to = Collections.min(candidates(), sharingOrder());
+      if (load(from) <= world.procsPerHost() || load(from) - load(to) < 2) {
+        return;
+      }
+      int hostRank = hostRankOf(from).orElseThrow();
+      addedLoad.merge(hostRank, -1, Integer::sum);
+      add(movable.computeIfAbsent(hostRank, this::guestsFirst).next(), to);
+    }
+  }
+
+  /**
+   * Returns the ranks of a host, beginning with those that are separated from the other ranks of
+   * their index in the shape's first dimension. Moving these restores the regular layout.
+   */
+  private Iterator<Integer> guestsFirst(int hostRank) {
+    return world.ranks().ranksOn(hostRank).stream()
+        .boxed()
+        .collect(Collectors.groupingBy(rank -> rank / world.procsPerHost()))
+        .values()
+        .stream()
+        .sorted(Comparator.comparingInt(List::size))
+        .flatMap(List::stream)
+        .iterator();
+  }
+
+  /** Places a rank of a service on the best permitted host, even if that host is full. */
+  private boolean share(int rank, Predicate<HostNode> isPermitted) {
+    Optional<HostNode> best = candidates().stream().filter(isPermitted).min(sharingOrder());
+    best.ifPresent(host -> add(rank, host));
+    return best.isPresent();
+  }
+
+  /** Orders the hosts of a service: the newest version, then partly filled, then least loaded. */
+  private Comparator<HostNode> sharingOrder() {
+    return state
+        .hosts()
+        .newestFirst()
+        .thenComparing(host -> load(host) == 0 || load(host) >= world.procsPerHost())
+        .thenComparingInt(this::load);
+  }
+
   private boolean place(int rank) {
     int own = world.hosts().nextHostRank(rank);
     Optional<HostNode> host = hostAt(own);
+    if (world.isService()) {
+      Optional<HostNode> kept = host.filter(this::isUsable).filter(any -> isCounted(own, rank));
+      kept.ifPresent(target -> add(rank, own, target));
+      return kept.isPresent() || share(rank, any -> true);
+    }
     if (hasRoom(own, rank) && host.filter(this::mustLeave).isEmpty()) {
       Optional<HostNode> chosen = host.or(this::nextSpare);
       chosen.ifPresent(target -> add(rank, own, target));
@@ -109,7 +188,7 @@ final class Placement {
   }
 
   private boolean mustLeave(HostNode host) {
-    return state.hosts().isDraining(host) || state.hosts().brokenFor(world).containsKey(host);
+    return state.hosts().isGivingUpRanks(host) || state.hosts().brokenFor(world).containsKey(host);
   }
 
   private boolean isUsable(HostNode host) {
@@ -126,14 +205,22 @@ final class Placement {
 
   private boolean placeAnywhere(int rank, Predicate<HostNode> isPermitted) {
     for (HostNode host : candidates()) {
-      Optional<Integer> hostRank =
-          world.hosts().rankOf(host).or(() -> Optional.ofNullable(addedHostRanks.get(host)));
-      if (isPermitted.test(host) && hostRank.filter(index -> !hasRoom(index, rank)).isEmpty()) {
-        add(rank, hostRank.orElseGet(this::freeHostRank), host);
+
+      if (isPermitted.test(host)
+          && hostRankOf(host).filter(index -> !hasRoom(index, rank)).isEmpty()) {
+        add(rank, host);
         return true;
       }
     }
     return false;
+  }
+
+  private Optional<Integer> hostRankOf(HostNode host) {
+    return world.hosts().rankOf(host).or(() -> Optional.ofNullable(addedHostRanks.get(host)));
+  }
+
+  private void add(int rank, HostNode host) {
+    add(rank, hostRankOf(host).orElseGet(this::freeHostRank), host);
   }
 
   private void add(int rank, int hostRank, HostNode host) {
@@ -161,6 +248,10 @@ final class Placement {
         || world.goal().of(rank).flatMap(RankGoal::hostRank).equals(here);
   }
 
+  private int load(HostNode host) {
+    return hostRankOf(host).map(this::load).orElse(0);
+  }
+
   private int load(int hostRank) {
     return world.hosts().load(hostRank) + addedLoad.getOrDefault(hostRank, 0);
   }
@@ -175,9 +266,9 @@ final class Placement {
     return Optional.empty();
   }
 
-  /** Returns the lowest unused host index after those that the world's initial layout needs. */
+  /** Returns the lowest unused host index that the world's initial layout does not need. */
   private int freeHostRank() {
-    int next = world.request().orElseThrow().hostsNeeded();
+    int next = world.isService() ? 0 : world.request().orElseThrow().hostsNeeded();
     while (hostAt(next).isPresent() || load(next) > 0) {
       next++;
     }
@@ -187,7 +278,9 @@ final class Placement {
   private List<HostNode> candidates() {
     if (candidates.isEmpty()) {
       HostPool pool = state.hosts();
-      Stream<HostNode> own = world.hosts().withRoom().filter(this::isUsable);
+      Stream<HostNode> own =
+          (world.isService() ? world.hosts().byRank().values().stream() : world.hosts().withRoom())
+              .filter(this::isUsable);
       candidates =
           Optional.of(Stream.concat(own, pool.spareFor(world)).sorted(pool.newestFirst()).toList());
     }

@@ -36,22 +36,36 @@ import java.util.Optional;
  * WorkQueue}, so the cost of an input does not depend on the size of a world.
  */
 public record Reconciler(
-    MeshState state, Launcher launcher, ChangeTracker changes, Drains drains, Evictions evictions) {
+    MeshState state,
+    Launcher launcher,
+    ChangeTracker changes,
+    Drains drains,
+    Services services,
+    Evictions evictions) {
   /**
    * Reconciles the worlds that have changed.
    *
-   * @param areHostsKnown whether all hosts have reported after a takeover, so that drains continue
+   * @param areHostsKnown whether all hosts have reported after a takeover, so that drains continue,
+   *     and the declarations of services are known
    */
   public void run(boolean areHostsKnown, Instant now) {
+    if (areHostsKnown) {
+      services.createMissing(now);
+    }
     for (Optional<WorldState> next = state.takeAwake();
         next.isPresent();
         next = state.takeAwake()) {
       WorldState world = next.get();
-      if (world.isConverging()) {
+      if (world.isService() && !areHostsKnown) {
+        state.needsHosts(world, true);
+      } else if (world.isConverging()) {
         reconcile(world, now);
         boolean isDraining = areHostsKnown && drains.evacuate(world);
-        state.needsHosts(world, isDraining || world.lacksHosts());
+        state.needsHosts(world, isDraining || world.lacksHosts() || world.isService());
         evictions.review(world, now);
+        if (world.isService()) {
+          services.review(world, now);
+        }
       }
     }
     if (areHostsKnown) {
@@ -112,7 +126,8 @@ public record Reconciler(
   private Step step(WorldState world, ProcSlot slot) {
     RankState observed = slot.state();
     boolean isOutdated = world.goal().isOutdated(slot);
-    boolean hasHost = slot.host().filter(state.hosts()::contains).isPresent();
+    boolean hasHost =
+        slot.host().filter(state.hosts()::contains).flatMap(world.hosts()::rankOf).isPresent();
     if (observed instanceof Stopping) {
       return Step.NONE; // until its host reports the exit
     }
@@ -157,6 +172,7 @@ public record Reconciler(
         lost.health().notStarted().filter(ProcExit.Outcome.NotStarted::isHostBroken).isPresent();
     if (world.respawns()
         && (isHostBroken
+            || world.isService()
             || isCausedBySilence(world, slot, lost, now)
             || world.budget().spend(death))) {
       world.goal().outdate(List.of(slot), Cause.RECOVERY);

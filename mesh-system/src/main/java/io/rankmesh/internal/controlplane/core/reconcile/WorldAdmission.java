@@ -1,6 +1,5 @@
 package io.rankmesh.internal.controlplane.core.reconcile;
 
-import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.health.Causes;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -131,7 +130,7 @@ public record WorldAdmission(MeshState state) {
   /** Returns a refusal if a host would get more ranks than it may run. */
   private static Optional<Refusal> tooManyOnOneHost(WorldRequest request, Limits limits) {
     int maxOnOneHost = Math.min(request.procsPerHost(), request.shape().size());
-    boolean local = request.environment() instanceof Environment.Local;
+    boolean local = request.environment().runsInHost();
     long inProcesses = (long) limits.processesPerHost() * request.environment().procsPerJvm();
     long max = local ? MAX_LOCAL_PROCS_PER_HOST : Math.min(inProcesses, MAX_LOCAL_PROCS_PER_HOST);
     return maxOnOneHost <= max

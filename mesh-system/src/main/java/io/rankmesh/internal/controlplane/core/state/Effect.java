@@ -167,6 +167,9 @@ public sealed interface Effect {
     /** The time by which the programs of a lost host are guaranteed to have been killed. */
     record ProgramsKilled(WorldId world) implements Deadline {}
 
+    /** The end of a wait for further hosts to declare a new service. */
+    record Declarations(WorldId world) implements Deadline {}
+
     /** The end of the wait for progress of a world's changes or, for {@code system}, of drains. */
     record Stalled(WorldId world) implements Deadline {}
   }

@@ -2,22 +2,25 @@ package io.rankmesh.internal.controlplane.core.state;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.lang.module.ModuleDescriptor.Version;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,6 +42,8 @@ public final class HostPool {
   private final Map<ClusterNode, Instant> unreachable = new HashMap<>();
   private final Map<HostNode, String> faults = new LinkedHashMap<>();
   private final Map<HostNode, Boolean> drains = new LinkedHashMap<>();
+  private final Set<ClusterNode> leaving = new HashSet<>();
+  private final Map<WorldId, Map<HostNode, Shape>> declarations = new TreeMap<>();
   private final NavigableSet<Entry> spare = new TreeSet<>(BY_LOAD);
 
   /** How many of the spare hosts each world uses. */
@@ -78,6 +83,8 @@ public final class HostPool {
     Entry entry = byNode.remove(node);
     if (entry != null) {
       versions.remove(entry.host.clusterNode());
+      declarations.values().forEach(hosts -> hosts.remove(entry.host));
+      declarations.values().removeIf(Map::isEmpty);
       delist(entry);
     }
   }
@@ -97,6 +104,24 @@ public final class HostPool {
         host -> versions.getOrDefault(host.clusterNode(), NO_VERSION), Comparator.reverseOrder());
   }
 
+  /** Records that a host has declared a service. Returns whether that is new. */
+  public boolean declare(HostNode host, WorldId service, Shape shape) {
+    return contains(host)
+        && declarations.computeIfAbsent(service, first -> new LinkedHashMap<>()).put(host, shape)
+            == null;
+  }
+
+  /** Returns the hosts that have declared each service, with the shape that each has declared. */
+  public Map<WorldId, Map<HostNode, Shape>> declarations() {
+    return Collections.unmodifiableMap(declarations);
+  }
+
+  /** Returns false if the world is a service that the host has not declared with its shape. */
+  public boolean canRun(HostNode host, WorldState world) {
+    return !world.isService()
+        || Objects.equals(world.shape(), declarations.getOrDefault(world.id(), Map.of()).get(host));
+  }
+
   /** Marks a node as unreachable, whether or not it is a host. */
   public void unreachable(ClusterNode node, Instant now) {
     change(node, () -> unreachable.putIfAbsent(node, now));
@@ -104,6 +129,26 @@ public final class HostPool {
 
   public void reachable(ClusterNode node) {
     change(node, () -> unreachable.remove(node));
+  }
+
+  /** Forgets that a removed node was unreachable or leaving. */
+  public void forget(ClusterNode node) {
+    reachable(node);
+    leaving.remove(node);
+  }
+
+  /** Marks a node as shutting down, even if its host has not announced itself yet. */
+  public void leaving(ClusterNode node) {
+    change(node, () -> leaving.add(node));
+  }
+
+  public boolean isAnyNodeLeaving() {
+    return !leaving.isEmpty();
+  }
+
+  /** Returns whether a host is being drained, or its node is shutting down. */
+  public boolean isGivingUpRanks(HostNode host) {
+    return isDraining(host) || leaving.contains(host.clusterNode());
   }
 
   public boolean isUnreachable(ClusterNode node) {
@@ -156,21 +201,16 @@ public final class HostPool {
    * process.
    */
   public Map<HostNode, String> brokenFor(WorldState world) {
-    return world
-            .request()
-            .filter(request -> request.environment() instanceof Environment.Local)
-            .isPresent()
-        ? Map.of()
-        : Collections.unmodifiableMap(faults);
+    return world.hasLocalProcs() ? Map.of() : Collections.unmodifiableMap(faults);
   }
 
   /** Returns whether the host may get ranks of the world. */
   public boolean isUsable(HostNode host, WorldState world) {
-    return isUsable(host) && !brokenFor(world).containsKey(host);
+    return isUsable(host) && !brokenFor(world).containsKey(host) && canRun(host, world);
   }
 
   private boolean isUsable(HostNode host) {
-    return contains(host) && !isUnreachable(host.clusterNode()) && !isDraining(host);
+    return contains(host) && !isUnreachable(host.clusterNode()) && !isGivingUpRanks(host);
   }
 
   /** Returns all hosts, ordered by node. */
@@ -211,14 +251,18 @@ public final class HostPool {
         .toList();
   }
 
-  /** Returns the spare hosts that the world does not use yet, the least used one first. */
+  /**
+   * Returns the spare hosts that the world does not use yet: the newest version first, then the
+   * least used.
+   */
   public Stream<HostNode> spareFor(WorldState world) {
     Map<HostNode, String> broken = brokenFor(world);
     return spare.stream()
         .filter(entry -> !entry.worlds.contains(world.id()))
         .limit(spare.size() - usedSpares.getOrDefault(world.id(), 0)) // saves a search in vain
         .map(entry -> entry.host)
-        .filter(host -> !broken.containsKey(host));
+        .filter(host -> !broken.containsKey(host) && canRun(host, world))
+        .sorted(newestFirst());
   }
 
   /** Returns the worlds that use this incarnation of the host, ordered by name. */

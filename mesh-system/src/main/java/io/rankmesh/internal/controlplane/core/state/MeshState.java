@@ -270,6 +270,7 @@ public final class MeshState {
   public void removeHost(HostNode host) {
     hostFault(host, Optional.empty());
     hosts.remove(host.node());
+    hostUsable(); // a service may now rebalance, or have lost its last host
   }
 
   // Worlds

@@ -229,6 +229,15 @@ public final class WorldState {
     return request.filter(r -> r.environment() instanceof Environment.Exec).isPresent();
   }
 
+  /** Returns whether the procs run in the JVMs of their hosts. */
+  public boolean hasLocalProcs() {
+    return request.filter(r -> r.environment().runsInHost()).isPresent();
+  }
+
+  public boolean isService() {
+    return request.filter(r -> r.environment() instanceof Environment.Service).isPresent();
+  }
+
   /** Returns whether a rank may wait for a debugger at each start. */
   public boolean isDebugged() {
     return request.flatMap(r -> r.environment().debuggedRank()).isPresent();

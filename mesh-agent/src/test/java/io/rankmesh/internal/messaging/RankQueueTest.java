@@ -1,0 +1,248 @@
+package io.rankmesh.internal.messaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.messaging.RankQueue.Attempt;
+import io.rankmesh.protocol.routing.MessageBody;
+import io.rankmesh.protocol.routing.MessageEnvelope;
+import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
+import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
+import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.protocol.routing.ReturnedMessage;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** The messages to one rank of a service. Each message is its own number. */
+class RankQueueTest {
+  private static final long TIMEOUT = 100;
+  private static final long LATE = 10;
+  private static final ActorId MEMBER = new WorldId("s").proc(0).actor("s", 0);
+  private static final FailureCause REFUSED = new FailureCause.NoSuchName(MEMBER);
+  private static final FailureCause EXPIRED = new FailureCause.ServiceUnavailable("no host");
+
+  private final RankQueue queue = new RankQueue(TIMEOUT, LATE, 0);
+  private final List<Integer> begun = new ArrayList<>();
+  private final Map<Integer, FailureCause> returned = new TreeMap<>();
+  private Payload payload = payloadOf(1);
+  private int posted;
+  private long now;
+
+  private static Payload payloadOf(long bytes) {
+    return new Payload(1, "", new byte[(int) bytes], List.of());
+  }
+
+  private void post(int count) {
+    IntStream.range(0, count).forEach(i -> post(Headers.NONE));
+  }
+
+  private void ask(String id, long timeout) {
+    var replyTo =
+        new ReplyAddress("caller", id, Optional.empty(), false, Duration.ofNanos(timeout), false);
+    post(new Headers(Labels.none(), Optional.empty(), Optional.of(replyTo), Optional.empty()));
+  }
+
+  private void post(Headers headers) {
+    int number = posted++;
+    Outgoing.Listener outcome =
+        new Outgoing.Listener() {
+          @Override
+          public void onBegun() {
+            begun.add(number);
+          }
+
+          @Override
+          public void onReturned(ReturnedMessage message) {
+            assertThat(returned.put(number, message.cause())).isNull();
+          }
+        };
+    var envelope =
+        new MessageEnvelope(
+            Router.CLIENT,
+            MEMBER.inbox(),
+            MessageBody.serialized(Integer.class, payload, bytes -> number),
+            headers);
+    var message =
+        new Outgoing(envelope, new Target(MEMBER.inbox(), Target.ANY_INCARNATION), outcome);
+    queue.add(new RankQueue.Entry(message, (rank, node) -> Optional.empty(), now));
+  }
+
+  private void runsAs(long incarnation) {
+    queue.locate(Optional.of(new Outbox.Location("node", incarnation, true)), now);
+  }
+
+  private List<Attempt> sent() {
+    return Stream.generate(queue::next).takeWhile(Optional::isPresent).map(Optional::get).toList();
+  }
+
+  private void deliverAll() {
+    for (List<Attempt> next = sent(); !next.isEmpty(); next = sent()) {
+      next.forEach(queue::onBegun);
+    }
+  }
+
+  /** Delivers message 0, and returns the attempts for this many further messages. */
+  private List<Attempt> inFlight(int count) {
+    runsAs(1);
+    post(1 + count);
+    List<Attempt> first = sent();
+    assertThat(first).hasSize(1);
+    queue.onBegun(first.get(0));
+    return sent();
+  }
+
+  private void passes(long time) {
+    now += time;
+    queue.tick(() -> EXPIRED, now);
+  }
+
+  @Test
+  void aMovedRankGetsTheRefusedMessagesFirst() {
+    List<Attempt> old = inFlight(3);
+    queue.onReturned(old.get(2), REFUSED, now);
+    post(1);
+    runsAs(2);
+    queue.onBegun(old.get(0));
+    assertThat(sent()).isEmpty();
+
+    queue.onReturned(old.get(1), REFUSED, now);
+    deliverAll();
+
+    assertThat(begun).containsExactly(0, 1, 2, 3, 4);
+  }
+
+  @Test
+  void aRefusedMessageWaitsForTheNextTick() {
+    queue.onReturned(inFlight(1).get(0), REFUSED, now);
+    assertThat(sent()).isEmpty();
+
+    passes(1);
+
+    assertThat(sent()).hasSize(1);
+  }
+
+  @Test
+  void theWindowIsBoundedAndClosesForAnUnreachableRank() {
+    List<Attempt> window = inFlight(RankQueue.WINDOW + 5);
+    assertThat(window).hasSize(RankQueue.WINDOW);
+
+    queue.locate(Optional.of(new Outbox.Location("node", 1, false)), now);
+    window.forEach(queue::onBegun);
+
+    assertThat(sent()).hasSize(1);
+  }
+
+  @Test
+  void fewLargeMessagesFillTheWindow() {
+    payload = payloadOf(RankQueue.WINDOW_BYTES / 2);
+
+    List<Attempt> window = inFlight(5);
+    assertThat(window).hasSize(2);
+    queue.onBegun(window.get(0));
+
+    assertThat(sent()).hasSize(1);
+  }
+
+  @Test
+  void aSilentOldNodeHoldsUpTheNewProcOnlyBriefly() {
+    Attempt lost = inFlight(1).get(0);
+    post(1);
+    runsAs(2);
+    passes(LATE - 1);
+    assertThat(returned).isEmpty();
+
+    passes(1);
+    queue.onReturned(lost, REFUSED, now);
+    deliverAll();
+
+    assertThat(returned).isEqualTo(Map.of(1, new FailureCause.Unknown()));
+    assertThat(begun).containsExactly(0, 2);
+  }
+
+  @Test
+  void onlyTheTimeWithoutAMemberCountsTowardTheTimeout() {
+    inFlight(RankQueue.WINDOW + 1);
+    passes(10 * TIMEOUT);
+    queue.locate(Optional.empty(), now);
+    passes(TIMEOUT - 1);
+    assertThat(returned).isEmpty();
+
+    passes(1);
+
+    assertThat(returned).isEqualTo(Map.of(RankQueue.WINDOW + 1, EXPIRED));
+  }
+
+  @Test
+  void anAskWaitsForItsOwnTimeout() {
+    ask("long", 3 * TIMEOUT);
+    post(1);
+
+    passes(2 * TIMEOUT);
+
+    assertThat(returned).containsOnlyKeys(1);
+  }
+
+  @Test
+  void anAskThatHasTimedOutIsNeverSentAgain() {
+    inFlight(0);
+    ask("open", 1);
+    ask("refused", 1);
+    List<Attempt> attempts = sent();
+    queue.onReturned(attempts.get(1), REFUSED, now);
+    ask("waiting", 1);
+
+    Stream.of("open", "refused", "waiting").forEach(ask -> queue.withdraw(ask, EXPIRED));
+    assertThat(returned).containsOnlyKeys(2, 3);
+    queue.onReturned(attempts.get(0), REFUSED, now);
+
+    assertThat(returned).containsOnlyKeys(1, 2, 3);
+    assertThat(queue.isEmpty()).isTrue();
+  }
+
+  @Test
+  @DisplayName(
+      "AM-8: with any outcomes in any order, a member gets each message at most once and in order")
+  void keepsTheOrderInRandomHistories() {
+    Random random = new Random(1);
+    List<Integer> handled = new ArrayList<>();
+    List<Runnable> outcomes = new ArrayList<>();
+    for (int step = 0; step < 20_000 || !queue.isEmpty(); step++) {
+      post(step < 20_000 && random.nextInt(4) == 0 ? 1 + random.nextInt(3) : 0);
+      runsAs(1 + step / 100);
+      passes(0);
+      for (Attempt attempt : sent()) {
+        int fate = random.nextInt(10);
+        if (fate > 2) {
+          handled.add((Integer) attempt.entry.message.envelope().body().message());
+        }
+        FailureCause why = fate < 2 ? REFUSED : new FailureCause.Unknown();
+        outcomes.add(
+            fate > 3 ? () -> queue.onBegun(attempt) : () -> queue.onReturned(attempt, why, now));
+      }
+      if (!outcomes.isEmpty()) {
+        outcomes.remove(random.nextInt(outcomes.size())).run();
+      }
+    }
+
+    assertThat(handled).isSorted().doesNotHaveDuplicates().hasSizeGreaterThan(posted / 2);
+    assertThat(handled)
+        .allMatch(number -> !(returned.get(number) instanceof FailureCause.ServiceUnavailable));
+    assertThat(Stream.concat(begun.stream(), returned.keySet().stream()))
+        .hasSize(posted)
+        .doesNotHaveDuplicates();
+  }
+}

@@ -1,0 +1,265 @@
+package io.rankmesh.internal.controlplane.core;
+
+import static io.rankmesh.internal.controlplane.core.Scene.EVAL;
+import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
+import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.system.Change.ChangeReply;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId.WorldRef;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** The worlds that the control plane derives from the declarations of hosts. */
+class ServicesTest {
+  private static final Shape SHAPE = Shape.parse("host=3,slot=2");
+
+  private final Scene scene = new Scene();
+  private int starts;
+
+  private void declares(String node, Shape shape, ProcIncarnation... running) {
+    HostNode host = Given.poolHost(node);
+    List<ProcIncarnations> procs = ProcIncarnations.of(List.of(running));
+    scene.effectsOf(
+        core -> {
+          core.hosts().reported(host, procs, scene.now);
+          core.services().announced(host, procs, Map.of(TRAIN, shape));
+        });
+  }
+
+  private void join(String version, String... nodes) {
+    for (String node : nodes) {
+      scene.hasVersion(node, version);
+      scene.poolHosts(node);
+    }
+    Stream.of(nodes).forEach(node -> declares(node, SHAPE));
+    hostsObey();
+  }
+
+  private void leaves(String node) {
+    scene.leaves(node);
+    hostsObey();
+    assertThat(scene.leaves(node)).isTrue();
+    scene.removed(node);
+    hostsObey();
+  }
+
+  /** Starts and stops procs as requested, until no request is left. */
+  private void hostsObey() {
+    while (!scene.effects().isEmpty()) {
+      List<Effect> requests = scene.effects();
+      scene.forgetEffects();
+      for (Effect request : requests) {
+        if (request instanceof Effect.TerminateProcs stop) {
+          stop.procs().stream().forEach(proc -> scene.exits(proc.proc(), proc.incarnation(), 0));
+        } else if (request instanceof Effect.SpawnProcs spawn) {
+          starts += spawn.procs().size();
+          spawn.procs().stream()
+              .forEach(
+                  proc ->
+                      scene.join(
+                          Given.request(proc.proc(), proc.incarnation(), spawn.host().node())));
+        }
+      }
+    }
+  }
+
+  /** Returns the node of each rank. */
+  private String layout() {
+    assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
+    return scene.snapshot(TRAIN).procs().stream().map(ProcInfo::node).collect(Collectors.joining());
+  }
+
+  private void waitForDeclarationsEnds() {
+    Deadline deadline = new Deadline.Declarations(TRAIN);
+    assertThat(scene.deadlines()).contains(deadline);
+    scene.forgetEffects();
+    scene.effectsOf(core -> core.deadlineExpired(deadline, scene.now));
+  }
+
+  @Test
+  void nodesThatStartTogetherStartEachRankOnce() {
+    join("1", "a", "b", "c", "d");
+
+    assertThat(layout()).isEqualTo("aabbcc");
+    assertThat(starts).isEqualTo(6);
+  }
+
+  @Test
+  @DisplayName("SA-29: only the hosts that have declared a service, with its shape, get its ranks")
+  void otherHostsGetNoRanks() {
+    scene.poolHosts("a", "b", "c");
+    declares("b", SHAPE);
+    waitForDeclarationsEnds();
+    declares("c", Shape.parse("host=4"));
+    hostsObey();
+
+    assertThat(layout()).isEqualTo("bbbbbb");
+    assertThat(scene.moveTo("a", TRAIN.proc(0))).isInstanceOf(ChangeReply.Refused.class);
+    assertThat(scene.drain("b")).isInstanceOf(ChangeReply.Refused.class);
+  }
+
+  @Test
+  void ranksShareFewerNodesAndSpreadWhenOneJoins() {
+    join("1", "a", "b", "c");
+
+    leaves("a");
+    assertThat(layout()).isEqualTo("bcbbcc");
+    join("1", "d");
+    assertThat(layout()).isEqualTo("ddbbcc");
+    scene.drain("b");
+    hostsObey();
+    assertThat(layout()).isIn("dddccc", "ddcdcc");
+  }
+
+  @Test
+  void anUpdateThatAddsEachNodeFirstMovesEachRankOnce() {
+    join("1", "a", "b", "c", "s");
+    starts = 0;
+
+    for (String step : List.of("xa", "yb", "zc")) {
+      join("2", step.substring(0, 1));
+      leaves(step.substring(1));
+    }
+
+    assertThat(layout()).isEqualTo("xxyyzz");
+    assertThat(starts).isEqualTo(6);
+  }
+
+  @Test
+  void ranksSpreadOnlyWhenAnUpdateIsOver() {
+    join("1", "a", "b", "c");
+    leaves("a");
+
+    join("2", "x");
+    assertThat(layout()).doesNotContain("x");
+    leaves("b");
+    join("2", "y");
+    leaves("c");
+    join("2", "z");
+
+    assertThat(layout()).isEqualTo("zzxxyy");
+  }
+
+  @Test
+  void ranksDoNotSpreadWhileANodeLeaves() {
+    join("1", "a");
+    scene.leaves("control");
+    join("1", "b");
+    assertThat(layout()).isEqualTo("aaaaaa");
+
+    scene.removed("control");
+    hostsObey();
+
+    assertThat(layout()).isEqualTo("bbbaaa");
+  }
+
+  @Test
+  void aLeaveIsCompleteOnlyWhenTheRanksRunAgain() {
+    join("1", "a", "b", "c");
+    scene.leaves("a");
+    scene.end(TRAIN, 0, 1);
+
+    assertThat(scene.leaves("a")).isFalse();
+  }
+
+  @Test
+  @DisplayName("SA-29: no number of losses ends a service")
+  void hasNoLimit() {
+    join("1", "a");
+    for (int i = 0; i < 50; i++) {
+      scene.exits(TRAIN.proc(0), 1);
+      assertThat(scene.wasThreatened()).isFalse();
+      hostsObey();
+    }
+
+    assertThat(layout()).isEqualTo("aaaaaa");
+  }
+
+  @Test
+  void aServiceEndsWithItsLastDeclarationAndFreesItsName() {
+    join("1", "a");
+    declares("b", Shape.parse("part=2"));
+
+    leaves("a");
+
+    assertThat(layout()).isEqualTo("bb");
+    leaves("b");
+    assertThat(scene.snapshots()).isEmpty();
+  }
+
+  @Test
+  void aTakeoverNeitherEndsNorMovesAService() {
+    join("1", "a", "b", "c");
+    WorldRef before = scene.ref(TRAIN);
+
+    scene.movesControlPlane();
+    scene.restoreTimeIsOver();
+    Stream.of("a", "b", "c").forEach(node -> declares(node, SHAPE));
+    assertThat(scene.ended()).isEmpty();
+    hostsObey();
+
+    assertThat(layout()).isEqualTo("aabbcc");
+    assertThat(scene.ref(TRAIN)).isEqualTo(before);
+  }
+
+  @Test
+  @DisplayName("SA-29: without stores, a service starts again only when its old ranks have stopped")
+  void returnsAfterTheLossOfAllStores() {
+    scene.worlds.services().expect(Given.node("b"));
+    declares("a", SHAPE);
+    waitForDeclarationsEnds();
+    declares("b", SHAPE, new ProcIncarnation(TRAIN.proc(3), 1));
+    scene.join(Given.request(TRAIN.proc(3), 1, "b"));
+    assertThat(scene.ended()).containsExactly("b: train[3]");
+    hostsObey();
+    assertThat(starts).isZero();
+
+    declares("b", SHAPE);
+    hostsObey();
+
+    assertThat(layout()).hasSize(6).contains("a", "b");
+  }
+
+  @Test
+  void aHostThatNeverAnnouncesItselfDelaysANewServiceOnlyForTheToleratedSilence() {
+    scene.worlds.services().expect(Given.node("b"));
+    declares("a", SHAPE);
+
+    for (long i = 0; i < Scene.LIMITS.toleratedSilence().dividedBy(Scene.LIMITS.retry()); i++) {
+      assertThat(scene.snapshots()).isEmpty();
+      waitForDeclarationsEnds();
+    }
+
+    assertThat(scene.snapshots()).hasSize(1);
+  }
+
+  @Test
+  @DisplayName("SY-3: the resolver's margin frees local procs, but not the processes of their host")
+  void onlyLocalProcsRestartAfterTheMargin() {
+    join("1", "a", "b", "c");
+    scene.create(Given.respawning(EVAL, 1, 1));
+    hostsObey();
+    scene.unreachable("a");
+    assertThat(scene.spawned()).isEmpty();
+
+    scene.effectsOf(core -> core.hosts().localProcsLost(Given.node("a"), scene.now));
+    assertThat(scene.spawned()).containsExactly("b: train[0]", "c: train[1]");
+    hostsObey();
+    scene.removed("a");
+
+    assertThat(scene.spawned()).containsExactly("b: eval[0]");
+    assertThat(layout()).isEqualTo("bcbbcc");
+  }
+}
