@@ -4,37 +4,25 @@ import akka.actor.typed.*;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.*;
 import io.rankmesh.actor.*;
+import java.util.concurrent.CompletableFuture;
 
 public class Greeter {
-  static final ActorType<Greet, String> TYPE = // name, messages, parameter, factory
-      ActorType.of("greeter", Greet.class, String.class, Greeter::create);
-
   record Greet(String name, ActorRef<String> replyTo) implements MeshSerializable {}
 
-  static Behavior<Greet> create(SpawnContext spawn, String salutation) {
+  static Behavior<Greet> create(SpawnContext spawn) {
     return Behaviors.receiveMessage(
         greet -> {
-          greet.replyTo().tell(salutation + " " + greet.name() + " from rank " + spawn.rank());
+          greet.replyTo().tell("Hello " + greet.name() + " from rank " + spawn.rank());
           return Behaviors.same();
         });
   }
 
-  // Spawn this on the node with the roles. It logs "Hello Ann from rank 0" and three more.
-  static Behavior<String> greetAll() {
-    return Behaviors.setup(
-        context -> {
-          context.pipeToSelf(
-              Mesh.get(context.getSystem())
-                  .createWorld(WorldSpec.named("hello").withShape("slot=4"))
-                  .thenCompose(world -> world.spawn("greeter", TYPE, "Hello"))
-                  .thenCompose(all -> all.ask(String.class, to -> new Greet("Ann", to)).gather())
-                  .thenApply(replies -> String.join(", ", replies.valuesOrThrow().values())),
-              (text, failure) -> failure == null ? text : failure.toString());
-          return Behaviors.receiveMessage(
-              text -> {
-                context.getLog().info(text);
-                return Behaviors.stopped();
-              });
-        });
+  // Call this on every node. Four ranks spread over the nodes, each with one actor.
+  static ActorMesh<Greet> init(ActorSystem<?> system) {
+    return Mesh.get(system).service("greeter", "part=4", Greet.class, Greeter::create);
+  }
+
+  static CompletableFuture<Gathered<String>> greetAll(ActorMesh<Greet> greeters) {
+    return greeters.ask(String.class, replyTo -> new Greet("Ann", replyTo)).gather();
   }
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class GreeterTest {
   @Test
   void greetsFromItsRank(TestMesh mesh) {
-    var greeters = mesh.world("slot=4").spawn("greeter", Greeter.TYPE, "Hello").join();
+    var greeters = Greeter.init(mesh.system());
     TestProbe<String> probe = TestProbe.create(mesh.system());
 
     greeters.at(2).cast(new Greeter.Greet("Ann", probe.ref()));

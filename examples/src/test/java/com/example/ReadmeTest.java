@@ -3,8 +3,6 @@ package com.example;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.actor.testkit.typed.javadsl.TestProbe;
-import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
 import com.typesafe.config.ConfigFactory;
@@ -49,11 +47,10 @@ class ReadmeTest {
     try {
       Cluster cluster = Cluster.get(application.system());
       cluster.manager().tell(Join.create(cluster.selfMember().address()));
-      TestProbe<String> received = application.createTestProbe();
 
-      application.spawn(Behaviors.monitor(String.class, received.ref(), Greeter.greetAll()));
+      var replies = Waiting.get(Greeter.greetAll(Greeter.init(application.system())));
 
-      assertThat(received.receiveMessage(Waiting.LIMIT).split(", "))
+      assertThat(replies.valuesOrThrow().values())
           .hasSize(4)
           .startsWith("Hello Ann from rank 0")
           .endsWith("Hello Ann from rank 3");

@@ -14,25 +14,43 @@ import io.rankmesh.ActorMesh;
 import io.rankmesh.Mesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.testing.Documentation;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.Tally.Add;
 import io.rankmesh.testkit.Tally.Params;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that join and leave a test mesh. Each test ends with three hosts. */
 @MeshTest(hosts = 3)
 class DeploymentTest {
   @Test
+  void theGuideShowsTheTestedService() {
+    Documentation.assertJavaIsPartOf(
+        "docs/how-to/run-a-service.md", Path.of("src/test/java/io/rankmesh/testkit/Index.java"));
+  }
+
+  @Test
   void aRollingUpdateReplacesEveryNode(TestMesh mesh) {
     List<ActorSystem<?>> before = mesh.nodes();
 
+    Set<String> database = ConcurrentHashMap.newKeySet();
+    mesh.nodes().forEach(node -> Index.init(node, database));
+    ActorMesh<Index.Command> index = Index.init(mesh.system(), database); // only a handle
+    assertThat(Index.fill(index, List.of("b", "c"), mesh.system())).isEqualTo(3);
+
     Config next = ConfigFactory.parseString("akka.cluster.app-version = 2.0.0");
     for (ActorSystem<?> old : mesh.nodes()) {
-      mesh.join(next); // returns the ActorSystem of the new node
+      Index.init(mesh.join(next), database);
       mesh.leave(old);
     }
+
+    var count = index.ask(Integer.class, Index.Count::new).reduce(0, Integer::sum).join();
+    assertThat(count.valueOrThrow()).isEqualTo(3);
 
     assertThat(before).hasSize(3).allMatch(node -> node.whenTerminated().isCompleted());
     assertThat(mesh.nodes())

@@ -21,7 +21,7 @@ class TakeoverIT {
   @Test
   @DisplayName("a driver continues with the world of a killed one, unless its code differs")
   void driversTakeOver() throws IOException {
-    ConsumerProject.copyPackage(Service.class, classes);
+    ConsumerProject.copyPackage(RestartedDriver.class, classes);
     try (RunningMesh mesh = new RunningMesh("mesh.system.subscription-lease=20s");
         Program first = run(mesh)) {
       assertTotals(first, "none");
@@ -42,7 +42,7 @@ class TakeoverIT {
   }
 
   private Program run(RunningMesh mesh) {
-    String main = "--main=" + Service.class.getName();
+    String main = "--main=" + RestartedDriver.class.getName();
     return Program.mesh("run", "--seed=" + mesh.seed(), main, classes.toString());
   }
 
@@ -52,6 +52,6 @@ class TakeoverIT {
   }
 
   private static void killDriver(Program program) {
-    Signal.KILL.sendTo(program.awaitChild(".args " + Service.class.getName()).pid());
+    Signal.KILL.sendTo(program.awaitChild(".args " + RestartedDriver.class.getName()).pid());
   }
 }

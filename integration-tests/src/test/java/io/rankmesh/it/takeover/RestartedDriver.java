@@ -15,7 +15,7 @@ import io.rankmesh.actor.MeshSerializable;
 import java.time.Duration;
 
 /** Replaces the two actors of its previous run, which count the requests that they get. */
-public final class Service {
+public final class RestartedDriver {
   static final ActorType<Message, Params> TYPE =
       ActorType.of("tally", Message.class, Params.class, (where, params) -> tally(0));
 
@@ -25,11 +25,11 @@ public final class Service {
 
   record Count(ActorRef<Integer> replyTo) implements Message {}
 
-  private Service() {}
+  private RestartedDriver() {}
 
   public static void main(String[] args) {
     try (Mesh mesh = Mesh.connect()) {
-      WorldSpec spec = WorldSpec.named("service").withShape("slot=2").withJvmProcs().withRespawn();
+      WorldSpec spec = WorldSpec.named("kept").withShape("slot=2").withJvmProcs().withRespawn();
       World world = mesh.getOrCreateWorld(spec).join();
 
       ActorMesh<Message> previous = world.actors("tally", Message.class);

@@ -1,0 +1,66 @@
+package io.rankmesh.testkit;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.pattern.StatusReply;
+import akka.stream.javadsl.Source;
+import io.rankmesh.ActorMesh;
+import io.rankmesh.Mesh;
+import io.rankmesh.Reduced;
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.SpawnContext;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The service of docs/how-to/run-a-service.md. */
+final class Index {
+  private Index() {}
+
+  sealed interface Command extends MeshSerializable {}
+
+  record Put(String id, ActorRef<StatusReply<Done>> replyTo) implements Command {}
+
+  record Feed(String id) implements Command {}
+
+  record Count(ActorRef<Integer> replyTo) implements Command {}
+
+  static ActorMesh<Command> init(ActorSystem<?> system, Set<String> database) {
+    return Mesh.get(system)
+        .service("index", "part=6", Command.class, spawn -> partition(spawn, database));
+  }
+
+  static Behavior<Command> partition(SpawnContext spawn, Set<String> database) {
+    Set<String> ids = new HashSet<>(database);
+    ids.removeIf(id -> spawn.shape().rankOfKey(id) != spawn.rank());
+    return Behaviors.receiveMessage(
+        message -> {
+          if (message instanceof Put put) {
+            database.add(put.id());
+            put.replyTo()
+                .tell(ids.add(put.id()) ? StatusReply.ack() : StatusReply.error("duplicate"));
+          } else if (message instanceof Feed feed) {
+            database.add(feed.id());
+            ids.add(feed.id());
+          } else if (message instanceof Count count) {
+            count.replyTo().tell(ids.size());
+          }
+          return Behaviors.same();
+        });
+  }
+
+  /** Adds the id "a" and these ids, and returns the size of the index. */
+  static int fill(ActorMesh<Command> index, List<String> ids, ActorSystem<?> system) {
+    // to the rank that a key selects
+    index.forKey("a").askWithStatus(Done.class, replyTo -> new Put("a", replyTo)).one().join();
+    // from a stream, by key and with back-pressure
+    var fed = Source.from(ids).map(Feed::new).runWith(index.sinkByKey(Feed::id), system);
+    fed.toCompletableFuture().join();
+    // to all ranks
+    Reduced<Integer> count = index.ask(Integer.class, Count::new).reduce(0, Integer::sum).join();
+    return count.valueOrThrow();
+  }
+}
