@@ -10,7 +10,7 @@ groups:
         annotations:
           summary: The control plane of the mesh is not responding.
           description: >-
-            Hosts and ranks keep running for 10 minutes (mesh.host.control-plane-grace). Restart a majority of the control plane
+            Hosts and ranks keep running for 10 minutes (mesh.tolerated-outage). Restart a majority of the control plane
             nodes with their stores within that time. If they are running, check the network between them, and their logs.
 
       - alert: MeshWorldUnhealthy

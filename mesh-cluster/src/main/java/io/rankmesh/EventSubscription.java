@@ -37,7 +37,7 @@ public final class EventSubscription implements AutoCloseable {
    * down, or when the ActorSystem terminates.
    *
    * @return fails with {@link MeshException} if the control plane does not respond for {@code
-   *     mesh.host.control-plane-grace}, and with any exception that the consumer throws
+   *     mesh.tolerated-outage}, and with any exception that the consumer throws
    */
   public CompletableFuture<Done> whenTerminated() {
     return Callbacks.forCaller(terminated.copy());

@@ -58,8 +58,8 @@ import java.util.function.Consumer;
  * <p>Thread-safe. Only {@link #connect} and {@link #close} block. Operations that need the control
  * plane fail with {@link MeshException} if it does not reply within {@code
  * mesh.client.control-plane-timeout}. Subscriptions, stops of worlds and waits for ranks tolerate
- * an unresponsive control plane for {@code mesh.host.control-plane-grace} instead, as the ranks
- * themselves do.
+ * an unresponsive control plane for {@code mesh.tolerated-outage} instead, as the ranks themselves
+ * do.
  *
  * <p>The dependent actions of this API's futures, and its listeners, run on threads of their own.
  * They may block.

@@ -40,7 +40,7 @@ import scala.Option;
 class RemovedHostTest {
   private static final String SETTINGS =
       """
-      mesh.host.control-plane-grace = 1h
+      mesh.tolerated-outage = 1h
       akka.cluster {
         failure-detector.acceptable-heartbeat-pause = 1s
         split-brain-resolver.stable-after = 2s

@@ -151,9 +151,7 @@ class RestartedControlPlaneIT {
   void remembersAHostThatHasMissedTheShutdown() {
     installation =
         installation.with(
-            "mesh.system.advanced.stop-margin=1s",
-            "mesh.host.control-plane-grace=1000s",
-            "mesh.log=INFO");
+            "mesh.system.advanced.stop-margin=1s", "mesh.tolerated-outage=1000s", "mesh.log=INFO");
     Program system = startSystem("store");
     Program host = startHost();
     createLeasedWorld(host);

@@ -141,8 +141,7 @@ class ResolvingTest {
   @Test
   @DisplayName("a message waits for its address for as long as the control plane may be down")
   void aMessageOutlastsTheDeliveryTimeout() {
-    try (TestNode hasty =
-        new TestNode(TestNode.SHORT_TIMEOUT + ", mesh.host.control-plane-grace = 10m")) {
+    try (TestNode hasty = new TestNode(TestNode.SHORT_TIMEOUT + ", mesh.tolerated-outage = 10m")) {
       NodeProc sender = hasty.proc(world + "[2]");
 
       sender.client().send(port, "1");

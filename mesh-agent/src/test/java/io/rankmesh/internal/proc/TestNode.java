@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 final class TestNode implements AutoCloseable {
   /** Settings that return messages soon. Only for tests in which no message has to arrive. */
   static final String SHORT_TIMEOUT =
-      "mesh.link { delivery-timeout = 100ms, advanced.lease = 40ms }, mesh.proc.advanced.retry-interval = 20ms, mesh.host.control-plane-grace = 100ms";
+      "mesh.link { delivery-timeout = 100ms, advanced.lease = 40ms }, mesh.proc.advanced.retry-interval = 20ms, mesh.tolerated-outage = 100ms";
 
   /** Settings for a lease that expires soon. Messages that miss it are resent, not returned. */
   static final String SHORT_LEASE = "mesh.link.advanced.lease = 400ms";

@@ -33,7 +33,7 @@ import java.util.Map;
  * @param lateReportTimeout how long to wait for reports that may still be in transit
  * @param subscriptionRenewal interval at which a subscription to events is renewed
  * @param controlPlaneTimeout how long to wait for the control plane
- * @param controlPlaneGrace how long hosts keep their ranks without a control plane
+ * @param toleratedOutage how long hosts keep their ranks without a control plane
  * @param retryInterval interval at which unanswered requests to the control plane are retried
  * @param maxRestarts maximum number of restarts of a lost rank or failed member within {@code
  *     restartWindow}
@@ -63,7 +63,7 @@ public record ClientSettings(
     Duration lateReportTimeout,
     Duration subscriptionRenewal,
     Duration controlPlaneTimeout,
-    Duration controlPlaneGrace,
+    Duration toleratedOutage,
     Duration retryInterval,
     int maxRestarts,
     Duration restartWindow,
@@ -116,7 +116,7 @@ public record ClientSettings(
         in.positiveDuration("advanced.late-report-timeout"),
         in.positiveDurationOrAuto("advanced.subscription-renewal", derivedRenewal(root)),
         in.positiveDurationOrAuto("control-plane-timeout", derivedControlPlaneTimeout(root)),
-        Settings.at(root, "mesh.host").positiveDuration("control-plane-grace"),
+        Settings.at(root, "mesh").positiveDuration("tolerated-outage"),
         in.positiveDuration("advanced.retry-interval"),
         in.integer("max-restarts", 1, 1_000_000),
         in.positiveDuration("restart-window"),

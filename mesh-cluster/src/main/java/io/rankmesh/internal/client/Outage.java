@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides how long a client waits for a silent control plane. Hosts may keep their ranks for {@code
- * mesh.host.control-plane-grace}, so subscriptions and the requests of running jobs wait as long.
- * They share one instance, which warns once per outage. Thread-safe.
+ * mesh.tolerated-outage}, so subscriptions and the requests of running jobs wait as long. They
+ * share one instance, which warns once per outage. Thread-safe.
  */
 final class Outage {
   private static final Logger LOG = LoggerFactory.getLogger(Outage.class);
@@ -22,7 +22,7 @@ final class Outage {
 
   /**
    * How long the client waits for an unresponsive control plane. It exceeds {@code
-   * control-plane-grace}, because a takeover can begin just before that period ends.
+   * tolerated-outage}, because a takeover can begin just before that period ends.
    */
   private final Duration limit;
 
@@ -39,7 +39,7 @@ final class Outage {
    */
   Outage(ClientSettings settings, boolean isOnControlPlaneNode) {
     this.isOnControlPlaneNode = isOnControlPlaneNode;
-    this.grace = settings.controlPlaneGrace();
+    this.grace = settings.toleratedOutage();
     this.requestTimeout = settings.controlPlaneTimeout();
     this.warnAfter = requestTimeout.dividedBy(isOnControlPlaneNode ? 1 : 8);
     this.limit = grace.plus(requestTimeout);
@@ -71,7 +71,7 @@ final class Outage {
           Optional.of(
               ("the control plane has not responded for more than %s s, so the hosts that can't"
                       + " reach it have stopped their ranks; restart it sooner, or raise"
-                      + " mesh.host.control-plane-grace")
+                      + " mesh.tolerated-outage")
                   .formatted(grace.toSeconds()));
     }
     warn();
@@ -84,7 +84,7 @@ final class Outage {
       hasWarned = true;
       LOG.warn(
           "system: the control plane does not respond, so the state of the ranks is unknown; this"
-              + " client waits for up to {} s (mesh.host.control-plane-grace), and a new request"
+              + " client waits for up to {} s (mesh.tolerated-outage), and a new request"
               + " for {} s. Check that a majority of the `mesh system` nodes is running",
           grace.toSeconds(),
           requestTimeout.toSeconds());

@@ -28,7 +28,7 @@ public record LeaseSettings(Duration duration, Duration grace, int majority) {
         config
             .getDuration("akka.cluster.failure-detector.acceptable-heartbeat-pause")
             .plus(config.getDuration("akka.cluster.split-brain-resolver.stable-after")),
-        Settings.at(config, "mesh.host").positiveDuration("control-plane-grace"),
+        Settings.at(config, "mesh").positiveDuration("tolerated-outage"),
         isVoter ? config.getInt("mesh.control-plane-nodes") / 2 + 1 : 1);
   }
 

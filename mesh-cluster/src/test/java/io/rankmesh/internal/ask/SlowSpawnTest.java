@@ -34,7 +34,7 @@ class SlowSpawnTest {
   @AutoClose("shutdownTestKit")
   private final ActorTestKit kit =
       SynchronousKits.create(
-          "mesh.client.advanced.spawn-timeout = 1h", "mesh.host.control-plane-grace = 1d");
+          "mesh.client.advanced.spawn-timeout = 1h", "mesh.tolerated-outage = 1d");
 
   private final ProbeProc<ProcMessage> fast = agent(0);
   private final ProbeProc<ProcMessage> slow = agent(1);

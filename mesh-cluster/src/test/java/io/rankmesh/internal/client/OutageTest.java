@@ -172,7 +172,7 @@ class OutageTest {
             wait ->
                 assertThatThrownBy(() -> wait.getNow(null))
                     .hasMessageContaining("the control plane has not responded for more than 600 s")
-                    .hasMessageContaining("mesh.host.control-plane-grace"));
+                    .hasMessageContaining("mesh.tolerated-outage"));
     assertThat(world.watch().state().end()).as("ends the asks of the world").isPresent();
   }
 }

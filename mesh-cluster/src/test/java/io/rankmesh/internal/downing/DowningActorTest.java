@@ -19,7 +19,7 @@ class DowningActorTest {
   private static final String WITHOUT_MAJORITY =
       """
       mesh.control-plane-nodes = 3
-      mesh.host.control-plane-grace = 1d
+      mesh.tolerated-outage = 1d
       """;
 
   private final ActorTestKit kit =

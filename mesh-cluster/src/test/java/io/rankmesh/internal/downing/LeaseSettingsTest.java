@@ -19,7 +19,7 @@ class LeaseSettingsTest {
         akka.cluster.roles = [%s]
         akka.cluster.failure-detector.acceptable-heartbeat-pause = 3s
         akka.cluster.split-brain-resolver.stable-after = 7s
-        mesh.host.control-plane-grace = 600s
+        mesh.tolerated-outage = 600s
         mesh.control-plane-nodes = %d
         """
             .formatted(role, nodes);

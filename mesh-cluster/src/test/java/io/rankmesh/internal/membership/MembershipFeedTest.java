@@ -180,7 +180,7 @@ class MembershipFeedTest {
     String withoutMajority =
         """
         mesh.control-plane-nodes = 3
-        mesh.host.control-plane-grace = 1ms
+        mesh.tolerated-outage = 1ms
         """;
     Cluster cluster = Cluster.get(join(MeshRoles.SYSTEM, withoutMajority));
 

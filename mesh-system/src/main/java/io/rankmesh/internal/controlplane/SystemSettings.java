@@ -47,7 +47,7 @@ public record SystemSettings(
   public static SystemSettings from(Config root) {
     Settings in = Settings.at(root, "mesh.system");
     Duration silence = ToleratedSilence.from(root);
-    Duration grace = Settings.at(root, "mesh.host").positiveDuration("control-plane-grace");
+    Duration grace = Settings.at(root, "mesh").positiveDuration("tolerated-outage");
     return new SystemSettings(
         new Limits(
             in.positiveDuration("advanced.stop-margin"),

@@ -105,8 +105,7 @@ public final class AddressBook {
     this.commands = commands;
     this.controlPlane = setup.controlPlane();
     Duration grace =
-        Settings.at(system.settings().config(), "mesh.host")
-            .positiveDuration("control-plane-grace");
+        Settings.at(system.settings().config(), "mesh").positiveDuration("tolerated-outage");
     this.lookupTimeout =
         Collections.max(List.of(grace, Duration.ofNanos(links.settings().delivery())));
   }

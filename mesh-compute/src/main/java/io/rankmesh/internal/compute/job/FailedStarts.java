@@ -44,7 +44,7 @@ public final class FailedStarts {
     WorldClient world = ranks.unwrap(WorldClient.class);
     return world
         .settings()
-        .controlPlaneGrace()
+        .toleratedOutage()
         .plus(world.watch().state().summary().gracePeriod())
         .plus(Connections.get(ranks.system()).timeout());
   }

@@ -223,7 +223,7 @@ final class Cluster {
     if (undecidedSince < 0) {
       undecidedSince = clock.now();
     } else if (clock.now() - undecidedSince
-        > (votersWanted == 1 ? Times.CONTROL_PLANE_GRACE : UNDECIDED_MOST)) {
+        > (votersWanted == 1 ? Times.TOLERATED_OUTAGE : UNDECIDED_MOST)) {
       clock.say("no majority: all nodes end");
       List.copyOf(members).forEach(member -> remove(member.node));
       undecidedSince = -1;

@@ -41,7 +41,7 @@ final class Times {
   static final long IN_TRANSIT_MOST = 5_000;
 
   /** The time for which hosts wait for a sole control-plane node. */
-  static final long CONTROL_PLANE_GRACE = 600_000;
+  static final long TOLERATED_OUTAGE = 600_000;
 
   static final long RESTART_WINDOW = 300_000;
   static final long RESTORE = 5_000;
@@ -81,7 +81,7 @@ final class Times {
           Duration.ofSeconds(55),
           Duration.ofMillis(RECOVERY),
           Duration.ofMillis(HOST_LEASE),
-          Duration.ofMillis(CONTROL_PLANE_GRACE));
+          Duration.ofMillis(TOLERATED_OUTAGE));
 
   /** The time from the last message of a node to its removal, if there is a majority. */
   static final long SILENCE_TO_REMOVAL = DETECTION_MOST + REMOVAL_MOST + 2 * TICK;

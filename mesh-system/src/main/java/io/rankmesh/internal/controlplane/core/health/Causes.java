@@ -83,7 +83,7 @@ public final class Causes {
             nodes.stream().limit(MAX_HOSTS).toList(),
             nodes.size(),
             limits.hostLossTime(),
-            limits.hostLossTime().plus(limits.controlPlaneGrace())));
+            limits.hostLossTime().plus(limits.toleratedOutage())));
   }
 
   private static Optional<Restarts> restartsUsed(WorldState world, int rank) {

@@ -16,7 +16,7 @@ import java.time.Instant;
  * @param changeTimeout how long a change may make no progress, apart from grace periods
  * @param worldRecovery how long a world may lack a rank that can still restart
  * @param toleratedSilence how long a node, proc or client may be silent without losing work
- * @param controlPlaneGrace how long hosts keep their ranks without a control plane
+ * @param toleratedOutage how long hosts keep their ranks without a control plane
  */
 public record Limits(
     Duration stopMargin,
@@ -28,7 +28,7 @@ public record Limits(
     Duration changeTimeout,
     Duration worldRecovery,
     Duration toleratedSilence,
-    Duration controlPlaneGrace) {
+    Duration toleratedOutage) {
   /** Returns how long a host is silent until it is removed and its lease has expired. */
   public Duration hostLossTime() {
     return toleratedSilence.multipliedBy(21).dividedBy(10);
