@@ -164,7 +164,7 @@ class ControlMessagesTest {
   @DisplayName("SA-22: a request fails with the reason if its large reply is always returned")
   void aReturnedReplyFailsItsRequest() {
     Config hasty =
-        ConfigFactory.parseString("mesh.link { delivery-timeout = 2s, advanced.lease = 500ms }")
+        ConfigFactory.parseString("mesh.link { delivery-timeout = 2s, advanced.echo-ttl = 500ms }")
             .withFallback(ConfigFactory.defaultApplication());
     try (LocalMesh mesh = LocalMesh.start(1, hasty)) {
       WorldSpec spec = WorldSpec.named("wordy").withShape("slot=100");

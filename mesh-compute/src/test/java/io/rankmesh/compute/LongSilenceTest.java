@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @MeshTest(
     settings = {
       "mesh.tolerated-silence = 10m",
-      "mesh.link { delivery-timeout = 12s, advanced.lease = 2s }",
+      "mesh.link { delivery-timeout = 12s, advanced.echo-ttl = 2s }",
       "mesh.client { inspect-timeout = 100ms, advanced.late-report-timeout = 100ms }"
     })
 class LongSilenceTest {

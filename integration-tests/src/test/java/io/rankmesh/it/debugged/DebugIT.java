@@ -33,7 +33,7 @@ class DebugIT {
 
   /** Only for a mesh of the job's own, because they would apply to the nodes of a shared one. */
   private static final String[] SHORT_LINK_TIMEOUTS = {
-    "mesh.link.delivery-timeout=2400ms", "mesh.link.advanced.lease=1s"
+    "mesh.link.delivery-timeout=2400ms", "mesh.link.advanced.echo-ttl=1s"
   };
 
   @TempDir Path classes;

@@ -159,7 +159,7 @@ class LargeMessagesIT {
 
     assertReceived(stores.at(0), sent);
     long payload = (long) count * bytes * stores.size();
-    long window = Links.get(client.system()).settings().window(); // resent if the lease has expired
+    long window = Links.get(client.system()).settings().window(); // resent if the echo has expired
     assertThat(bytesSent() - before).isBetween(payload, payload * 11 / 10 + window);
   }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** RT-5: each message has one outcome, even if processes are killed or paused. */
 @Tag("faults")
 class LinkFaultsIT {
-  private static final Duration LEASE = Duration.ofMillis(1500);
+  private static final Duration ECHO_TTL = Duration.ofMillis(1500);
   private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(5);
 
   @TempDir Path books;
@@ -29,7 +29,7 @@ class LinkFaultsIT {
             Trial.Place.HERE,
             Trial.Place.HERE,
             "mesh.link.delivery-timeout=" + DELIVERY_TIMEOUT.toMillis() + "ms",
-            "mesh.link.advanced.lease=" + LEASE.toMillis() + "ms");
+            "mesh.link.advanced.echo-ttl=" + ECHO_TTL.toMillis() + "ms");
   }
 
   @Test

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("faults")
 class NetworkFaultsIT {
   private static final String[] RETURNS_SOON = {
-    "mesh.link.delivery-timeout=5s", "mesh.link.advanced.lease=1500ms"
+    "mesh.link.delivery-timeout=5s", "mesh.link.advanced.echo-ttl=1500ms"
   };
 
   private static final int LARGE_BYTES = 24_000_000;

@@ -297,7 +297,8 @@ public final class Link {
 
     private Behavior<Command> onForget() {
       long now = now();
-      long unused = sender.isToLostProc() ? links.settings().lease() : Links.FORGET_AFTER.toNanos();
+      long unused =
+          sender.isToLostProc() ? links.settings().echoTtl() : Links.FORGET_AFTER.toNanos();
       return !sender.isBusy(now) && links.forget(link, sender.epoch(), unused)
           ? Behaviors.stopped()
           : flush(now);
@@ -305,13 +306,13 @@ public final class Link {
 
     /**
      * Discards the link, and returns its messages to their senders. Messages in transit are
-     * returned only when the lease has expired or this node exits, because the other node may
+     * returned only when the last echo has expired or this node exits, because the other node may
      * handle them until then.
      */
     private Behavior<Command> onStopped() {
       links.forget(link, sender.epoch(), 0); // after a failure, the next message starts a new link
       links
-          .afterLeaseOrExit()
+          .afterEchoesOrExit()
           .thenRun(() -> sender.terminate(new SenderTerminated(), AwakeClock.nanos()))
           .whenComplete(
               (done, defect) -> {
@@ -342,7 +343,7 @@ public final class Link {
       }
       if (sender.isToLostProc() && !timers.isTimerActive(Forget.class)) {
         timers.startSingleTimer(
-            Forget.class, new Forget(), Duration.ofNanos(links.settings().lease()));
+            Forget.class, new Forget(), Duration.ofNanos(links.settings().echoTtl()));
       }
       return Behaviors.same();
     }

@@ -22,7 +22,7 @@ import io.rankmesh.internal.link.core.Chunk.PayloadType;
 import io.rankmesh.internal.link.core.Chunk.Whole;
 import io.rankmesh.internal.link.core.Frame;
 import io.rankmesh.internal.link.core.LinkAck;
-import io.rankmesh.internal.link.core.LinkAck.LeaseState;
+import io.rankmesh.internal.link.core.LinkAck.EchoState;
 import io.rankmesh.internal.link.core.LinkAck.Progress;
 import io.rankmesh.internal.link.core.LinkAck.Reject;
 import io.rankmesh.internal.link.core.Target;
@@ -72,9 +72,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
   private static final int AWAITED = 32;
   private static final int HAS_ATTACHMENTS = 64;
 
-  /**
-   * Flag in the lease state byte that marks a final ack, which includes the reason for the exit.
-   */
+  /** Flag in the echo state byte that marks a final ack, which includes the reason for the exit. */
   private static final int IS_FINAL = 16;
 
   // Reasons of a reject.
@@ -312,7 +310,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
     out.fixed(ack.time());
     out.number(ack.accepted());
     out.number(ack.lostIn());
-    out.octet(ack.lease().ordinal() + (ack.exit().isPresent() ? IS_FINAL : 0));
+    out.octet(ack.echoState().ordinal() + (ack.exit().isPresent() ? IS_FINAL : 0));
     out.number(ack.credit());
     out.list(ack.grants(), out::number);
     int errors = ack.rejects().size();
@@ -348,7 +346,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
     long accepted = in.number();
     long lostIn = in.number();
     int state = in.octet();
-    LeaseState lease = lease(state & ~IS_FINAL);
+    EchoState echoState = echoState(state & ~IS_FINAL);
     long credit = in.number();
     List<Long> grants = in.list(in::number);
     List<Reject> rejects = in.list(() -> new Reject(in.integer(), in.number(), readReason(in)));
@@ -357,8 +355,8 @@ public final class LinkSerializer extends SerializerWithStringManifest
         (state & IS_FINAL) != 0 ? Optional.of(readReason(in)) : Optional.empty();
     return new AckMessage(
         new LinkAck(
-            from, epoch, number, time, accepted, lostIn, lease, credit, grants, rejects, progress,
-            exit),
+            from, epoch, number, time, accepted, lostIn, echoState, credit, grants, rejects,
+            progress, exit),
         in.integer(),
         in.octet() != 0);
   }
@@ -367,11 +365,11 @@ public final class LinkSerializer extends SerializerWithStringManifest
     return new Progress(in.integer(), in.number(), in.number(), in.optional(() -> readReason(in)));
   }
 
-  private static LeaseState lease(int state) {
-    if (state < 0 || state >= LeaseState.values().length) {
-      throw new IllegalArgumentException("unsupported lease state: " + state);
+  private static EchoState echoState(int state) {
+    if (state < 0 || state >= EchoState.values().length) {
+      throw new IllegalArgumentException("unsupported echo state: " + state);
     }
-    return LeaseState.values()[state];
+    return EchoState.values()[state];
   }
 
   /** Writes a reason. Only reasons that a receiver can detect are supported. */

@@ -237,10 +237,10 @@ public final class Links implements Extension {
   }
 
   /**
-   * Completes when all leases that this node has granted so far have expired, or when this node has
+   * Completes when all echoes that this node has sent so far have expired, or when this node has
    * closed its links to exit.
    */
-  CompletableFuture<?> afterLeaseOrExit() {
+  CompletableFuture<?> afterEchoesOrExit() {
     return CompletableFuture.anyOf(closed, AwakeClock.after(Duration.ofNanos(settings.fence())));
   }
 
@@ -275,11 +275,11 @@ public final class Links implements Extension {
   }
 
   /**
-   * Completes when all messages have an outcome or have made no progress for one lease period, and
-   * at the latest after the delivery timeout.
+   * Completes when all messages have an outcome or have made no progress for the TTL of an echo,
+   * and at the latest after the delivery timeout.
    */
   public CompletableFuture<Done> drain() {
-    CompletableFuture<Done> drained = drain(settings.lease());
+    CompletableFuture<Done> drained = drain(settings.echoTtl());
     AwakeClock.after(Duration.ofNanos(settings.delivery()))
         .thenRun(() -> drained.complete(Done.getInstance()));
     return drained;
@@ -361,7 +361,7 @@ public final class Links implements Extension {
 
   /**
    * Reports that a node was removed, or lost with its host. Messages in transit to it are returned
-   * as soon as the node's lease has expired.
+   * as soon as the last echo to it has expired.
    */
   public void removed(long node) {
     links.values().forEach(link -> link.report((sender, now) -> sender.onRemoved(node, now)));
@@ -371,7 +371,7 @@ public final class Links implements Extension {
    * Reports the loss of a proc that had a node to itself. Messages in transit to that node, and
    * later ones, are returned with the loss as their cause. They are returned as in {@link #ended}
    * if the process has exited, and otherwise as in {@link #removed}. The link is discarded when it
-   * has been unused for one lease period, so the caller must stop sending to that node.
+   * has been unused for the TTL of an echo, so the caller must stop sending to that node.
    */
   public void procLost(NodeLost lost) {
     to(lost.address())

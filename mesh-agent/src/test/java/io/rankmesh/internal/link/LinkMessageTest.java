@@ -10,7 +10,7 @@ import io.rankmesh.internal.link.LinkMessage.AckMessage;
 import io.rankmesh.internal.link.LinkMessage.FrameMessage;
 import io.rankmesh.internal.link.core.Frame;
 import io.rankmesh.internal.link.core.LinkAck;
-import io.rankmesh.internal.link.core.LinkAck.LeaseState;
+import io.rankmesh.internal.link.core.LinkAck.EchoState;
 import io.rankmesh.internal.link.core.LinkAck.Progress;
 import io.rankmesh.internal.link.core.LinkAck.Reject;
 import io.rankmesh.internal.link.core.LinkSettings;
@@ -63,7 +63,7 @@ class LinkMessageTest {
         1,
         1,
         0,
-        LeaseState.HELD,
+        EchoState.VALID,
         1,
         List.of(7L),
         rejects,

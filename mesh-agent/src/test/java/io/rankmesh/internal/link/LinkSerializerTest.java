@@ -22,7 +22,7 @@ import io.rankmesh.internal.link.core.Chunk.PayloadType;
 import io.rankmesh.internal.link.core.Chunk.Whole;
 import io.rankmesh.internal.link.core.Frame;
 import io.rankmesh.internal.link.core.LinkAck;
-import io.rankmesh.internal.link.core.LinkAck.LeaseState;
+import io.rankmesh.internal.link.core.LinkAck.EchoState;
 import io.rankmesh.internal.link.core.LinkAck.Progress;
 import io.rankmesh.internal.link.core.LinkAck.Reject;
 import io.rankmesh.internal.link.core.Target;
@@ -161,7 +161,7 @@ class LinkSerializerTest {
                 min,
                 -1,
                 3,
-                LeaseState.EXPIRED,
+                EchoState.EXPIRED,
                 0,
                 none,
                 rejects,
@@ -175,7 +175,7 @@ class LinkSerializerTest {
                 7,
                 6,
                 0,
-                LeaseState.SEALED,
+                EchoState.SEALED,
                 4,
                 none,
                 List.of(),
@@ -189,7 +189,7 @@ class LinkSerializerTest {
                 7,
                 6,
                 0,
-                LeaseState.SEALED,
+                EchoState.SEALED,
                 4,
                 none,
                 List.of(),
@@ -209,7 +209,7 @@ class LinkSerializerTest {
                 7,
                 6,
                 0,
-                LeaseState.SEALED,
+                EchoState.SEALED,
                 4,
                 none,
                 List.of(),
@@ -223,7 +223,7 @@ class LinkSerializerTest {
                 max,
                 max,
                 max,
-                LeaseState.ECHO_DUE,
+                EchoState.DUE,
                 max,
                 List.of(1L, max),
                 rejects,
@@ -356,7 +356,7 @@ class LinkSerializerTest {
   private static AckMessage ack(List<Reject> rejects) {
     return whole(
         new LinkAck(
-            1, 1, 1, 1, 1, 0, LeaseState.HELD, 1, List.of(), rejects, List.of(), Optional.empty()));
+            1, 1, 1, 1, 1, 0, EchoState.VALID, 1, List.of(), rejects, List.of(), Optional.empty()));
   }
 
   private static AckMessage whole(LinkAck ack) {

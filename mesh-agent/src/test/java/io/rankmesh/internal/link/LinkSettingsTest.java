@@ -18,7 +18,7 @@ class LinkSettingsTest {
     LinkSettings settings = Links.settings(ConfigFactory.load());
 
     assertThat(settings.delivery()).isEqualTo(Duration.ofSeconds(180).toNanos());
-    assertThat(settings.lease()).isEqualTo(Duration.ofSeconds(5).toNanos());
+    assertThat(settings.echoTtl()).isEqualTo(Duration.ofSeconds(5).toNanos());
     assertThat(settings.frameBytes()).isEqualTo(120 * 1024);
   }
 
@@ -42,7 +42,7 @@ class LinkSettingsTest {
   @CsvSource({
     "mesh.link.delivery-timeout, 0s",
     "mesh.link.delivery-timeout, soon",
-    "mesh.link.advanced.lease, -1s",
+    "mesh.link.advanced.echo-ttl, -1s",
     "mesh.link.advanced.queue, 0",
     "mesh.link.advanced.queue-bytes, 3",
     "mesh.link.advanced.queue, many",
@@ -60,12 +60,12 @@ class LinkSettingsTest {
   }
 
   @Test
-  @DisplayName("a lease too long for the delivery timeout is refused, and the error names both")
-  void aLeaseTooLongForTheDeliveryTimeoutIsRefused() {
+  @DisplayName("an echo TTL too long for the delivery timeout is refused, and the error names both")
+  void anEchoTtlTooLongForTheDeliveryTimeoutIsRefused() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> with("mesh.link.advanced.lease", "100s"))
+        .isThrownBy(() -> with("mesh.link.advanced.echo-ttl", "100s"))
         .withMessage(
-            "mesh.link.delivery-timeout must be at least 240000 ms, 2.4 times mesh.link.advanced.lease, was"
+            "mesh.link.delivery-timeout must be at least 240000 ms, 2.4 times mesh.link.advanced.echo-ttl, was"
                 + " 180000 ms");
   }
 

@@ -80,8 +80,8 @@ class DeliveryTest {
   }
 
   @Test
-  @DisplayName("RT-5: a message from a link is handled while the lease of its node is valid")
-  void aMessageIsHandledWhileTheLeaseIsValid() {
+  @DisplayName("RT-5: a message from a link is handled while the echo from its node is valid")
+  void aMessageIsHandledWhileTheEchoIsValid() {
     actor.tell(delivery("hello", inbox(Duration.ofHours(1))));
 
     handled.expectMessage("hello");
@@ -89,8 +89,8 @@ class DeliveryTest {
 
   @Test
   @DisplayName(
-      "RT-5: a message with an expired lease is dropped silently, and other messages are handled")
-  void aMessageWithAnExpiredLeaseIsDropped() {
+      "RT-5: a message with an expired echo is dropped silently, and other messages are handled")
+  void aMessageWithAnExpiredEchoIsDropped() {
     TestProbe<UnhandledMessage> unhandled = kit.createUnhandledMessageProbe();
 
     actor.tell(delivery("too late", inbox(Duration.ofNanos(1))));
@@ -101,8 +101,8 @@ class DeliveryTest {
   }
 
   @Test
-  @DisplayName("RT-5: after a lease has expired, no message under that lease is handled")
-  void nothingIsHandledUnderAnExpiredLease() {
+  @DisplayName("RT-5: after an echo has expired, no message of that epoch is handled")
+  void nothingIsHandledAfterAnExpiredEcho() {
     Inbox over = inbox(Duration.ofNanos(1));
 
     actor.tell(delivery("too late", over));
@@ -141,10 +141,10 @@ class DeliveryTest {
   }
 
   /**
-   * Returns an inbox with one message, as the receiver of a link creates it, and a lease of this
-   * length.
+   * Returns an inbox with one message, as the receiver of a link creates it, and an echo with this
+   * TTL.
    */
-  private static Inbox inbox(Duration lease) {
+  private static Inbox inbox(Duration echoTtl) {
     Inbox[] made = new Inbox[1];
     InboundPort port =
         new InboundPort() {
@@ -162,7 +162,7 @@ class DeliveryTest {
     long now = System.nanoTime();
     LinkSettings limits =
         new LinkSettings(
-            Long.MAX_VALUE / 4, lease.toNanos(), 10, 1000, 1000, 1000, 1000, 1000, 10, 1, 1);
+            Long.MAX_VALUE / 4, echoTtl.toNanos(), 10, 1000, 1000, 1000, 1000, 1000, 10, 1, 1);
     Receiver.Node node =
         new Receiver.Node(SELF, limits, target -> port, new ReassemblyMemory(0), Runnable::run);
     Receiver receiver = new Receiver(node, () -> {}, now);

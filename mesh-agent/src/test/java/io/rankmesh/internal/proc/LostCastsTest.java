@@ -62,7 +62,7 @@ class LostCastsTest {
   @Test
   @DisplayName("RT-5: a cast that was returned because its node was removed is not handled later")
   void returnedCastsAreNotHandledLater() {
-    start(TestNode.SHORT_LEASE);
+    start(TestNode.SHORT_ECHO_TTL);
     TestProbe<Heard> stuck = stick(1);
     castAndWait(10);
 
@@ -81,7 +81,7 @@ class LostCastsTest {
   @Tag("slow")
   @DisplayName("RT-5: a cast that was returned because its link has failed is not handled later")
   void castsOfAFailedLinkAreNotHandledLater() {
-    start("mesh.link.advanced.lease = 2s");
+    start("mesh.link.advanced.echo-ttl = 2s");
     TestProbe<Heard> stuck = stick(1);
     castAndWait(10);
 

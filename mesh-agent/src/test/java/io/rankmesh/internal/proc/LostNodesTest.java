@@ -113,7 +113,7 @@ class LostNodesTest {
   @DisplayName(
       "RT-5: a message that was returned because its node was removed is not handled later")
   void returnedMessagesAreNotHandledLater() {
-    connect(TestNode.SHORT_LEASE);
+    connect(TestNode.SHORT_ECHO_TTL);
     sendToStuck(10);
 
     here.links.removed(there.uid());
@@ -144,14 +144,14 @@ class LostNodesTest {
   @Test
   @DisplayName("the link to a lost proc is discarded, and its actor stops")
   void theLinkToALostProcIsDiscarded() {
-    connect(TestNode.SHORT_LEASE);
+    connect(TestNode.SHORT_ECHO_TTL);
     sendToStuck(3);
     ActorRef<Object> link = linkSender();
     ProcLost why = new ProcLost(far.id, "was killed");
 
     here.links.procLost(new NodeLost(there.address(), there.uid(), why, true));
 
-    assertThat(reasons(2)).isSubsetOf(Unknown.after(why), why); // certain if the lease had lapsed
+    assertThat(reasons(2)).isSubsetOf(Unknown.after(why), why); // certain if the echo had expired
     near.returned.expectTerminated(link);
     assertThat(here.report().links()).isEmpty();
     here.awaitRest();
@@ -190,7 +190,7 @@ class LostNodesTest {
   @Test
   @DisplayName("the link to a lost proc is discarded although its last acks are never confirmed")
   void unconfirmedAcksKeepNoLink() {
-    start(TestNode.SHORT_LEASE);
+    start(TestNode.SHORT_ECHO_TTL);
     far.hears(near);
     CountDownLatch entered = new CountDownLatch(1);
     near.spawn("stuck", Integer.class, stuck(entered));

@@ -23,10 +23,10 @@ import java.util.function.Consumer;
 final class TestNode implements AutoCloseable {
   /** Settings that return messages soon. Only for tests in which no message has to arrive. */
   static final String SHORT_TIMEOUT =
-      "mesh.link { delivery-timeout = 100ms, advanced.lease = 40ms }, mesh.proc.advanced.retry-interval = 20ms, mesh.tolerated-outage = 100ms";
+      "mesh.link { delivery-timeout = 100ms, advanced.echo-ttl = 40ms }, mesh.proc.advanced.retry-interval = 20ms, mesh.tolerated-outage = 100ms";
 
-  /** Settings for a lease that expires soon. Messages that miss it are resent, not returned. */
-  static final String SHORT_LEASE = "mesh.link.advanced.lease = 400ms";
+  /** Settings for echoes that expire soon. Messages that miss one are resent, not returned. */
+  static final String SHORT_ECHO_TTL = "mesh.link.advanced.echo-ttl = 400ms";
 
   /** Settings with which a node ends without closing its links, as if it had crashed. */
   static final String CRASHES = "akka.coordinated-shutdown.run-by-actor-system-terminate = off";
@@ -55,7 +55,7 @@ final class TestNode implements AutoCloseable {
           shutdown-flush-timeout = 10ms
         }
       }
-      mesh.link { delivery-timeout = 1h, advanced.lease = 2m }
+      mesh.link { delivery-timeout = 1h, advanced.echo-ttl = 2m }
       mesh.proc { start-actor-timeout = 1h, advanced { join-interval = 1h, retry-interval = 1h } }
       """;
 

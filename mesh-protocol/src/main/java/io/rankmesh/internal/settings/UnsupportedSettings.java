@@ -68,7 +68,7 @@ public final class UnsupportedSettings {
     refuse(
         "akka.scheduler.tick-duration",
         path -> config.getDuration(path).toMillis() > 500,
-        "delays acknowledgements and leases; set it to at most 500ms");
+        "delays acknowledgements and the renewal of leases; set it to at most 500ms");
     for (String phase : SHUTDOWN_PHASES) {
       refuse(
           "akka.coordinated-shutdown.phases." + phase + ".enabled",

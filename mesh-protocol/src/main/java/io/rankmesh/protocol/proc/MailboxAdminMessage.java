@@ -49,7 +49,7 @@ public sealed interface MailboxAdminMessage extends ProcMessage, OfEpoch {
    * @param ended Akka uids of nodes whose process is known to have exited. Links to these nodes are
    *     closed immediately.
    * @param removed Akka uids of nodes that are lost with their host. Links to these nodes are
-   *     closed when their lease has expired.
+   *     closed when their last echo has expired.
    * @param loss present if the prefix is a proc that is lost
    */
   record Unbind(

@@ -270,7 +270,7 @@ class StopActorTest {
               @Override
               public boolean begin() {
                 skipped.countDown();
-                return false; // as after the lease of its link has expired
+                return false; // as after the echo of its link has expired
               }
 
               @Override

@@ -3,8 +3,8 @@ package io.rankmesh.internal.link.core;
 import java.util.List;
 
 /**
- * The unit that a link sends: a batch of chunks, and an echo of the latest ack. The echo renews the
- * receiver's lease.
+ * The unit that a link sends: a batch of chunks, and an echo of the latest ack. The receiver begins
+ * to handle messages only while an echo is valid.
  *
  * @param from unique id of the sender's node
  * @param to unique id of the receiver's node, or 0 while the sender does not know it
@@ -27,7 +27,7 @@ public record Frame(
     long round,
     boolean ackRequested,
     List<Chunk> chunks) {
-  /** The echo of a frame that does not renew the lease. */
+  /** The echo of a frame that echoes no ack. */
   public static final long NO_ECHO = Long.MIN_VALUE;
 
   private static final long ALL_ACKS = Long.MAX_VALUE;

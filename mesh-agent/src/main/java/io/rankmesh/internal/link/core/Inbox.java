@@ -29,7 +29,7 @@ public final class Inbox {
   final Target target;
   final InboundPort port;
   private final int number;
-  private final DeliveryLease lease;
+  private final ReceivedEcho echo;
   private final Runnable wake;
   private volatile long begun;
   private volatile long awaited; // the sender waits for the messages up to this count
@@ -41,12 +41,12 @@ public final class Inbox {
 
   private boolean active;
 
-  Inbox(int number, Target target, InboundPort port, DeliveryLease lease, Runnable wake) {
+  Inbox(int number, Target target, InboundPort port, ReceivedEcho echo, Runnable wake) {
     this.target = target;
     this.wake = wake;
     this.number = number;
     this.port = port;
-    this.lease = lease;
+    this.echo = echo;
   }
 
   /**
@@ -58,8 +58,8 @@ public final class Inbox {
    *     be retransmitted
    */
   public boolean begin(long now) {
-    if (!isLeased(now)) {
-      lease.revoke();
+    if (!mayBegin(now)) {
+      echo.revoke();
       return false;
     }
     long seen = begun;
@@ -75,9 +75,9 @@ public final class Inbox {
     return false;
   }
 
-  /** Returns true if the lease allows the actor to start handling a message now. */
-  boolean isLeased(long now) {
-    return target.isForReplies() || lease.holds(now);
+  /** Returns true if the actor may start handling a message now. */
+  boolean mayBegin(long now) {
+    return target.isForReplies() || echo.isValid(now);
   }
 
   /** Records that the sender waits for the message that is delivered next. */
@@ -156,7 +156,7 @@ public final class Inbox {
 
   /** The destinations of an epoch by number, as the receiver sees them. */
   static final class Inboxes {
-    private final DeliveryLease lease;
+    private final ReceivedEcho echo;
     private final Runnable wake;
     private final List<Inbox> active = new ArrayList<>();
     private final Map<Integer, Inbox> places = new HashMap<>();
@@ -168,14 +168,14 @@ public final class Inbox {
      * @param wake called on any thread when an actor starts to handle a message that the sender
      *     waits for
      */
-    Inboxes(DeliveryLease lease, Runnable wake) {
+    Inboxes(ReceivedEcho echo, Runnable wake) {
       this.wake = wake;
-      this.lease = lease;
+      this.echo = echo;
     }
 
     /** Assigns a number to a port. */
     void put(int number, Target target, InboundPort port) {
-      places.put(Destinations.place(number), new Inbox(number, target, port, lease, wake));
+      places.put(Destinations.place(number), new Inbox(number, target, port, echo, wake));
     }
 
     Inbox of(int number) {
@@ -247,9 +247,9 @@ public final class Inbox {
       return progress;
     }
 
-    /** Revokes the lease, so that actors handle no further messages of this epoch. */
+    /** Revokes the echo, so that actors handle no further messages of this epoch. */
     void seal() {
-      lease.revoke();
+      echo.revoke();
       active.forEach(Inbox::seal);
     }
   }

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param accepted number of the last frame accepted; all earlier frames are accepted, too
  * @param lostIn the {@linkplain Frame#round round} in which the next frame was lost; 0 if the
  *     receiver has seen no gap
- * @param lease the state of the receiver's lease
+ * @param echoState the state of the receiver's latest echo
  * @param credit total size of the messages that may be sent before their handling starts, in bytes
  * @param grants the announced messages whose fragments may be sent
  * @param rejects accepted messages that cannot be delivered, and the reasons
@@ -29,7 +29,7 @@ public record LinkAck(
     long time,
     long accepted,
     long lostIn,
-    LeaseState lease,
+    EchoState echoState,
     long credit,
     List<Long> grants,
     List<Reject> rejects,
@@ -44,12 +44,12 @@ public record LinkAck(
    */
   static final long NOTHING = -1;
 
-  /** The state of a receiver's lease. */
-  public enum LeaseState {
+  /** The state of a receiver's latest echo. */
+  public enum EchoState {
     /** Handling may begin. */
-    HELD,
+    VALID,
     /** Handling may begin, and the sender should send an echo soon. */
-    ECHO_DUE,
+    DUE,
     /** Messages are held until the sender sends an echo. */
     EXPIRED,
     /**
@@ -76,7 +76,7 @@ public record LinkAck(
   /** Returns a copy with other rejects and another progress. */
   public LinkAck with(List<Reject> rejects, List<Progress> progress) {
     return new LinkAck(
-        from, epoch, number, time, accepted, lostIn, lease, credit, grants, rejects, progress,
+        from, epoch, number, time, accepted, lostIn, echoState, credit, grants, rejects, progress,
         exit);
   }
 
@@ -92,7 +92,7 @@ public record LinkAck(
 
   private static LinkAck withoutState(
       long self, Frame frame, long number, long now, long accepted) {
-    LeaseState lease = LeaseState.EXPIRED;
+    EchoState echoState = EchoState.EXPIRED;
     return new LinkAck(
         self,
         frame.epoch(),
@@ -100,7 +100,7 @@ public record LinkAck(
         now,
         accepted,
         0,
-        lease,
+        echoState,
         0,
         List.of(),
         List.of(),

@@ -8,7 +8,8 @@ import java.time.Duration;
  * <em>begun</em> once its actor starts to handle it.
  *
  * @param delivery time without progress after which the messages of a link are returned
- * @param lease how long after an echoed ack was sent handling may begin
+ * @param echoTtl the time to live of an echo: how long after an echoed ack was sent handling may
+ *     begin
  * @param queued maximum number of messages to one receiver that have not begun
  * @param queueBytes total size of the messages that have not begun, at which a node refuses to send
  *     more; also the memory of a node for reassembly
@@ -22,7 +23,7 @@ import java.time.Duration;
  */
 public record LinkSettings(
     long delivery,
-    long lease,
+    long echoTtl,
     int queued,
     long queueBytes,
     long credit,
@@ -39,11 +40,11 @@ public record LinkSettings(
   private static final int ENVELOPE_BYTES = 8 * 1024;
 
   public LinkSettings {
-    if (delivery < 2 * fence(lease)) {
+    if (delivery < 2 * fence(echoTtl)) {
       throw new IllegalArgumentException(
-          "mesh.link.delivery-timeout must be at least %s ms, 2.4 times mesh.link.advanced.lease, was %s ms"
+          "mesh.link.delivery-timeout must be at least %s ms, 2.4 times mesh.link.advanced.echo-ttl, was %s ms"
               .formatted(
-                  Duration.ofNanos(2 * fence(lease)).toMillis(),
+                  Duration.ofNanos(2 * fence(echoTtl)).toMillis(),
                   Duration.ofNanos(delivery).toMillis()));
     }
   }
@@ -61,7 +62,7 @@ public record LinkSettings(
     long frame = in.bytes("advanced.frame-bytes", 1024, Integer.MAX_VALUE);
     return new LinkSettings(
         in.positiveDurationOrAuto("delivery-timeout", autoDelivery).toNanos(),
-        in.positiveDuration("advanced.lease").toNanos(),
+        in.positiveDuration("advanced.echo-ttl").toNanos(),
         in.integer("advanced.queue", 1, 1_000_000),
         Math.min(heap / 4, in.bytes("advanced.queue-bytes", 1024, Long.MAX_VALUE)),
         Math.min(heap / 8, in.bytes("advanced.credit", 1024, Long.MAX_VALUE)),
@@ -73,8 +74,8 @@ public record LinkSettings(
         in.positiveDuration("advanced.probe-after").toNanos());
   }
 
-  private static long fence(long lease) {
-    return (long) (lease * DRIFT);
+  private static long fence(long echoTtl) {
+    return (long) (echoTtl * DRIFT);
   }
 
   /** Returns how long a node that exits waits for messages that make no progress. */
@@ -87,8 +88,8 @@ public record LinkSettings(
     return 3 * patience();
   }
 
-  /** Returns the time after which all leases renewed so far have expired. */
+  /** Returns the time after which all echoes sent so far have expired. */
   public long fence() {
-    return fence(lease);
+    return fence(echoTtl);
   }
 }

@@ -187,10 +187,10 @@ public final class Outgoing {
   }
 
   /**
-   * Marks the message as unsent, because the receiver never held the lease that it needs to handle
-   * it. Has no effect on replies, which need no lease.
+   * Marks the message as unsent, because the receiver never got the echo that it needs to handle
+   * it. Has no effect on replies, which need no echo.
    */
-  void onUnleased() {
+  void onNeverEchoed() {
     sent &= target.isForReplies();
   }
 

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The messages of an epoch that are accepted but not yet delivered to their ports. A message is
- * held while it is reassembled or read, while the lease is missing, and behind such a message in
- * its lane.
+ * held while it is reassembled or read, while no echo is valid, and behind such a message in its
+ * lane.
  */
 final class ReceiveBuffer {
   private final Receiver.Node node;
@@ -196,7 +196,7 @@ final class ReceiveBuffer {
   private boolean deliver(Incoming message, long now) {
     List<Integer> destinations = message.head.destinations();
     for (; message.delivered < destinations.size(); message.delivered++) {
-      if (!message.first.isLeased(now) || rejects.isFull()) {
+      if (!message.first.mayBegin(now) || rejects.isFull()) {
         return false;
       }
       int destination = destinations.get(message.delivered);
@@ -281,8 +281,8 @@ final class ReceiveBuffer {
     partial.clear();
   }
 
-  /** Drops the messages that are not complete or need the lease, and frees their memory. */
-  void dropLeased() {
+  /** Drops the messages that are not complete or need an echo, and frees their memory. */
+  void dropThoseNeedingEcho() {
     dropPartial();
     for (Deque<Incoming> lane : lanes.values()) {
       lane.stream()

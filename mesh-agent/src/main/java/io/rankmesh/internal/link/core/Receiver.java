@@ -3,7 +3,7 @@ package io.rankmesh.internal.link.core;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.link.core.InboundPort.Directory;
 import io.rankmesh.internal.link.core.Inbox.Inboxes;
-import io.rankmesh.internal.link.core.LinkAck.LeaseState;
+import io.rankmesh.internal.link.core.LinkAck.EchoState;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The receiving side of a link. Accepts each frame of an epoch once and in order, delivers its
  * messages, and acknowledges progress to the sender.
  *
- * <p>A receiver that is not {@link #isBusy busy} may be discarded two lease periods after the last
+ * <p>A receiver that is not {@link #isBusy busy} may be discarded two echo TTLs after the last
  * frame or ack.
  *
  * <p>Times are values of {@link System#nanoTime}, also in calls to an {@link Inbox}. Not
@@ -26,7 +26,7 @@ public final class Receiver {
   private long epoch;
   private long accepted;
   private long lostIn;
-  private DeliveryLease lease;
+  private ReceivedEcho echo;
   private Inboxes inboxes;
   private Rejects rejects;
   private ReceiveBuffer buffer;
@@ -88,7 +88,7 @@ public final class Receiver {
     }
     isAckDue |= frame.ackRequested() || frame.ackNumber() <= ackNumberBefore;
     if (frame.to() == node.uid() && frame.echo() != Frame.NO_ECHO) {
-      lease.renew(frame.echo());
+      echo.renew(frame.echo());
       rejects.confirmed(frame.ackNumber());
       inboxes.confirmed(frame.ackNumber());
     }
@@ -111,8 +111,8 @@ public final class Receiver {
     accepted = 0;
     lostIn = 0;
     sealed = exit.isPresent();
-    lease = new DeliveryLease(limits.lease());
-    inboxes = new Inboxes(lease, wake);
+    echo = new ReceivedEcho(limits.echoTtl());
+    inboxes = new Inboxes(echo, wake);
     rejects = new Rejects();
     buffer = new ReceiveBuffer(node, inboxes, rejects, wake);
     ackNumberBefore = ackNumber;
@@ -128,7 +128,7 @@ public final class Receiver {
     }
     unackedSince = unacked == 0 ? now : unackedSince;
     unacked += frame.chunks().size();
-    isAckDue |= unacked >= limits.ackEvery() || (!buffer.isEmpty() && !lease.holds(now));
+    isAckDue |= unacked >= limits.ackEvery() || (!buffer.isEmpty() && !echo.isValid(now));
   }
 
   /**
@@ -137,7 +137,7 @@ public final class Receiver {
    */
   public @Nullable LinkAck poll(long now) {
     if (!buffer.isEmpty() && now - frameAt >= limits.delivery()) {
-      lease.revoke(); // frees the memory that a silent sender holds
+      echo.revoke(); // frees the memory that a silent sender holds
     }
     sealIfRevoked();
     if (!buffer.isEmpty()) {
@@ -152,12 +152,12 @@ public final class Receiver {
         || buffer.hasNewGrant()
         || (unacked > 0 && now - unackedSince >= limits.ackDelay())
         || inboxes.hasNewProgress(now - ackedAt < limits.ackDelay())
-        || (now - ackedAt >= keepAlive() && isBusy())
+        || (now - ackedAt >= ackInterval() && isBusy())
         || (now - ackedAt >= limits.probeAfter() && awaitsFin);
   }
 
-  private long keepAlive() {
-    return limits.lease() / 5;
+  private long ackInterval() {
+    return limits.echoTtl() / 5;
   }
 
   private LinkAck ack(long now) {
@@ -172,7 +172,7 @@ public final class Receiver {
         now,
         accepted,
         lostIn,
-        leaseState(now),
+        echoState(now),
         limits.credit(),
         buffer.grants(),
         rejects.report(ackNumber),
@@ -180,15 +180,15 @@ public final class Receiver {
         exit);
   }
 
-  private LeaseState leaseState(long now) {
+  private EchoState echoState(long now) {
     if (sealed) {
-      return LeaseState.SEALED;
+      return EchoState.SEALED;
     }
-    if (!lease.holds(now)) {
-      return LeaseState.EXPIRED;
+    if (!echo.isValid(now)) {
+      return EchoState.EXPIRED;
     }
-    boolean isEchoOld = lease.left(now) < limits.lease() - 2 * keepAlive();
-    return isEchoOld || rejects.isFull() ? LeaseState.ECHO_DUE : LeaseState.HELD;
+    boolean isEchoOld = echo.left(now) < limits.echoTtl() - 2 * ackInterval();
+    return isEchoOld || rejects.isFull() ? EchoState.DUE : EchoState.VALID;
   }
 
   /** Makes the next {@link #poll} return an ack, if anything is unreported. */
@@ -228,8 +228,8 @@ public final class Receiver {
    * @param why the reason with which the unhandled messages are returned
    */
   public void exit(FailureCause why, long now) {
-    // A sender that waits for outcomes keeps renewing the lease, so a silent one needs no ack.
-    awaitsFin = now - frameAt < 2 * limits.lease();
+    // A sender that waits for outcomes keeps sending echoes, so a silent one needs no ack.
+    awaitsFin = now - frameAt < 2 * limits.echoTtl();
     exit = Optional.of(why);
     close();
 
@@ -245,19 +245,19 @@ public final class Receiver {
   }
 
   /**
-   * Makes the lease unlimited after the sender's process has exited, so that fully received
-   * messages may be handled at any time. An expired lease stays expired, because the messages may
+   * Lifts the TTL of the echo after the sender's process has exited, so that fully received
+   * messages may be handled at any time. An expired echo stays expired, because the messages may
    * have been returned.
    *
    * @return the number of messages in mailboxes that will not be handled
    */
   public long free(long now) {
-    if (!lease.holds(now)) {
-      buffer.dropLeased();
+    if (!echo.isValid(now)) {
+      buffer.dropThoseNeedingEcho();
       return exit.isPresent() ? 0 : inboxes.waiting();
     }
     buffer.dropPartial();
-    lease.free(now);
+    echo.free(now);
     return 0;
   }
 
@@ -279,11 +279,11 @@ public final class Receiver {
   }
 
   /**
-   * Ends the epoch and schedules an ack if an actor tried to handle a message after the lease had
+   * Ends the epoch and schedules an ack if an actor tried to handle a message after the echo had
    * expired (see the package documentation).
    */
   private void sealIfRevoked() {
-    if (lease.isOver() && !sealed) {
+    if (echo.isOver() && !sealed) {
       close();
       isAckDue = true;
     }

@@ -10,8 +10,7 @@ import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.actor.FailureCause.TimedOut;
 import io.rankmesh.admin.MeshLinks.LinkStats;
 import io.rankmesh.admin.MeshLinks.LinkStats.State;
-import io.rankmesh.internal.link.core.DeliveryLease.LeaseEcho;
-import io.rankmesh.internal.link.core.LinkAck.LeaseState;
+import io.rankmesh.internal.link.core.LinkAck.EchoState;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * handle it, or it is returned.
  *
  * <p>Times are in nanoseconds of a monotonic clock. The clock may leave out {@linkplain #onPaused
- * pauses}, because the sender holds no lease and only waits for leases to expire. Not thread-safe.
+ * pauses}, because the sender needs no valid echo itself, and only waits for echoes to expire. Not
+ * thread-safe.
  */
 public final class Sender {
   /**
@@ -41,7 +41,7 @@ public final class Sender {
 
   /**
    * Maximum number of times that the transfer of a large message restarts because the receiver's
-   * lease has expired.
+   * echo has expired.
    */
   private static final int MAX_RESTARTS = 8;
 
@@ -50,11 +50,11 @@ public final class Sender {
   private final LinkSettings limits;
 
   private final Outcomes outcomes = new Outcomes();
-  private final LeaseEcho echo;
+  private final SentEcho echo;
   private final ProbeTimer probes;
   private final Set<Long> formerPeers = new HashSet<>(); // processes at the address that are gone
   private long peer; // unique id of the other node; 0 while it is unknown
-  private boolean isLeaving; // the peer has left the cluster, but its lease may not have expired
+  private boolean isLeaving; // the peer has left the cluster, but its echo may still be valid
 
   private Optional<ProcLost> loss = Optional.empty(); // why the other node is gone or leaving
   private long epoch;
@@ -62,7 +62,7 @@ public final class Sender {
   private @Nullable FailureCause down;
   private SendBuffer buffer;
   private boolean isAcknowledged; // whether an ack has arrived in this epoch
-  private boolean mayBeLeased; // whether a frame of this epoch may have given a lease
+  private boolean mayHaveEchoed; // whether a frame of this epoch may have carried an echo
   private boolean isEchoDue;
   private long finTo; // the node to which a FIN is due, or 0
   private long lastPeer; // the node for which the link was last closed for good
@@ -83,7 +83,7 @@ public final class Sender {
     this.self = self;
     this.limits = limits;
 
-    this.echo = new LeaseEcho(limits.fence());
+    this.echo = new SentEcho(limits.fence());
     this.probes = new ProbeTimer(limits.probeAfter());
     this.epoch = firstEpoch;
     this.buffer = new SendBuffer(limits, outcomes);
@@ -97,14 +97,15 @@ public final class Sender {
   public void post(Outgoing message, long now) {
     outcomes.posted++;
     if (!message.target().isForReplies()) {
-      probedUntil = down instanceof ProcLost ? probes.next(now) + limits.lease() : now + PROBED_FOR;
+      probedUntil =
+          down instanceof ProcLost ? probes.next(now) + limits.echoTtl() : now + PROBED_FOR;
       if (down != null) {
         outcomes.returnToSender(message, down);
         return;
       }
     }
     if (buffer.isEmpty()) {
-      if (buffer.window().accepted() > 0 && now - lastAckAt >= limits.lease()) {
+      if (buffer.window().accepted() > 0 && now - lastAckAt >= limits.echoTtl()) {
         reopen(now); // the other node may have discarded the state of an idle link
       }
       onMoved(now);
@@ -143,7 +144,7 @@ public final class Sender {
     isEchoDue = false;
     long round = buffer.window().round();
     long echoed = echo.next();
-    mayBeLeased |= !echo.isSafe(now);
+    mayHaveEchoed |= !echo.isSafe(now);
     return new Frame(self, peer, epoch, echoed, echo.number(), number, round, ackRequested, chunks);
   }
 
@@ -178,18 +179,18 @@ public final class Sender {
       closeForNow(new NodeUnreachable(address), now); // the peer has lost the link's state
       return;
     }
-    boolean isLeased = ack.lease() == LeaseState.HELD || ack.lease() == LeaseState.ECHO_DUE;
+    boolean isEchoValid = ack.echoState() == EchoState.VALID || ack.echoState() == EchoState.DUE;
     boolean accepts = ack.accepted() > buffer.window().accepted();
-    isEchoDue |= ack.lease() != LeaseState.HELD;
+    isEchoDue |= ack.echoState() != EchoState.VALID;
     boolean hasMoved = buffer.settle(ack, now);
-    boolean isHealthy = accepts || (isLeased && buffer.window().isEmpty());
+    boolean isHealthy = accepts || (isEchoValid && buffer.window().isEmpty());
     if (isHealthy && hasMoved) {
       onMoved(now);
     } else if (isHealthy) {
       healthyAt = now;
       probes.postpone(now);
     }
-    if (ack.lease() == LeaseState.SEALED) {
+    if (ack.echoState() == EchoState.SEALED) {
       retransmitAll(now);
     }
   }
@@ -208,7 +209,7 @@ public final class Sender {
       if (isCurrent && hasState) {
         buffer.settle(ack, now);
       }
-      mayBeLeased &= !hasState;
+      mayHaveEchoed &= !hasState;
       closeForGood(why, now);
       probes.postpone(now + EXIT_TIME);
     }
@@ -242,7 +243,7 @@ public final class Sender {
   /**
    * Records why a node is lost, as the reason for the messages that {@link #onPeerExited} or {@link
    * #onRemoved} then return. If no node has responded yet, the link assumes that its messages were
-   * meant for the lost one. It has granted no lease in that case, so returning the messages is safe
+   * meant for the lost one. It has sent no echo in that case, so returning the messages is safe
    * whichever node runs at the address.
    */
   public void onLost(long uid, ProcLost why, long now) {
@@ -279,8 +280,8 @@ public final class Sender {
   }
 
   /**
-   * Closes the link after the node has left the cluster. Its process may still be running and hold
-   * a lease, so the link closes only when that lease has expired.
+   * Closes the link after the node has left the cluster. Its process may still be running and have
+   * a valid echo, so the link closes only when that echo has expired.
    */
   public void onRemoved(long uid, long now) {
     if (uid == peer) {
@@ -398,8 +399,8 @@ public final class Sender {
   private void close(
       State next, FailureCause fromNowOn, FailureCause why, Predicate<Outgoing> isKept, long now) {
     List<Outgoing> all = buffer.close();
-    if (!mayBeLeased) {
-      all.forEach(Outgoing::onUnleased);
+    if (!mayHaveEchoed) {
+      all.forEach(Outgoing::onNeverEchoed);
     }
     state = next;
     down = fromNowOn;
@@ -427,7 +428,7 @@ public final class Sender {
         outcomes.returnUnfinished(
             message,
             new Overflow(
-                "its transfer was interrupted %s times by pauses longer than mesh.link.advanced.lease"
+                "its transfer was interrupted %s times by pauses longer than mesh.link.advanced.echo-ttl"
                     .formatted(message.restarts)));
       } else {
         buffer.requeue(message);
@@ -439,7 +440,7 @@ public final class Sender {
     epoch++;
     buffer = new SendBuffer(limits, outcomes);
     isAcknowledged = false;
-    mayBeLeased = false;
+    mayHaveEchoed = false;
     probes.restart(now);
   }
 }

@@ -14,7 +14,7 @@ public record Target(PortId port, long incarnation, String lane) {
   public static final long ANY_INCARNATION = -1;
 
   /**
-   * A port for replies, of whichever process runs at the address. Its messages need no lease, so
+   * A port for replies, of whichever process runs at the address. Its messages need no echo, so
    * they are delivered a round trip sooner, and even if their sender exits. In return, one that was
    * returned as unknown may still be delivered.
    */

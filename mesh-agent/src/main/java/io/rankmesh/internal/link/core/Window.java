@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Echoes and Akka's own messages share the connection with the frames, so its queue must stay
  * short. Like TCP Vegas (Brakmo and Peterson, 1995), the window therefore follows the round-trip
- * time: it grows while that is short, and shrinks when it exceeds a tenth of the lease.
+ * time: it grows while that is short, and shrinks when it exceeds a tenth of an echo's TTL.
  */
 final class Window {
   /**
@@ -113,7 +113,7 @@ final class Window {
   }
 
   private void adjust(long roundTrip) {
-    long target = limits.lease() / 10;
+    long target = limits.echoTtl() / 10;
     if (roundTrip > target) {
       resize((long) (size / 2.0 * target / roundTrip));
     } else if (wasFull && roundTrip < target / 2) {

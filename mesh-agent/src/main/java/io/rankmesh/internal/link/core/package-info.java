@@ -12,7 +12,7 @@
  *
  * <ul>
  *   <li><b>Window.</b> The sender limits the frames in flight, so that they cross the network well
- *       within one lease period.
+ *       within the time to live (TTL) of an echo.
  *   <li><b>Credit.</b> The receiver limits the messages that are sent but whose handling has not
  *       begun.
  *   <li><b>Grant.</b> A message that exceeds a frame is announced first. Its fragments follow when
@@ -28,22 +28,22 @@
  * <p>Five rules make each outcome final:
  *
  * <ul>
- *   <li><b>Lease.</b> Handling may begin only while the receiver holds a lease. The lease lasts for
- *       {@code lease} from the time at which the receiver sent the latest {@link
- *       io.rankmesh.internal.link.core.LinkAck} that the sender has echoed. Messages that arrive
- *       without a lease are held until it is renewed. The sender returns messages only after the
- *       last lease that it could have renewed has expired.
- *   <li><b>Begun, not arrived.</b> A message counts as delivered when its handling begins. The
- *       lease is checked at that moment, too. A message whose lease expired while it was in a
- *       mailbox is not handled.
- *   <li><b>Seal.</b> If the lease expires while messages are waiting, the receiver ends the epoch
+ *   <li><b>Echo.</b> The sender echoes the timestamp of the latest {@link
+ *       io.rankmesh.internal.link.core.LinkAck}, as TCP does. Handling may begin only while the
+ *       receiver has a valid echo. An echo is valid for {@code echo-ttl} from the time at which the
+ *       receiver sent that ack. Messages that arrive without a valid echo are held until one
+ *       arrives. The sender returns messages only after the last echo that it has sent has expired.
+ *   <li><b>Begun, not arrived.</b> A message counts as delivered when its handling begins. The echo
+ *       is checked at that moment, too. A message is not handled if the echo has expired while the
+ *       message was in a mailbox.
+ *   <li><b>Seal.</b> If the echo expires while messages are waiting, the receiver ends the epoch
  *       and reports exactly which messages it has begun to handle. The sender retransmits the
  *       others in the next epoch, in the same order.
  *   <li><b>Epoch.</b> Each reopening of the link increases the epoch. Frames and acks of older
  *       epochs have no effect.
  *   <li><b>Final ack.</b> A node that exits seals all epochs, and repeats its last ack until the
  *       sender answers with a FIN. A message that this ack does not report as begun is certainly
- *       undelivered. So is each message of an epoch in which the sender has granted no lease.
+ *       undelivered. So is each message of an epoch in which the sender has sent no echo.
  * </ul>
  */
 @InternalApi

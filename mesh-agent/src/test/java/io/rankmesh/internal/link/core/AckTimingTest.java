@@ -1,9 +1,9 @@
 package io.rankmesh.internal.link.core;
 
-import static io.rankmesh.internal.link.core.LinkAck.LeaseState.ECHO_DUE;
-import static io.rankmesh.internal.link.core.LinkAck.LeaseState.EXPIRED;
-import static io.rankmesh.internal.link.core.LinkAck.LeaseState.HELD;
-import static io.rankmesh.internal.link.core.LinkAck.LeaseState.SEALED;
+import static io.rankmesh.internal.link.core.LinkAck.EchoState.DUE;
+import static io.rankmesh.internal.link.core.LinkAck.EchoState.EXPIRED;
+import static io.rankmesh.internal.link.core.LinkAck.EchoState.SEALED;
+import static io.rankmesh.internal.link.core.LinkAck.EchoState.VALID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.actor.FailureCause.NodeRemoved;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When a receiver sends an ack. The ack delay is 20 ms, and the lease lasts 1000 ms. */
+/** When a receiver sends an ack. The ack delay is 20 ms, and an echo is valid for 1000 ms. */
 class AckTimingTest {
   private static final NodeRemoved EXIT = new NodeRemoved("there");
 
@@ -51,7 +51,7 @@ class AckTimingTest {
       idle.flush();
 
       assertThat(idle.needsPolling(link.now)).isFalse();
-      assertThat(idle.poll(link.now + link.limits.lease())).isNull();
+      assertThat(idle.poll(link.now + link.limits.echoTtl())).isNull();
     }
   }
 
@@ -99,30 +99,30 @@ class AckTimingTest {
 
   @Test
   @DisplayName(
-      "RT-5: while a message waits, the receiver asks for an echo well before its lease expires")
+      "RT-5: while a message waits, the receiver asks for an echo well before the last expires")
   void asksForAnEchoInTime() {
     receive(link.limits.ackEvery());
     ackAfter(0);
 
-    assertThat(Stream.generate(() -> ackAfter(200).lease()).limit(5))
-        .containsExactly(HELD, HELD, ECHO_DUE, ECHO_DUE, EXPIRED);
+    assertThat(Stream.generate(() -> ackAfter(200).echoState()).limit(5))
+        .containsExactly(VALID, VALID, DUE, DUE, EXPIRED);
   }
 
   @Test
   @DisplayName(
-      "RT-5: a message without a lease is reported at once, and held until the delivery timeout")
+      "RT-5: a message without an echo is reported at once, and held until the delivery timeout")
   void holdsAMessageUntilTheDeliveryTimeout() {
     receive(1);
     link.post(1, 1);
     link.pass(1000);
     ackAfter(0);
     link.transmit();
-    assertThat(ackAfter(0).lease()).isEqualTo(EXPIRED);
+    assertThat(ackAfter(0).echoState()).isEqualTo(EXPIRED);
 
     link.now += link.limits.delivery();
     receiver.poll(link.now - 1);
     assertThat(receiver.holdsMessages()).isTrue();
-    assertThat(ackAfter(0).lease()).isEqualTo(SEALED);
+    assertThat(ackAfter(0).echoState()).isEqualTo(SEALED);
     assertThat(receiver.holdsMessages()).isFalse();
   }
 
@@ -176,7 +176,7 @@ class AckTimingTest {
 
   @ParameterizedTest
   @CsvSource({"1999, true", "2000, false"})
-  @DisplayName("PA-27: a node that exits waits for a sender that it has heard within two leases")
+  @DisplayName("PA-27: a node that exits waits for a sender that it has heard within two echo TTLs")
   void awaitsTheFinOfARecentSender(int silenceMillis, boolean awaitsFin) {
     link.pass(silenceMillis);
     receiver.exit(EXIT, link.now);

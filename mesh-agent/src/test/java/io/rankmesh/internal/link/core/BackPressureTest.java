@@ -100,7 +100,7 @@ class BackPressureTest {
     int begun = 0;
     while (begun < 3000 && link.returned.isEmpty()) {
       network.addAll(link.frames());
-      link.pass(50); // one frame at a time: the full window takes 13 leases
+      link.pass(50); // one frame at a time: the full window takes 13 echo TTLs
       if (!network.isEmpty()) {
         link.receiver.onFrame(network.remove(), link.now);
       }
@@ -205,7 +205,7 @@ class BackPressureTest {
   void followsTheCreditOfTheReceiver() {
     link.open();
     link.sender.onAck(
-        TestLink.ack(TestLink.RECEIVER, 1, link.now, link.now, 1, LinkAck.LeaseState.HELD),
+        TestLink.ack(TestLink.RECEIVER, 1, link.now, link.now, 1, LinkAck.EchoState.VALID),
         link.now);
     post(10);
 

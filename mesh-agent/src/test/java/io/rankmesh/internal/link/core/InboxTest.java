@@ -10,9 +10,9 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class InboxTest {
-  private final DeliveryLease lease = new DeliveryLease(100);
+  private final ReceivedEcho echo = new ReceivedEcho(100);
   private final TestLink.Box box = new TestLink.Box();
-  private final Inbox inbox = new Inbox(7, TestLink.target(7), box, lease, () -> {});
+  private final Inbox inbox = new Inbox(7, TestLink.target(7), box, echo, () -> {});
 
   private void take(int count) {
     for (int i = 0; i < count; i++) {
@@ -21,15 +21,16 @@ class InboxTest {
   }
 
   @Test
-  @DisplayName("RT-5: handling begins only within the lease, and one refusal ends the lease")
-  void beginsWithinTheLeaseOnly() {
+  @DisplayName(
+      "RT-5: handling begins only while an echo is valid, and one refusal revokes the echo")
+  void beginsOnlyWithAValidEcho() {
     take(3);
     assertThat(inbox.begin(0)).isFalse();
-    assertThat(lease.isOver()).isTrue();
+    assertThat(echo.isOver()).isTrue();
 
-    DeliveryLease held = new DeliveryLease(100);
-    held.renew(0);
-    Inbox other = new Inbox(7, TestLink.target(7), box, held, () -> {});
+    ReceivedEcho valid = new ReceivedEcho(100);
+    valid.renew(0);
+    Inbox other = new Inbox(7, TestLink.target(7), box, valid, () -> {});
     assertThat(other.begin(99)).isTrue();
     assertThat(other.begin(100)).isFalse();
     assertThat(other.begin(99)).isFalse();
@@ -39,7 +40,7 @@ class InboxTest {
   @Test
   @DisplayName("RT-5: no message begins after the seal, and those begun before are still reported")
   void beginsNothingOnceSealed() {
-    lease.renew(0);
+    echo.renew(0);
     take(2);
     inbox.begin(1);
     inbox.seal();
@@ -51,7 +52,7 @@ class InboxTest {
   @Test
   @DisplayName("RT-5: progress is reported until the sender has confirmed the ack")
   void reportsProgressUntilConfirmed() {
-    lease.renew(0);
+    echo.renew(0);
     take(1);
     inbox.begin(1);
     assertThat(inbox.hasNewProgress()).isTrue();
@@ -67,7 +68,7 @@ class InboxTest {
   @Test
   @DisplayName("RT-5: the messages of a closed port are reported as dropped, and never begin")
   void reportsTheEndOfAPort() {
-    lease.renew(0);
+    echo.renew(0);
     take(3);
     inbox.begin(1);
     box.closed = true;
@@ -84,9 +85,9 @@ class InboxTest {
   @DisplayName("RT-5: the reported count is exact when handling begins during the seal")
   void reportsTheExactCountOnASeal() throws InterruptedException {
     for (int round = 0; round < 300; round++) {
-      DeliveryLease held = new DeliveryLease(100);
-      held.renew(0);
-      Inboxes inboxes = new Inboxes(held, () -> {});
+      ReceivedEcho valid = new ReceivedEcho(100);
+      valid.renew(0);
+      Inboxes inboxes = new Inboxes(valid, () -> {});
       inboxes.put(0, TestLink.target(0), box);
       Inbox raced = inboxes.of(0);
       inboxes.taken(raced);

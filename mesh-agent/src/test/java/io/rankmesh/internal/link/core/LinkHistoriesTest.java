@@ -30,7 +30,7 @@ class LinkHistoriesTest {
 
     Size(
         int deliveryMillis,
-        int leaseMillis,
+        int echoTtlMillis,
         int queued,
         int bytes,
         int credit,
@@ -40,7 +40,7 @@ class LinkHistoriesTest {
       limits =
           new LinkSettings(
               deliveryMillis * MILLI,
-              leaseMillis * MILLI,
+              echoTtlMillis * MILLI,
               queued,
               bytes,
               credit,

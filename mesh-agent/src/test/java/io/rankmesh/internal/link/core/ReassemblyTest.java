@@ -72,7 +72,7 @@ class ReassemblyTest {
     assertThat(next.isGranted()).isFalse();
 
     if (hasSenderExited) {
-      link.receiver.free(link.now + link.limits.lease());
+      link.receiver.free(link.now + link.limits.echoTtl());
     } else {
       link.receiver.close();
     }

@@ -6,7 +6,7 @@ import io.rankmesh.actor.FailureCause.CannotDeserialize;
 import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.internal.link.core.Chunk.Head;
 import io.rankmesh.internal.link.core.Chunk.PayloadType;
-import io.rankmesh.internal.link.core.LinkAck.LeaseState;
+import io.rankmesh.internal.link.core.LinkAck.EchoState;
 import io.rankmesh.internal.link.core.TestLink.Returned;
 import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
 import java.util.ArrayList;
@@ -70,13 +70,13 @@ class ReceiverTest {
   }
 
   @Test
-  @DisplayName("RT-5: a message that arrives without a valid lease is held until it is renewed")
-  void holdsMessagesWithoutALease() {
+  @DisplayName("RT-5: a message that arrives without a valid echo is held until one arrives")
+  void holdsMessagesWithoutAnEcho() {
     link.box(1);
     link.receiver.onFrame(frame(Frame.NO_ECHO, 1, chunk(1)), link.now);
     assertThat(ack())
-        .extracting(LinkAck::accepted, LinkAck::lease)
-        .containsExactly(1L, LeaseState.EXPIRED);
+        .extracting(LinkAck::accepted, LinkAck::echoState)
+        .containsExactly(1L, EchoState.EXPIRED);
     link.receiver.onFrame(frame(link.now - 1000 * TestLink.MILLI, 2, chunk(2)), link.now);
     link.receiver.onFrame(new Frame(1, 0, 1, link.now, 0, 3, 1, false, List.of()), link.now);
     ack();
@@ -88,8 +88,8 @@ class ReceiverTest {
   }
 
   @Test
-  @DisplayName("RT-5: a message that was held without a lease is dropped when its sender exits")
-  void dropsUnleasedMessagesOfAnEndedSender() {
+  @DisplayName("RT-5: a message that was held without an echo is dropped when its sender exits")
+  void dropsHeldMessagesOfAnEndedSender() {
     link.box(1);
     link.receiver.onFrame(frame(Frame.NO_ECHO, 1, chunk(1)), link.now);
     link.receiver.free(link.now);
@@ -115,8 +115,8 @@ class ReceiverTest {
   }
 
   @Test
-  @DisplayName("RT-5: an expired lease seals the epoch, which is reported until confirmed")
-  void anExpiredLeaseSealsTheEpoch() {
+  @DisplayName("RT-5: an expired echo seals the epoch, which is reported until confirmed")
+  void anExpiredEchoSealsTheEpoch() {
     link.box(1);
     link.receiver.onFrame(frame(link.now, 1, chunk(1), chunk(2)), link.now);
     assertThat(link.box(1).inboxes.get(0).begin(link.now)).isTrue();
@@ -125,7 +125,7 @@ class ReceiverTest {
 
     for (int i = 0; i < 3; i++) {
       LinkAck ack = ack();
-      assertThat(ack.lease()).isEqualTo(LeaseState.SEALED);
+      assertThat(ack.echoState()).isEqualTo(EchoState.SEALED);
       assertThat(ack.progress()).containsExactly(new LinkAck.Progress(0, 1, 0, Optional.empty()));
       link.receiver.onFrame(frame(link.now, 2, chunk(3)), link.now);
       link.pass(200);
@@ -163,7 +163,7 @@ class ReceiverTest {
     link.receiver.onFrame(frame(link.now, 1, messages.toArray(Chunk[]::new)), link.now);
     LinkAck ack = ack();
     assertThat(ack.rejects()).hasSize(1000);
-    assertThat(ack.lease()).isEqualTo(LeaseState.ECHO_DUE);
+    assertThat(ack.echoState()).isEqualTo(EchoState.DUE);
 
     link.receiver.onFrame(
         new Frame(1, 2, 1, link.now, ack.number(), 2, 1, false, List.of()), link.now);
@@ -241,12 +241,12 @@ class ReceiverTest {
     link.box(1);
     link.receiver.onFrame(frame(link.now, 1, chunk(1)), link.now);
     link.receiver.free(link.now);
-    assertThat(link.box(1).inboxes.get(0).begin(link.now + 1000 * link.limits.lease())).isTrue();
+    assertThat(link.box(1).inboxes.get(0).begin(link.now + 1000 * link.limits.echoTtl())).isTrue();
   }
 
   @Test
-  @DisplayName("RT-5: the exit of a sender does not revive a lease that has expired")
-  void anExpiredLeaseStaysExpired() {
+  @DisplayName("RT-5: the exit of a sender does not revive an echo that has expired")
+  void anExpiredEchoStaysExpired() {
     link.box(1);
     link.receiver.onFrame(frame(link.now, 1, chunk(1)), link.now);
     link.pass(10_000);

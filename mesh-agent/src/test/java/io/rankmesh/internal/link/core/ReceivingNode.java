@@ -144,7 +144,7 @@ final class ReceivingNode implements Directory {
     }
   }
 
-  /** Discards links that were idle for two leases. */
+  /** Discards links that were idle for twice the TTL of an echo. */
   void forgetIdle() {
     links
         .entrySet()
@@ -152,7 +152,7 @@ final class ReceivingNode implements Directory {
             entry -> {
               Link link = entry.getValue();
               boolean idle =
-                  !link.receiver.isBusy() && machine.now() - link.usedAt > 2 * limits.lease();
+                  !link.receiver.isBusy() && machine.now() - link.usedAt > 2 * limits.echoTtl();
               if (idle) {
                 ledger.step(() -> uid + " forgets " + entry.getKey());
                 ledger.count("forgotten", 1);

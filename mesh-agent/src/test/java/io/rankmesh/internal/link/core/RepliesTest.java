@@ -19,7 +19,7 @@ class RepliesTest {
 
   @Test
   @DisplayName("the first reply on a link is delivered without a round trip")
-  void needsNoLease() {
+  void needsNoEcho() {
     link.post(1, REPLIES, 1);
     link.frames().forEach(frame -> link.receiver.onFrame(frame, link.now));
 
@@ -70,7 +70,7 @@ class RepliesTest {
   }
 
   @Test
-  @DisplayName("a reply does not begin in a sealed epoch, although it needs no lease")
+  @DisplayName("a reply does not begin in a sealed epoch, although it needs no echo")
   void aSealStopsAReply() {
     link.post(1, REPLIES, 1);
     link.transmit();

@@ -8,7 +8,7 @@ import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.actor.FailureCause.TimedOut;
 import io.rankmesh.actor.FailureCause.Unknown;
 import io.rankmesh.admin.MeshLinks.LinkStats.State;
-import io.rankmesh.internal.link.core.LinkAck.LeaseState;
+import io.rankmesh.internal.link.core.LinkAck.EchoState;
 import io.rankmesh.internal.link.core.TestLink.Returned;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
@@ -49,7 +49,7 @@ class SenderEndsTest {
   }
 
   private LinkAck ack(long from, long number, long epoch) {
-    return TestLink.ack(from, epoch, number, link.now, 0, LeaseState.HELD);
+    return TestLink.ack(from, epoch, number, link.now, 0, EchoState.VALID);
   }
 
   @Test
@@ -88,12 +88,12 @@ class SenderEndsTest {
   }
 
   @Test
-  @DisplayName("RT-5: a timeout returns nothing while a lease lets the receiver still handle it")
-  void aTimeoutWaitsForTheLease() {
+  @DisplayName("RT-5: a timeout returns nothing while an echo lets the receiver still handle it")
+  void aTimeoutWaitsForTheEcho() {
     fill();
-    link.pass(10_000); // the sender is paused, and renews the lease before its next tick
+    link.pass(10_000); // the sender is paused, and sends an echo before its next tick
     link.sender.onAck(
-        TestLink.ack(TestLink.RECEIVER, 1, link.now, link.now, 1, LeaseState.EXPIRED), link.now);
+        TestLink.ack(TestLink.RECEIVER, 1, link.now, link.now, 1, EchoState.EXPIRED), link.now);
     assertThat(link.frames()).anyMatch(frame -> frame.echo() == link.now);
 
     link.silence(1000);
@@ -211,7 +211,7 @@ class SenderEndsTest {
 
   @Test
   @DisplayName(
-      "RT-5: a message during the exit of a proc leads to a probe, however short the lease")
+      "RT-5: a message during the exit of a proc leads to a probe, however short the echo TTL")
   void probesForAMessageDuringAnExit() {
     link.box(1);
     link.post(1, 1);
@@ -237,8 +237,8 @@ class SenderEndsTest {
   }
 
   @Test
-  @DisplayName("PA-27: a message to a node that has had no lease is certainly undelivered")
-  void aMessageWithoutALeaseIsCertain() {
+  @DisplayName("PA-27: a message to a node that has had no echo is certainly undelivered")
+  void aMessageWithoutAnEchoIsCertain() {
     link.box(1);
     link.post(1, 1);
     link.exchange();
@@ -358,8 +358,8 @@ class SenderEndsTest {
 
   @Test
   @DisplayName(
-      "RT-5: messages to a removed node are returned when its lease has expired, not before")
-  void returnsAllAfterTheLeaseOfANodeThatWasRemoved() {
+      "RT-5: messages to a removed node are returned when its echo has expired, not before")
+  void returnsAllAfterTheEchoOfANodeThatWasRemoved() {
     fill();
     link.sender.onRemoved(TestLink.RECEIVER, link.now);
     link.silence(900);
@@ -374,7 +374,7 @@ class SenderEndsTest {
   void remembersThatTheNodeWasRemoved() {
     fill();
     link.sender.onRemoved(TestLink.RECEIVER, link.now);
-    link.sender.onAck(TestLink.ack(2, 1, link.now + 99, link.now, 1, LeaseState.SEALED), link.now);
+    link.sender.onAck(TestLink.ack(2, 1, link.now + 99, link.now, 1, EchoState.SEALED), link.now);
     link.silence(1250);
 
     assertThat(link.sender.stats(0, 0).state()).isEqualTo(State.CLOSED);
@@ -417,7 +417,7 @@ class SenderEndsTest {
   void forgetsTheClockOfThePreviousProcess() {
     link.open();
     link.sender.onPeerExited(TestLink.RECEIVER, link.now);
-    link.sender.onAck(TestLink.ack(OTHER, 2, -500, -500, 0, LeaseState.EXPIRED), link.now);
+    link.sender.onAck(TestLink.ack(OTHER, 2, -500, -500, 0, EchoState.EXPIRED), link.now);
 
     assertThat(link.frames()).map(Frame::echo).containsExactly(-500L);
   }

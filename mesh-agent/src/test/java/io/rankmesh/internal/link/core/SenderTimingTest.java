@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When a sender probes and gives up. The lease lasts 1 s, and the delivery timeout is 10 s. */
+/**
+ * When a sender probes and gives up. An echo is valid for 1 s, and the delivery timeout is 10 s.
+ */
 class SenderTimingTest {
   private final TestLink link = new TestLink();
   private final Sender sender = link.sender;
@@ -61,7 +63,7 @@ class SenderTimingTest {
   }
 
   @Test
-  @DisplayName("RT-5: a stalled sender stops renewing the lease in time for the delivery timeout")
+  @DisplayName("RT-5: a stalled sender stops sending echoes in time for the delivery timeout")
   void withholdsTheEchoBeforeTheTimeout() {
     link.pass(500);
     link.post(1, 1);
@@ -82,7 +84,7 @@ class SenderTimingTest {
 
   @ParameterizedTest
   @CsvSource({"999, 0, 1", "1000, 0, 2", "400, 600, 2"})
-  @DisplayName("RT-5: a link that was idle or paused for a whole lease begins a new epoch")
+  @DisplayName("RT-5: a link that was idle or paused for a whole echo TTL begins a new epoch")
   void aPauseCountsAsIdleTime(int idleMillis, int pausedMillis, long epoch) {
     link.pass(idleMillis);
     sender.onPaused(pausedMillis * MILLI);
@@ -109,8 +111,8 @@ class SenderTimingTest {
   }
 
   @Test
-  @DisplayName("RT-5: a link to a removed node whose lease has expired closes at once")
-  void closesAtOnceWithoutALease() {
+  @DisplayName("RT-5: a link to a removed node whose echo has expired closes at once")
+  void closesAtOnceWithoutAnEcho() {
     link.pass(2000);
     sender.onLost(
         TestLink.RECEIVER, new FailureCause.ProcLost(ProcId.parse("w[1]"), "is silent"), link.now);

@@ -147,7 +147,7 @@ final class SendingNode {
         Kind.LINK,
         () -> {
           ledger.step(() -> uid + " hears " + Texts.of(ack));
-          ledger.count(ack.lease() == LinkAck.LeaseState.SEALED ? "sealed acks" : "acks", 1);
+          ledger.count(ack.echoState() == LinkAck.EchoState.SEALED ? "sealed acks" : "acks", 1);
           heardAt = ack.epoch() == sender.epoch() ? machine.now() : heardAt;
           sender.onAck(ack, machine.now());
           send();

@@ -3,7 +3,7 @@ package io.rankmesh.internal.link.core;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.internal.link.core.InboundPort.Directory;
-import io.rankmesh.internal.link.core.LinkAck.LeaseState;
+import io.rankmesh.internal.link.core.LinkAck.EchoState;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.Payload;
@@ -154,7 +154,7 @@ final class TestLink implements Directory {
 
   /** Returns an ack that accepts frames and reports nothing else. */
   static LinkAck ack(
-      long from, long epoch, long number, long time, long accepted, LeaseState lease) {
+      long from, long epoch, long number, long time, long accepted, EchoState echoState) {
     return new LinkAck(
         from,
         epoch,
@@ -162,7 +162,7 @@ final class TestLink implements Directory {
         time,
         accepted,
         0,
-        lease,
+        echoState,
         1000,
         List.of(),
         List.of(),
@@ -230,7 +230,7 @@ final class TestLink implements Directory {
     return frames;
   }
 
-  /** Has the first target handle a message. Afterwards both ends are idle, and the lease is new. */
+  /** Has the first target handle a message. Afterwards both ends are idle, and the echo is new. */
   void open() {
     Box box = box(1);
     post(0, 1);

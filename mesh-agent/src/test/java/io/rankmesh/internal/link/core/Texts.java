@@ -26,7 +26,7 @@ final class Texts {
             ack.number(),
             ack.accepted(),
             ack.lostIn(),
-            ack.lease(),
+            ack.echoState(),
             ack.grants(),
             ack.rejects().stream().map(LinkAck.Reject::number).toList(),
             ack.progress().stream()

@@ -54,7 +54,7 @@ import scala.Option;
 class ConnectionsTest {
   private static final String PLAIN = "mesh.host.accept-code = on";
   private static final String HASTY =
-      PLAIN + ", mesh.link { delivery-timeout = 500ms, advanced.lease = 200ms }";
+      PLAIN + ", mesh.link { delivery-timeout = 500ms, advanced.echo-ttl = 200ms }";
   private static final Config KEYS = TlsKeys.temporary().settings();
   private static final byte[] HELLO = {1, 2, 3};
 

@@ -2,15 +2,14 @@ package io.rankmesh.internal.link.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.internal.link.core.DeliveryLease.LeaseEcho;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-class LeaseEchoTest {
-  private final LeaseEcho echo = new LeaseEcho(120);
+class SentEchoTest {
+  private final SentEcho echo = new SentEcho(120);
 
   private static LinkAck ack(long number, long time) {
-    return TestLink.ack(2, 1, number, time, 0, LinkAck.LeaseState.HELD);
+    return TestLink.ack(2, 1, number, time, 0, LinkAck.EchoState.VALID);
   }
 
   @Test
@@ -24,7 +23,7 @@ class LeaseEchoTest {
   }
 
   @Test
-  @DisplayName("RT-5: all leases have expired when the fence has passed since the last echoed ack")
+  @DisplayName("RT-5: all echoes have expired when the fence has passed since the last echoed ack")
   void isSafeOnceTheFenceHasPassed() {
     assertThat(echo.isSafe(0)).isTrue();
     echo.onAck(ack(1, 500), 1000);
@@ -35,7 +34,7 @@ class LeaseEchoTest {
   }
 
   @Test
-  @DisplayName("RT-5: acks renew no lease while echoes are held")
+  @DisplayName("RT-5: no ack is echoed while echoes are held")
   void renewsNothingWhileHeld() {
     echo.onAck(ack(1, 500), 1000);
     echo.next();
@@ -51,7 +50,7 @@ class LeaseEchoTest {
   }
 
   @Test
-  @DisplayName("RT-5: the lease ends with the other process")
+  @DisplayName("RT-5: the echoes end with the other process")
   void isSafeAfterTheProcessHasEnded() {
     echo.onAck(ack(1, 500), 1000);
     echo.next();

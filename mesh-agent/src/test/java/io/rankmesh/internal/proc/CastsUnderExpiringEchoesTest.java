@@ -22,12 +22,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Casts under leases so short that they keep expiring, which ends epochs while casts wait in
+ * Casts with an echo TTL so short that echoes keep expiring, which ends epochs while casts wait in
  * mailboxes.
  */
-class CastsUnderLapsingLeasesTest {
+class CastsUnderExpiringEchoesTest {
   private static final String SHORT =
-      "mesh.link { delivery-timeout = 1s, advanced { lease = 30ms, probe-after = 20ms } }";
+      "mesh.link { delivery-timeout = 1s, advanced { echo-ttl = 30ms, probe-after = 20ms } }";
 
   private final TestNode here = new TestNode(SHORT);
   private final TestNode there = new TestNode(SHORT);
@@ -46,7 +46,7 @@ class CastsUnderLapsingLeasesTest {
 
   @Test
   @Tag("slow")
-  @DisplayName("RT-5: while leases expire, each cast is handled once and in order, or returned")
+  @DisplayName("RT-5: while echoes expire, each cast is handled once and in order, or returned")
   void eachCastIsHandledOnceOrReturned() {
     List<Integer> ranks = List.of(1, 3);
     ranks.forEach(this::handle);
