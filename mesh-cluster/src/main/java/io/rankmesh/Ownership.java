@@ -17,9 +17,9 @@ import java.util.function.Consumer;
  * stopped if the owner's node is lost.
  *
  * @param policy what happens to the actor mesh when a member fails
- * @param lease time after which members stop unless the owner's node renews the lease. They may
- *     stop up to {@code mesh.proc.advanced.orphan-timeout} later. Default: {@code
- *     mesh.client.actor-lease}.
+ * @param ownerTimeout time after which members stop unless the owner's node sends a keepalive. They
+ *     may stop up to {@code mesh.proc.advanced.orphan-timeout} later. Default: {@code
+ *     mesh.client.owner-timeout}.
  * @param owner receives the failure of the actor mesh; the members are stopped when it terminates.
  *     If empty, the actor mesh runs until it is stopped explicitly. Set by {@link #withOwner}.
  * @param restarts restart limit per member, for {@link FailurePolicy#REPLACE_RANK}. Default: {@code
@@ -29,14 +29,14 @@ import java.util.function.Consumer;
  */
 public record Ownership(
     FailurePolicy policy,
-    Optional<Duration> lease,
+    Optional<Duration> ownerTimeout,
     Optional<ActorRef<MeshFailure>> owner,
     Optional<Restarts> restarts,
     Optional<Consumer<MemberFailure>> failureListener,
     Optional<Consumer<MemberReplacement>> replacementListener) {
   public Ownership {
     requireNonNull(policy, "policy");
-    requireNonNull(lease, "lease").ifPresent(Ownership::requirePositive);
+    requireNonNull(ownerTimeout, "ownerTimeout").ifPresent(Ownership::requirePositive);
     requireNonNull(owner, "owner");
     requireNonNull(restarts, "restarts");
     requireNonNull(failureListener, "failureListener");
@@ -82,13 +82,14 @@ public record Ownership(
   }
 
   /**
-   * Returns a copy with this lease. The owner's node renews the lease three times per period.
+   * Returns a copy whose members stop if they get no keepalive from the owner's node for this long.
+   * That node sends three keepalives per period.
    *
-   * @param length must be positive
+   * @param timeout must be positive
    */
-  public Ownership withLease(Duration length) {
+  public Ownership withOwnerTimeout(Duration timeout) {
     return new Ownership(
-        policy, Optional.of(length), owner, restarts, failureListener, replacementListener);
+        policy, Optional.of(timeout), owner, restarts, failureListener, replacementListener);
   }
 
   /**
@@ -111,7 +112,7 @@ public record Ownership(
         actor.spawnAnonymous(Behaviors.supervise(failing).onFailure(silently), MeshProps.DEFAULT);
     actor.watch(child);
     return new Ownership(
-        policy, lease, Optional.of(child), restarts, failureListener, replacementListener);
+        policy, ownerTimeout, Optional.of(child), restarts, failureListener, replacementListener);
   }
 
   /**
@@ -123,7 +124,7 @@ public record Ownership(
    */
   public Ownership withFailureListener(Consumer<MemberFailure> listener) {
     return new Ownership(
-        policy, lease, owner, restarts, Optional.of(listener), replacementListener);
+        policy, ownerTimeout, owner, restarts, Optional.of(listener), replacementListener);
   }
 
   /**
@@ -140,12 +141,13 @@ public record Ownership(
    * @param listener called like that of {@link #withFailureListener}
    */
   public Ownership withReplacementListener(Consumer<MemberReplacement> listener) {
-    return new Ownership(policy, lease, owner, restarts, failureListener, Optional.of(listener));
+    return new Ownership(
+        policy, ownerTimeout, owner, restarts, failureListener, Optional.of(listener));
   }
 
-  private static void requirePositive(Duration lease) {
-    if (lease.isNegative() || lease.isZero()) {
-      throw new IllegalArgumentException("lease must be > 0, was " + lease);
+  private static void requirePositive(Duration ownerTimeout) {
+    if (ownerTimeout.isNegative() || ownerTimeout.isZero()) {
+      throw new IllegalArgumentException("ownerTimeout must be > 0, was " + ownerTimeout);
     }
   }
 

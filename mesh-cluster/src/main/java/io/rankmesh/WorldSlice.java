@@ -147,7 +147,7 @@ public sealed class WorldSlice permits World {
     return spawn(name, type, params, Ownership.stopAllOnFailure());
   }
 
-  /** Spawns an actor on every rank, with the given failure policy, lease, owner and listeners. */
+  /** Spawns an actor on every rank, with the given failure policy, owner, timeout and listeners. */
   public <M, P> CompletableFuture<OwnedActorMesh<M>> spawn(
       String name, ActorType<M, P> type, P params, Ownership ownership) {
     Payload payload;

@@ -68,8 +68,8 @@ class OwnedMeshTest {
   }
 
   @Test
-  @DisplayName("PA-12: an open ask learns that its member was stopped because of its lease")
-  void anAskNamesAnExpiredLease() {
+  @DisplayName("PA-12: an open ask learns that its member was stopped because its owner timed out")
+  void anAskNamesAnOwnerTimeout() {
     World world = get(Mesh.get(node).createWorld(WorldSpec.named("lapsed").withShape("slot=1")));
     spawnForNobody(world, "orphan", Duration.ofHours(1));
     ActorMesh<Echo.Command> orphan = world.actors("orphan", Echo.Command.class);
@@ -87,7 +87,7 @@ class OwnedMeshTest {
 
     assertThat(get(open).failures())
         .containsExactly(
-            "lapsed[0].orphan[0]: was stopped: orphaned, because its owner has not renewed its lease");
+            "lapsed[0].orphan[0]: was stopped: orphaned, because its owner has sent no keepalive in time");
   }
 
   @Test
@@ -114,13 +114,14 @@ class OwnedMeshTest {
     World world = get(Mesh.get(node).createWorld(WorldSpec.named("widow").withShape("slot=2")));
     get(world.spawn("other", Echo.TYPE, new Echo.Params(-1)));
     try (Outside outside = new Outside()) {
-      // The first lease includes the spawn timeout, in case the owner ends before it renews.
+      // The first owner timeout includes the spawn timeout, in case no keepalive follows.
       ActorSystem<Void> owner =
           outside.client("remote", "mesh.client.advanced.spawn-timeout = 30s");
       Mesh attached = get(Mesh.attach(owner, List.of(Nodes.address(node))));
       World seen = get(attached.world(world.id()));
-      ActorMesh<Echo.Command> echo = spawn(seen, Ownership.stopAllOnFailure().withLease(SHORT));
-      // Gives the first renewal time to arrive, which replaces that long lease.
+      ActorMesh<Echo.Command> echo =
+          spawn(seen, Ownership.stopAllOnFailure().withOwnerTimeout(SHORT));
+      // Gives the first keepalive time to arrive, which replaces that long timeout.
       get(echo.ask(Echo.Heard.class, Echo.Recall::new).gather());
     }
 
@@ -141,8 +142,8 @@ class OwnedMeshTest {
     return get(world.actors(name, Echo.Command.class).status()).statuses().values();
   }
 
-  /** Spawns a mesh whose lease is never renewed. */
-  private static void spawnForNobody(World world, String name, Duration lease) {
+  /** Spawns a mesh that gets no keepalives. */
+  private static void spawnForNobody(World world, String name, Duration ownerTimeout) {
     get(
         new ActorCalls(world.client(), name)
             .spawn(
@@ -150,6 +151,6 @@ class OwnedMeshTest {
                 world.slice(),
                 Echo.TYPE.name(),
                 world.client().controlPlaneClient().codec().encode(new Echo.Params(-1)),
-                Optional.of(lease)));
+                Optional.of(ownerTimeout)));
   }
 }

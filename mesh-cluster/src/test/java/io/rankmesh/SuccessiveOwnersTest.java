@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Echo.Command;
 import io.rankmesh.Echo.Heard;
-import io.rankmesh.actor.FailureCause.LeaseExpired;
+import io.rankmesh.actor.FailureCause.OwnerTimedOut;
 import io.rankmesh.actor.Status;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.ask.ActorCalls;
@@ -83,8 +83,9 @@ class SuccessiveOwnersTest {
 
   @Test
   @Tag("slow")
-  @DisplayName("PA-12: messages to an orphan name its lease, and its name can be used again")
-  void anExpiredLeaseIsNamed() {
+  @DisplayName(
+      "PA-12: messages to an orphan name the owner timeout, and its name can be used again")
+  void anOwnerTimeoutIsNamed() {
     get(
         new ActorCalls(world.client(), "echo", Optional.of("a killed owner"))
             .spawn(
@@ -101,10 +102,10 @@ class SuccessiveOwnersTest {
     CompletableFuture<Undeliverable> returned = new CompletableFuture<>();
     orphans.withReturnHandler(returned::complete).at(0).cast(new Echo.Remember("late"));
 
-    assertThat(get(returned).cause()).isInstanceOf(LeaseExpired.class);
+    assertThat(get(returned).cause()).isInstanceOf(OwnerTimedOut.class);
     assertThat(get(orphans.ask(Heard.class, Echo.Recall::new).gather()).failures())
         .isNotEmpty()
-        .allMatch(cause -> cause.contains("its lease of 50 ms expired"));
+        .allMatch(cause -> cause.contains("its owner had sent no keepalive for 50 ms"));
     get(get(world.spawn("echo", Echo.TYPE, PARAMS)).deliver(new Echo.Remember("again")));
   }
 

@@ -27,9 +27,9 @@ import io.rankmesh.internal.proc.agent.ProcStop;
 import io.rankmesh.internal.proc.agent.ServiceMember;
 import io.rankmesh.internal.proc.agent.Supervisor;
 import io.rankmesh.internal.proc.agent.SystemJoin;
-import io.rankmesh.internal.proc.core.ActorLeases;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.core.Introspection;
+import io.rankmesh.internal.proc.core.Keepalives;
 import io.rankmesh.internal.proc.core.SupervisionEvents;
 import io.rankmesh.internal.proc.inspection.ProcMeter;
 import io.rankmesh.internal.proc.inspection.StackReader;
@@ -150,16 +150,16 @@ public final class ProcAgent {
     startedAt = setup.awakeTime();
     configuration = new Configuration(setup.proc(), setup.mode());
     int retention = setup.settings().terminatedRetention();
-    ActorLeases leases = new ActorLeases(retention);
-    messaging = new ProcMessaging(context.getSystem(), setup, self, context.getSelf(), leases);
+    Keepalives keepalives = new Keepalives(retention);
+    messaging = new ProcMessaging(context.getSystem(), setup, self, context.getSelf(), keepalives);
     ledger = new ActorLedger(setup.proc(), retention, events);
-    actors = new ActorLifecycle(context, timers, setup, ledger, leases, messaging, mayRun);
+    actors = new ActorLifecycle(context, timers, setup, ledger, keepalives, messaging, mayRun);
     requests =
         new ActorRequests(
             setup,
             configuration,
             ledger,
-            leases,
+            keepalives,
             events,
             actors,
             new PayloadCodec(context.getSystem()));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @MeshTest
 @Tag("slow")
 class DriverExitTest {
-  private static final String SHORT_LEASE = "mesh.client.actor-lease = 600ms\n";
+  private static final String SHORT_LEASE = "mesh.client.owner-timeout = 600ms\n";
   private static final Queue<String> EVENTS = new ConcurrentLinkedQueue<>();
 
   private TestMesh mesh;
@@ -56,7 +56,7 @@ class DriverExitTest {
   void freesEverythingAtAnExit() {
     RankLocal<AutoCloseable> ofOther = resource("other");
     get(Compute.on(world).execute(ofOther::get));
-    try (Driver driver = Driver.attach(mesh, world.id(), "mesh.client.actor-lease = 1h")) {
+    try (Driver driver = Driver.attach(mesh, world.id(), "mesh.client.owner-timeout = 1h")) {
       Compute compute = Compute.on(driver.world());
       RankLocal<AutoCloseable> own = resource("own");
       compute.execute(rank -> List.of(own.get(rank), block("job")));
@@ -89,7 +89,7 @@ class DriverExitTest {
   @Test
   @DisplayName("CO-24: a value is closed when its driver no longer has the key")
   void freesUnreachableValues() {
-    try (Driver driver = Driver.attach(mesh, world.id(), "mesh.client.actor-lease = 6s")) {
+    try (Driver driver = Driver.attach(mesh, world.id(), "mesh.client.owner-timeout = 6s")) {
       RankLocal<AutoCloseable> kept = resource("kept");
       get(Compute.on(driver.world()).execute(kept::get));
       get(Compute.on(driver.world()).execute(resource("dropped")::get));

@@ -97,14 +97,13 @@ public sealed interface FailureCause {
     }
   }
 
-  /** The actor was stopped, because its owner had not renewed its lease of this length. */
-  record LeaseExpired(ActorId actor, Duration lease) implements FailureCause {
+  /** The actor was stopped, because its owner had sent no keepalive for this long. */
+  record OwnerTimedOut(ActorId actor, Duration timeout) implements FailureCause {
     /** Returns text that continues a sentence about the actor. */
     public String how() {
-      String length = lease.toSeconds() > 0 ? lease.toSeconds() + " s" : lease.toMillis() + " ms";
-      return "was stopped because its lease of "
-          + length
-          + " expired without a renewal by its owner";
+      String length =
+          timeout.toSeconds() > 0 ? timeout.toSeconds() + " s" : timeout.toMillis() + " ms";
+      return "was stopped because its owner had sent no keepalive for " + length;
     }
 
     @Override

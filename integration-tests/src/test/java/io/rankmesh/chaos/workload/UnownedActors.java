@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Spawns actors without a lease, which outlive the client. The other ranks of the world need not be
- * running.
+ * Spawns actors that need no keepalives, which outlive the client. The other ranks of the world
+ * need not be running.
  *
  * @param timeout how long a proc may take to reply
  */

@@ -26,7 +26,7 @@ class DebugIT {
     "mesh.client.create-world-timeout=1s",
     "mesh.client.advanced.spawn-timeout=1s",
     "mesh.client.ask-timeout=1s",
-    "mesh.client.actor-lease=500ms",
+    "mesh.client.owner-timeout=500ms",
     "mesh.proc.start-actor-timeout=1s",
     "mesh.proc.advanced.orphan-timeout=500ms"
   };

@@ -36,7 +36,7 @@ public final class RestartedDriver {
       report(previous);
       previous.stop().join();
 
-      Ownership ownership = Ownership.restartOnFailure().withLease(Duration.ofMinutes(10));
+      Ownership ownership = Ownership.restartOnFailure().withOwnerTimeout(Duration.ofMinutes(10));
       OwnedActorMesh<Message> tallies = world.spawn("tally", TYPE, new Params(), ownership).join();
       serve(tallies);
     }

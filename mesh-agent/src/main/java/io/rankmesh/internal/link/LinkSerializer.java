@@ -5,9 +5,9 @@ import akka.serialization.ByteBufferSerializer;
 import akka.serialization.SerializerWithStringManifest;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.CannotDeserialize;
-import io.rankmesh.actor.FailureCause.LeaseExpired;
 import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.FailureCause.NodeRemoved;
+import io.rankmesh.actor.FailureCause.OwnerTimedOut;
 import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.actor.FailureCause.StaleIncarnation;
 import io.rankmesh.actor.FailureCause.TooLarge;
@@ -81,7 +81,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
   private static final int CANNOT_DESERIALIZE = 2;
   private static final int TOO_LARGE = 3;
   private static final int PROC_LOST = 5;
-  private static final int LEASE_EXPIRED = 6;
+  private static final int OWNER_TIMED_OUT = 6;
   private static final int NODE_REMOVED = 7;
 
   /** Maximum total length of the errors in a part of an ack, so that it fits into a frame. */
@@ -377,10 +377,10 @@ public final class LinkSerializer extends SerializerWithStringManifest
     if (reason instanceof NoSuchName missing) {
       out.octet(NO_SUCH_NAME);
       out.text(missing.name().toString());
-    } else if (reason instanceof LeaseExpired expired) {
-      out.octet(LEASE_EXPIRED);
-      out.text(expired.actor().toString());
-      out.number(expired.lease().toMillis());
+    } else if (reason instanceof OwnerTimedOut timedOut) {
+      out.octet(OWNER_TIMED_OUT);
+      out.text(timedOut.actor().toString());
+      out.number(timedOut.timeout().toMillis());
     } else if (reason instanceof StaleIncarnation stale) {
       out.octet(STALE_INCARNATION);
       out.number(stale.current().number());
@@ -410,8 +410,8 @@ public final class LinkSerializer extends SerializerWithStringManifest
     if (kind == NO_SUCH_NAME) {
       return new NoSuchName(MeshName.parse(in.text()));
     }
-    if (kind == LEASE_EXPIRED) {
-      return new LeaseExpired(ActorId.parse(in.text()), Duration.ofMillis(in.number()));
+    if (kind == OWNER_TIMED_OUT) {
+      return new OwnerTimedOut(ActorId.parse(in.text()), Duration.ofMillis(in.number()));
     }
     if (kind == STALE_INCARNATION) {
       return new StaleIncarnation(new Incarnation(in.number(), in.fixed()));

@@ -23,7 +23,7 @@ public sealed interface ProcAgentCommand extends DeadLetterSuppression {
   /** The control plane has accepted or refused the proc's request to join. */
   record JoinReplied(JoinReply reply) implements ProcAgentCommand {}
 
-  /** The next check for actors whose lease has expired is due. */
+  /** The next check for actors whose owner has timed out is due. */
   record SelfCheck() implements ProcAgentCommand {}
 
   /** The backoff after the termination of a service's member is over. */

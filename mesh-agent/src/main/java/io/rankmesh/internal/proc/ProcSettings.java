@@ -16,8 +16,8 @@ import java.time.Duration;
  * @param joinIntervalMax maximum delay between join retries
  * @param retryInterval interval at which requests for addresses and reports of failures are resent
  *     until the control plane replies
- * @param orphanTimeout maximum time that resources and actors keep running after their lease has
- *     expired; 0 disables the check
+ * @param orphanTimeout maximum time that resources and actors keep running after their last
+ *     keepalive has expired; 0 disables the check
  * @param reportDelay time for which failures are collected before they are reported to the control
  *     plane
  * @param terminatedRetention number of terminated actors that introspection can still describe

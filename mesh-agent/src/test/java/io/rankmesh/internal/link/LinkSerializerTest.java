@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.CannotDeserialize;
-import io.rankmesh.actor.FailureCause.LeaseExpired;
 import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.FailureCause.NodeRemoved;
+import io.rankmesh.actor.FailureCause.OwnerTimedOut;
 import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.actor.FailureCause.StaleIncarnation;
 import io.rankmesh.actor.FailureCause.TooLarge;
@@ -199,7 +199,7 @@ class LinkSerializerTest {
                         2,
                         2,
                         Optional.of(
-                            new LeaseExpired(TARGET.port().owner(), Duration.ofSeconds(9))))),
+                            new OwnerTimedOut(TARGET.port().owner(), Duration.ofSeconds(9))))),
                 Optional.of(new NodeRemoved("there")))),
         whole(
             new LinkAck(

@@ -63,7 +63,8 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
    * Spawns the actor on all agents or on none. If one spawn fails, the other actors are stopped.
    *
    * @param members all ranks of the actor mesh
-   * @param expiresAfter lease of the actor; empty if it runs until it is stopped
+   * @param expiresAfter how long the actor runs without a keepalive; empty if it runs until it is
+   *     stopped
    */
   public CompletableFuture<List<GspawnResult.Success>> spawn(
       Recipients agents,

@@ -25,7 +25,8 @@ import java.util.Map;
  * @param gracePeriod how long the procs of a world may take to stop
  * @param stopTimeout how long the members of an actor mesh may take to stop
  * @param stopMargin how long to wait for the outcome of a stop, in addition to {@code stopTimeout}
- * @param actorLease how long members of actor meshes keep running without a renewal by their owner
+ * @param ownerTimeout how long members of actor meshes keep running without a keepalive from their
+ *     owner
  * @param silentCreatorTimeout how long a world that stops with this client keeps running while the
  *     client is unresponsive
  * @param attachTimeout how long an application outside the cluster waits for its contacts
@@ -56,7 +57,7 @@ public record ClientSettings(
     Duration gracePeriod,
     Duration stopTimeout,
     Duration stopMargin,
-    Duration actorLease,
+    Duration ownerTimeout,
     Duration silentCreatorTimeout,
     Duration attachTimeout,
     Duration inspectTimeout,
@@ -109,7 +110,7 @@ public record ClientSettings(
         in.duration("grace-period"),
         in.duration("stop-timeout"),
         in.duration("advanced.stop-margin"),
-        in.positiveDurationOrAuto("actor-lease", ToleratedSilence.times(2, root, shortest)),
+        in.positiveDurationOrAuto("owner-timeout", ToleratedSilence.times(2, root, shortest)),
         Settings.at(root, "mesh.system").duration("silent-creator-timeout"),
         in.positiveDuration("attach-timeout"),
         in.positiveDuration("inspect-timeout"),

@@ -513,15 +513,15 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * Returns how long actors that this client spawns in a world keep running, by default, unless it
-   * renews their lease. If the world stops with this client, the lease is at least {@code
+   * Returns how long actors that this client spawns in a world keep running, by default, without a
+   * keepalive from it. If the world stops with this client, the timeout is at least {@code
    * silent-creator-timeout}, so that the actors survive any pause of the client that the world
    * survives.
    */
-  public Duration actorLease(WorldRef world) {
+  public Duration ownerTimeout(WorldRef world) {
     return owned.contains(world)
-        ? Collections.max(List.of(settings.actorLease(), settings.silentCreatorTimeout()))
-        : settings.actorLease();
+        ? Collections.max(List.of(settings.ownerTimeout(), settings.silentCreatorTimeout()))
+        : settings.ownerTimeout();
   }
 
   /** Returns the error for a request that was sent at {@code since} and has timed out. */

@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
  *
  * @param slice the ranks of the actor mesh
  * @param name name of the actor on each rank
- * @param ownership the failure policy, the lease and the owner of the actor mesh
+ * @param ownership the failure policy, the owner of the actor mesh and its timeout
  * @param spawnId distinguishes these actors from those of the same name from other spawns
  */
 public record MemberSpawner(
@@ -62,7 +62,7 @@ public record MemberSpawner(
             members,
             ownership,
             ownership.restarts().orElse(settings.restarts()),
-            lease(),
+            ownerTimeout(),
             settings.retryInterval(),
             world.watch(),
             this));
@@ -72,8 +72,8 @@ public record MemberSpawner(
     int[] chosen = ranks.toArray();
     Recipients agents = ActorCalls.agents(locations, IntStream.of(chosen));
     CompletableFuture<List<GspawnResult.Success>> spawned =
-        calls().spawn(agents, slice, type, params, Optional.of(firstLease()));
-    renewUntil(spawned, chosen);
+        calls().spawn(agents, slice, type, params, Optional.of(firstOwnerTimeout()));
+    keepAliveUntil(spawned, chosen);
     return spawned.thenApply(
         started ->
             started.stream()
@@ -87,40 +87,40 @@ public record MemberSpawner(
   }
 
   /**
-   * Renews the members' leases until the spawn completes. The first leases could otherwise expire
-   * while large parameters are still on their way to other ranks.
+   * Sends keepalives until the spawn completes. The first members could otherwise stop while large
+   * parameters are still on their way to other ranks.
    */
-  private void renewUntil(CompletableFuture<?> spawned, int[] ranks) {
+  private void keepAliveUntil(CompletableFuture<?> spawned, int[] ranks) {
     ActorSystem<?> system = world.controlPlaneClient().system();
-    Duration lease = firstLease();
-    Duration interval = Timeouts.limited(lease.dividedBy(3));
-    Consumer<Duration> renewal = renewal(ranks);
+    Duration timeout = firstOwnerTimeout();
+    Duration interval = Timeouts.limited(timeout.dividedBy(3));
+    Consumer<Duration> keepalive = keepalive(ranks);
     Cancellable timer =
         system
             .scheduler()
             .scheduleWithFixedDelay(
-                interval, interval, () -> renewal.accept(lease), MeshProps.executor(system));
+                interval, interval, () -> keepalive.accept(timeout), MeshProps.executor(system));
     spawned.whenComplete((started, failure) -> timer.cancel());
   }
 
   @Override
-  public Consumer<Duration> renewal() {
-    return renewal(slice.baseRanks().toArray());
+  public Consumer<Duration> keepalive() {
+    return keepalive(slice.baseRanks().toArray());
   }
 
   /**
-   * Returns a function that renews the members' leases on these ranks, even after a proc has
+   * Returns a function that sends a keepalive to the members on these ranks, even after a proc has
    * restarted.
    */
-  private Consumer<Duration> renewal(int[] ranks) {
+  private Consumer<Duration> keepalive(int[] ranks) {
     Supplier<Receivers> agents =
         world.group(locations -> locations.group(ProcMessage.AGENT_NAME, IntStream.of(ranks)));
-    // The world watch reports failures, so neither replies nor undelivered renewals are needed.
+    // The world watch reports failures, so neither replies nor undelivered keepalives are needed.
     ActorRef<ResourceState> nobody = world.controlPlaneClient().system().ignoreRef();
-    return length -> {
-      var renewal =
-          new ResourceMessage.KeepaliveGetState(new ResourceName(name), spawnId, length, nobody);
-      Cast.ofAll(world.router(), agents.get(), renewal).send(returned -> {}, Runnable::run);
+    return timeout -> {
+      var keepalive =
+          new ResourceMessage.KeepaliveGetState(new ResourceName(name), spawnId, timeout, nobody);
+      Cast.ofAll(world.router(), agents.get(), keepalive).send(returned -> {}, Runnable::run);
     };
   }
 
@@ -151,15 +151,15 @@ public record MemberSpawner(
     return locations.proc(rank).map(proc -> proc.incarnation().number()).orElseThrow();
   }
 
-  private Duration lease() {
-    return ownership.lease().orElse(world.controlPlaneClient().actorLease(world.ref()));
+  private Duration ownerTimeout() {
+    return ownership.ownerTimeout().orElse(world.controlPlaneClient().ownerTimeout(world.ref()));
   }
 
   /**
-   * Returns the lease at the spawn. It includes the spawn timeout, because the supervisor renews it
-   * only after all members have started.
+   * Returns the owner timeout at the spawn. It includes the spawn timeout, because the supervisor
+   * sends keepalives only after all members have started.
    */
-  private Duration firstLease() {
-    return lease().plus(world.settings().spawnTimeout());
+  private Duration firstOwnerTimeout() {
+    return ownerTimeout().plus(world.settings().spawnTimeout());
   }
 }

@@ -234,7 +234,7 @@ final class MeshSupervision {
     return isGraceful ? Next.STOPPED : Next.FAIL;
   }
 
-  /** Returns whether the leases of the members must be renewed. */
+  /** Returns whether the members need keepalives. */
   boolean isKeptAlive() {
     return stage == Stage.RUNNING;
   }

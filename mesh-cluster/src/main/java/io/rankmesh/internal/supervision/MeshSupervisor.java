@@ -35,7 +35,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
- * Supervises one actor mesh on its owner's node. Renews the leases of the members, receives their
+ * Supervises one actor mesh on its owner's node. Sends keepalives to the members, receives their
  * failures and applies the owner's {@link FailurePolicy}. {@link MeshSupervision} decides, and
  * {@link MemberRestarts} replaces members.
  *
@@ -60,8 +60,8 @@ public final class MeshSupervisor {
 
   private final List<CompletableFuture<List<MemberFailure>>> queries = new ArrayList<>();
   private final MemberCalls calls;
-  private final Consumer<Duration> renewal;
-  private long renewedAtNanos = System.nanoTime();
+  private final Consumer<Duration> keepalive;
+  private long keepaliveAtNanos = System.nanoTime();
   private boolean hasStopped;
 
   /** Messages of the supervisor. */
@@ -86,7 +86,7 @@ public final class MeshSupervisor {
 
   private record Changed(WorldDiff diff) implements Command {}
 
-  private record Renew() implements Command {}
+  private record SendKeepalive() implements Command {}
 
   private record Stopped(Optional<Throwable> error) implements Command {}
 
@@ -95,7 +95,7 @@ public final class MeshSupervisor {
    *
    * @param mesh world and name of the mesh, {@code train.trainer}, for log and error messages
    * @param restarts how often a member is replaced, if the policy replaces members
-   * @param lease how long members keep running after each renewal
+   * @param ownerTimeout how long members keep running after each keepalive
    * @param retry delay before another attempt to replace a member, and before a slow stop is logged
    */
   record Settings(
@@ -103,13 +103,13 @@ public final class MeshSupervisor {
       Collection<MeshMember> members,
       Ownership ownership,
       Restarts restarts,
-      Duration lease,
+      Duration ownerTimeout,
       Duration retry,
       WorldWatch world,
       MemberCalls calls) {
-    /** Returns a third of the lease, so that two renewals can be lost. */
-    Duration renewal() {
-      Duration third = Timeouts.limited(lease.dividedBy(3));
+    /** Returns a third of the owner timeout, so that two keepalives can be lost. */
+    Duration keepaliveInterval() {
+      Duration third = Timeouts.limited(ownerTimeout.dividedBy(3));
       return third.compareTo(Duration.ofMillis(1)) < 0 ? Duration.ofMillis(1) : third;
     }
   }
@@ -132,7 +132,7 @@ public final class MeshSupervisor {
     this.calls = settings.calls();
     this.callbacks = new Callbacks(context.getExecutionContext());
     this.failureListener = settings.ownership().failureListener();
-    this.renewal = calls.renewal();
+    this.keepalive = calls.keepalive();
     FailurePolicy policy = settings.ownership().policy();
     this.mesh =
         new MeshSupervision(
@@ -176,9 +176,10 @@ public final class MeshSupervisor {
         .ownership()
         .owner()
         .ifPresent(owner -> context.watchWith(owner, new OwnerTerminated()));
-    timers.startTimerWithFixedDelay(Renew.class, new Renew(), Duration.ZERO, settings.renewal());
+    timers.startTimerWithFixedDelay(
+        SendKeepalive.class, new SendKeepalive(), Duration.ZERO, settings.keepaliveInterval());
     return Behaviors.receive(Command.class)
-        .onMessage(Renew.class, renew -> onRenew())
+        .onMessage(SendKeepalive.class, due -> onSendKeepalive())
         .onMessage(Changed.class, changed -> onChanged(changed.diff()))
         .onMessage(Restarted.class, restarted -> onRestarted(restarted.successor()))
         .onMessage(RestartFailed.class, failed -> advance(restarts.onFailed(failed)))
@@ -194,16 +195,16 @@ public final class MeshSupervisor {
         .build();
   }
 
-  private Behavior<Command> onRenew() {
-    Duration gap = Duration.ofNanos(System.nanoTime() - renewedAtNanos);
-    renewedAtNanos += gap.toNanos();
-    if (gap.compareTo(settings.lease()) > 0) {
+  private Behavior<Command> onSendKeepalive() {
+    Duration gap = Duration.ofNanos(System.nanoTime() - keepaliveAtNanos);
+    keepaliveAtNanos += gap.toNanos();
+    if (gap.compareTo(settings.ownerTimeout()) > 0) {
       log.warn(
-          "{}: the leases were not renewed for {} ms, which is longer than a lease; members may have stopped",
+          "{}: no keepalive was sent for {} ms, which is longer than the owner timeout; members may have stopped",
           settings.mesh(),
           gap.toMillis());
     }
-    renewal.accept(settings.lease());
+    keepalive.accept(settings.ownerTimeout());
     return Behaviors.same();
   }
 
@@ -309,7 +310,7 @@ public final class MeshSupervisor {
    * can take long, because the stop waits behind earlier messages to the members.
    */
   private void await(CompletableFuture<?> stop) {
-    timers.cancel(Renew.class);
+    timers.cancel(SendKeepalive.class);
     CompletableFuture<?> stopped = stop;
     if (!restarts.inProgress().isEmpty()) {
       stopped =
@@ -329,7 +330,7 @@ public final class MeshSupervisor {
         .ifPresent(
             error ->
                 log.warn(
-                    "{}: the stop failed; remaining members stop when their leases expire: {}",
+                    "{}: the stop failed; remaining members stop after the owner timeout: {}",
                     settings.mesh(),
                     error.toString()));
     return then(mesh.afterStop());

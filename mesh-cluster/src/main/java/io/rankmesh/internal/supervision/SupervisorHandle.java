@@ -35,7 +35,7 @@ public record SupervisorHandle(
 
   /**
    * Notifies the supervisor that {@code stop} stops the whole mesh gracefully. The supervisor then
-   * no longer renews the leases.
+   * no longer sends keepalives.
    */
   public void stopsBy(CompletableFuture<?> stop) {
     ref.tell(new Stops(stop));

@@ -40,18 +40,18 @@ class SlowSpawnTest {
   private final ProbeProc<ProcMessage> slow = agent(1);
 
   @Test
-  @DisplayName("AM-6: the leases of the first members are renewed until the last one has started")
-  void leasesAreRenewedDuringASpawn() {
+  @DisplayName("AM-6: the first members get keepalives until the last one has started")
+  void keepalivesAreSentDuringASpawn() {
     var spawned = spawner().spawn();
     Gspawn first = fast.probe.expectMessageClass(Gspawn.class);
     Gspawn last = slow.probe.expectMessageClass(Gspawn.class);
-    Duration lease = first.expiresAfter().orElseThrow();
+    Duration timeout = first.expiresAfter().orElseThrow();
     var renewal =
-        new KeepaliveGetState(new ResourceName("a"), SPAWN, lease, kit.system().ignoreRef());
+        new KeepaliveGetState(new ResourceName("a"), SPAWN, timeout, kit.system().ignoreRef());
     confirm(first, 0);
 
     for (int i = 0; i < 4; i++) {
-      ManualTime.get(kit.system()).timePasses(lease.dividedBy(3).plusSeconds(1));
+      ManualTime.get(kit.system()).timePasses(timeout.dividedBy(3).plusSeconds(1));
       fast.probe.expectMessage(renewal);
     }
 

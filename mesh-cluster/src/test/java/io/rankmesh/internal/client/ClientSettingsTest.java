@@ -22,7 +22,7 @@ class ClientSettingsTest {
     ClientSettings settings = ClientSettings.from(with(""));
     assertThat(settings.createWorldTimeout()).hasSeconds(150);
     assertThat(settings.spawnTimeout()).hasSeconds(180);
-    assertThat(settings.actorLease()).hasSeconds(150);
+    assertThat(settings.ownerTimeout()).hasSeconds(150);
     assertThat(settings.controlPlaneTimeout()).hasSeconds(95);
     assertThat(settings.timeoutPerMib()).hasSeconds(1);
     assertThat(settings.subscriptionRenewal()).hasSeconds(5);
@@ -60,7 +60,7 @@ class ClientSettingsTest {
                 settings.askTimeout(),
                 FailureDetection.from(config).removedAfter(),
                 settings.controlPlaneTimeout(),
-                settings.actorLease().multipliedBy(2).dividedBy(3), // when a renewal is due
+                settings.ownerTimeout().multipliedBy(2).dividedBy(3), // when a keepalive is due
                 HostSettings.from(config).procStartTimeout(),
                 CodeSettings.from(config).transferTimeout()))
         .allSatisfy(timeout -> assertThat(timeout).isGreaterThanOrEqualTo(Duration.ofMinutes(10)));

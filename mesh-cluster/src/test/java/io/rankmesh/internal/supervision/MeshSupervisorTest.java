@@ -1,6 +1,6 @@
 package io.rankmesh.internal.supervision;
 
-import static io.rankmesh.internal.supervision.SupervisedMesh.LEASE;
+import static io.rankmesh.internal.supervision.SupervisedMesh.OWNER_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.Done;
@@ -31,20 +31,20 @@ class MeshSupervisorTest {
   private final SupervisedMesh mesh = new SupervisedMesh(KIT);
 
   @Test
-  @DisplayName("AM-6, PA-11: leases are renewed immediately, then after each third of their length")
-  void theLeasesAreRenewed() {
+  @DisplayName("AM-6, PA-11: a keepalive is sent at once, then after each third of the timeout")
+  void keepalivesAreSent() {
     ActorRef<MeshSupervisor.Command> supervisor = mesh.supervise(Ownership.stopAllOnFailure());
-    mesh.renewals.expectMessage(LEASE);
+    mesh.keepalives.expectMessage(OWNER_TIMEOUT);
     for (int i = 0; i < 5; i++) {
-      TIME.expectNoMessageFor(Duration.ofMillis(9_900), mesh.renewals);
+      TIME.expectNoMessageFor(Duration.ofMillis(9_900), mesh.keepalives);
       TIME.timePasses(Duration.ofMillis(100));
-      mesh.renewals.expectMessage(LEASE);
+      mesh.keepalives.expectMessage(OWNER_TIMEOUT);
     }
 
     supervisor.tell(new MeshSupervisor.Stops(mesh.stopped));
     mesh.fail(0);
     mesh.settle(supervisor);
-    TIME.expectNoMessageFor(Duration.ofMinutes(1), mesh.renewals);
+    TIME.expectNoMessageFor(Duration.ofMinutes(1), mesh.keepalives);
   }
 
   @Test
@@ -78,9 +78,9 @@ class MeshSupervisorTest {
     assertThat(mesh.reported.receiveSeveralMessages(2))
         .extracting(MemberFailure::rank)
         .containsExactly(1, 0);
-    mesh.renewals.expectMessage(LEASE);
-    TIME.timePasses(LEASE.dividedBy(3));
-    mesh.renewals.expectMessage(LEASE);
+    mesh.keepalives.expectMessage(OWNER_TIMEOUT);
+    TIME.timePasses(OWNER_TIMEOUT.dividedBy(3));
+    mesh.keepalives.expectMessage(OWNER_TIMEOUT);
     assertThat(mesh.failure).isNotDone();
 
     mesh.fail(2);

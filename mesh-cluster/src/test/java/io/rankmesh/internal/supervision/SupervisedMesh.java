@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
 
 /** The mesh train.a with members on ranks 0 to 2 and its supervisor. */
 public final class SupervisedMesh {
-  public static final Duration LEASE = Duration.ofSeconds(30);
+  public static final Duration OWNER_TIMEOUT = Duration.ofSeconds(30);
   public static final Duration RETRY = Duration.ofSeconds(2);
 
   private final ActorTestKit kit;
@@ -37,7 +37,7 @@ public final class SupervisedMesh {
   public final CompletableFuture<MeshFailure> failure = new CompletableFuture<>();
   public final CompletableFuture<Done> stopped = new CompletableFuture<>();
   public final TestProbe<Object> observer;
-  public final TestProbe<Duration> renewals;
+  public final TestProbe<Duration> keepalives;
   public final TestProbe<String> stops;
   public final TestProbe<MemberFailure> reported;
   public final TestProbe<MemberReplacement> replaced;
@@ -50,8 +50,8 @@ public final class SupervisedMesh {
 
   private final class Calls implements MemberCalls {
     @Override
-    public Consumer<Duration> renewal() {
-      return renewals.ref()::tell;
+    public Consumer<Duration> keepalive() {
+      return keepalives.ref()::tell;
     }
 
     @Override
@@ -74,7 +74,7 @@ public final class SupervisedMesh {
         new ScriptedControlPlane(kit, Events.world(Events.ALIVE, Events.ALIVE, Events.ALIVE));
     watch = controlPlane.world().watch();
     observer = kit.createTestProbe();
-    renewals = kit.createTestProbe();
+    keepalives = kit.createTestProbe();
     stops = kit.createTestProbe();
     reported = kit.createTestProbe();
     replaced = kit.createTestProbe();
@@ -93,7 +93,7 @@ public final class SupervisedMesh {
             members,
             ownership,
             ownership.restarts().orElse(new Restarts(3, Duration.ofMinutes(5))),
-            LEASE,
+            OWNER_TIMEOUT,
             RETRY,
             watch,
             new Calls()),

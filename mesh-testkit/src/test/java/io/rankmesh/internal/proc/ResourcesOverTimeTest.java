@@ -85,8 +85,8 @@ class ResourcesOverTimeTest {
   }
 
   @Test
-  @DisplayName("PA-11: each keepalive renews the lease of a resource from its arrival")
-  void eachKeepaliveRenewsTheLease() {
+  @DisplayName("PA-11: each keepalive restarts the timeout of a resource at its arrival")
+  void eachKeepaliveRestartsTheTimeout() {
     resources.create(NAME, "worker");
     resources.awaitStatus(NAME, new Status.Running());
     for (int i = 0; i < 5; i++) {

@@ -10,8 +10,8 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.FailureCause;
-import io.rankmesh.actor.FailureCause.LeaseExpired;
 import io.rankmesh.actor.FailureCause.NoSuchName;
+import io.rankmesh.actor.FailureCause.OwnerTimedOut;
 import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.Undeliverable;
@@ -27,7 +27,7 @@ import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcClient;
 import io.rankmesh.internal.proc.ProcSetup;
-import io.rankmesh.internal.proc.core.ActorLeases;
+import io.rankmesh.internal.proc.core.Keepalives;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
@@ -66,7 +66,7 @@ public final class ProcMessaging implements LinkedProc {
   private final ActorSystem<?> system;
   private final ProcSetup setup;
   private final Links links;
-  private final ActorLeases leases;
+  private final Keepalives keepalives;
   private final ActorRef<ProcAgentCommand> commands;
   private final Map<PortId, MailboxPort> ports = new ConcurrentHashMap<>();
   private final Map<ActorId, ActorRef<Undeliverable>> listeners = new ConcurrentHashMap<>();
@@ -90,8 +90,8 @@ public final class ProcMessaging implements LinkedProc {
       ProcSetup setup,
       ActorRef<ProcMessage> agent,
       ActorRef<ProcAgentCommand> commands,
-      ActorLeases leases) {
-    this.leases = leases;
+      Keepalives keepalives) {
+    this.keepalives = keepalives;
     this.system = system;
     this.setup = setup;
     this.links = Links.get(system);
@@ -298,7 +298,7 @@ public final class ProcMessaging implements LinkedProc {
       return new ProcLost(
           id(), "was restarted on request, and has not spawned " + actor.name() + " yet", true);
     }
-    Optional<LeaseExpired> expired = leases.expiry(port.owner());
+    Optional<OwnerTimedOut> expired = keepalives.expiry(port.owner());
     return expired.isPresent()
         ? expired.get()
         : new NoSuchName(owners.contains(actor) ? port : actor);

@@ -8,9 +8,9 @@ import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcAgentCommand.SpawnLocally;
 import io.rankmesh.internal.proc.ProcSetup;
-import io.rankmesh.internal.proc.core.ActorLeases;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.core.ActorLedger.Origin;
+import io.rankmesh.internal.proc.core.Keepalives;
 import io.rankmesh.internal.proc.core.SupervisionEvents;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.StartRefusedException;
@@ -38,7 +38,7 @@ public record ActorRequests(
     ProcSetup setup,
     Configuration configuration,
     ActorLedger ledger,
-    ActorLeases leases,
+    Keepalives keepalives,
     SupervisionEvents events,
     ActorLifecycle actors,
     PayloadCodec codec) {
@@ -68,7 +68,9 @@ public record ActorRequests(
 
   private GspawnResult began(Gspawn spawn, ActorRef<?> reference, Instant startedAt) {
     ActorId actor = setup.proc().actor(spawn.actorName(), 0);
-    spawn.expiresAfter().ifPresent(lease -> leases.lease(actor, lease, setup.awakeTime()));
+    spawn
+        .expiresAfter()
+        .ifPresent(timeout -> keepalives.received(actor, timeout, setup.awakeTime()));
     return new GspawnResult.Success(configuration.rank(), actor, reference, startedAt);
   }
 
@@ -116,7 +118,7 @@ public record ActorRequests(
   public void onKeepaliveGetState(ResourceMessage.KeepaliveGetState keep) {
     ActorId actor = actor(keep.name());
     if (ledger.isRunning(actor, keep.spawnId())) {
-      leases.lease(actor, keep.expiresAfter(), setup.awakeTime());
+      keepalives.received(actor, keep.expiresAfter(), setup.awakeTime());
     }
     onGetState(new ResourceMessage.GetState(keep.name(), keep.replyTo()));
   }

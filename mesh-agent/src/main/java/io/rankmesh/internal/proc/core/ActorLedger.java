@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The actors of one proc: the state of each running actor, and the last state of each terminated
- * actor. {@link ActorLeases} has their leases.
+ * actor. {@link Keepalives} has their keepalives.
  *
  * <p>A name is in use until its actor has terminated. The name of a resource remains in use
  * afterwards, because a resource is created only once and its state remains available. Of the other

@@ -9,7 +9,7 @@ import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.ActorRuntime;
-import io.rankmesh.actor.FailureCause.LeaseExpired;
+import io.rankmesh.actor.FailureCause.OwnerTimedOut;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.admin.Inspection.ActorChildren;
 import io.rankmesh.internal.error.Throwables;
@@ -18,9 +18,9 @@ import io.rankmesh.internal.proc.ProcAgentCommand.StopRequest;
 import io.rankmesh.internal.proc.ProcMode;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.addressing.ProcMessaging;
-import io.rankmesh.internal.proc.core.ActorLeases;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.core.ActorLedger.Origin;
+import io.rankmesh.internal.proc.core.Keepalives;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.Timers;
@@ -57,7 +57,8 @@ public final class ActorLifecycle {
   /** The assumed upper bound of the time between the arrival of a request and its handling. */
   private static final Duration IN_AGENTS_MAILBOX = Duration.ofSeconds(1);
 
-  private static final String ORPHANED = "orphaned, because its owner has not renewed its lease";
+  private static final String ORPHANED =
+      "orphaned, because its owner has sent no keepalive in time";
 
   private static final String LOGBACK = "ch.qos.logback.classic.LoggerContext";
 
@@ -65,7 +66,7 @@ public final class ActorLifecycle {
   private final Timers<ProcAgentCommand> timers;
   private final ProcSetup setup;
   private final ActorLedger ledger;
-  private final ActorLeases leases;
+  private final Keepalives keepalives;
   private final ProcMessaging messaging;
   private final BooleanSupplier mayRun;
   private final Map<ActorId, Child> children = new ConcurrentHashMap<>(); // read by other threads
@@ -122,14 +123,14 @@ public final class ActorLifecycle {
       Timers<ProcAgentCommand> timers,
       ProcSetup setup,
       ActorLedger ledger,
-      ActorLeases leases,
+      Keepalives keepalives,
       ProcMessaging messaging,
       BooleanSupplier mayRun) {
     this.context = context;
     this.timers = timers;
     this.setup = setup;
     this.ledger = ledger;
-    this.leases = leases;
+    this.keepalives = keepalives;
     this.messaging = messaging;
     this.mayRun = mayRun;
     if (LoggerFactory.getILoggerFactory().getClass().getName().equals(LOGBACK)) {
@@ -160,7 +161,7 @@ public final class ActorLifecycle {
     }
     ActorErrors.refillReserve();
     ActorId actor = setup.proc().actor(name, 0);
-    leases.started(actor);
+    keepalives.started(actor);
     ActorGuard<M> guard = new ActorGuard<>(actor, mayRun);
     GuardedRuntime runtime =
         new GuardedRuntime(actor, mayRun, this::sendCheckpoint, context.getSystem());
@@ -294,7 +295,7 @@ public final class ActorLifecycle {
     child.stops().add(request);
     timers.startSingleTimer(request, new ProcAgentCommand.StopTimeout(request), stop.timeout());
     ledger.stop(actor, stop.reason(), setup.now());
-    leases.release(actor);
+    keepalives.forget(actor);
     return child;
   }
 
@@ -333,14 +334,16 @@ public final class ActorLifecycle {
     stop.replyTo().tell(new StopActorResult.Timeout(stop.actor(), stop.timeout()));
   }
 
-  /** Stops the actors whose lease has expired. The check needs no network. */
+  /** Stops the actors whose owner has timed out. The check needs no network. */
   public void onSelfCheck() {
     if (ledger.isStopping()) {
       return;
     }
-    for (LeaseExpired expired : leases.expire(setup.awakeTime())) {
+    for (OwnerTimedOut expired : keepalives.expire(setup.awakeTime())) {
       ActorId orphan = expired.actor();
-      context.getLog().info("{}: stopping, because its owner has not renewed its lease", orphan);
+      context
+          .getLog()
+          .info("{}: stopping, because its owner has sent no keepalive in time", orphan);
       context.stop(beginStop(ownRequest(orphan, ORPHANED)).ref());
     }
   }
@@ -404,7 +407,7 @@ public final class ActorLifecycle {
     boolean continues =
         !hasBegun || supervise.test(new ActorSupervisionEvent(actor, cause, setup.now()));
     ledger.terminated(actor, cause instanceof Cause.Failed, why, setup.now());
-    leases.release(actor);
+    keepalives.forget(actor);
     // This has no effect if the actor had started.
     child.begun().completeExceptionally(new IllegalStateException(why));
     for (StopRequest request : child.stops()) {
@@ -427,7 +430,7 @@ public final class ActorLifecycle {
     if (cause instanceof Cause.Failed failed) {
       return Optional.of("failed: " + failed.error());
     }
-    return leases.expiry(actor).map(expired -> "was stopped: " + ORPHANED);
+    return keepalives.expiry(actor).map(expired -> "was stopped: " + ORPHANED);
   }
 
   private static String why(Cause cause) {

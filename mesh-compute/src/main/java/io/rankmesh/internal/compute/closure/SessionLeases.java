@@ -48,7 +48,7 @@ public final class SessionLeases {
       Supplier<List<String>> unreachable) {
     this.driver = driver;
     this.unreachable = unreachable;
-    this.interval = ClientSettings.from(system.settings().config()).actorLease().dividedBy(3);
+    this.interval = ClientSettings.from(system.settings().config()).ownerTimeout().dividedBy(3);
     system
         .scheduler()
         .scheduleWithFixedDelay(interval, interval, this::renew, MeshProps.executor(system));
@@ -69,7 +69,7 @@ public final class SessionLeases {
     used.putIfAbsent(key, ranks);
     Connections.get(ranks.system()).keepOpenFor(key, () -> used.containsKey(key));
     WorldClient world = ranks.unwrap(WorldClient.class);
-    return world.controlPlaneClient().actorLease(ranks.ref()).multipliedBy(2);
+    return world.controlPlaneClient().ownerTimeout(ranks.ref()).multipliedBy(2);
   }
 
   void renew() {

@@ -26,9 +26,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Actors with a lease, and an orphan-timeout of one minute. */
-class LeaseExpiryTest {
-  private static final Duration LEASE = Duration.ofSeconds(30);
+/** Actors that need keepalives, and an orphan-timeout of one minute. */
+class OwnerTimeoutTest {
+  private static final Duration OWNER_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration HALF = Duration.ofSeconds(30);
   private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -58,11 +58,11 @@ class LeaseExpiryTest {
 
   @Test
   @DisplayName(
-      "PA-12: an actor stops within orphan-timeout after its lease has expired; others keep "
+      "PA-12: an actor stops within orphan-timeout after its owner timed out; others keep "
           + "running")
-  void anActorWithAnExpiredLeaseStops() {
-    leasedWorker("trainer", LEASE);
-    leasedWorker("patient", LEASE.multipliedBy(9));
+  void anActorWithoutKeepalivesStops() {
+    ownedWorker("trainer", OWNER_TIMEOUT);
+    ownedWorker("patient", OWNER_TIMEOUT.multipliedBy(9));
     proc.worker("logger");
 
     proc.timePasses(HALF);
@@ -75,11 +75,11 @@ class LeaseExpiryTest {
   }
 
   @Test
-  @DisplayName("PA-12: with orphan-timeout = 0, actors outlive their lease")
-  void leasesCanBeIgnored() {
+  @DisplayName("PA-12: with orphan-timeout = 0, actors outlive their owner")
+  void ownerTimeoutsCanBeIgnored() {
     proc.close();
     proc = new TestProc(kit, "mesh.proc.advanced.orphan-timeout = 0s");
-    leasedWorker("trainer", SECOND);
+    ownedWorker("trainer", SECOND);
 
     proc.timePasses(Duration.ofHours(1));
 
@@ -87,12 +87,12 @@ class LeaseExpiryTest {
   }
 
   @Test
-  @DisplayName("PA-11: each keepalive renews the lease from its arrival")
-  void eachKeepaliveRenewsTheLease() {
-    leasedWorker("trainer", LEASE);
+  @DisplayName("PA-11: each keepalive restarts the timeout at its arrival")
+  void eachKeepaliveRestartsTheTimeout() {
+    ownedWorker("trainer", OWNER_TIMEOUT);
     for (int i = 0; i < 20; i++) {
       proc.timePasses(Duration.ofSeconds(20));
-      keepAlive("trainer", Optional.empty(), LEASE);
+      keepAlive("trainer", Optional.empty(), OWNER_TIMEOUT);
     }
     assertThat(proc.actors()).containsExactly(TestProc.actor("trainer"));
 
@@ -105,8 +105,8 @@ class LeaseExpiryTest {
   @Test
   @DisplayName("AM-6: a keepalive renews only the actors of its own spawn")
   void aKeepaliveOfAnotherSpawnHasNoEffect() {
-    leasedWorker("mine", SECOND, Optional.of("my spawn"));
-    leasedWorker("yours", SECOND, Optional.of("your spawn"));
+    ownedWorker("mine", SECOND, Optional.of("my spawn"));
+    ownedWorker("yours", SECOND, Optional.of("your spawn"));
     for (String name : new String[] {"mine", "yours"}) {
       keepAlive(name, Optional.of("my spawn"), Duration.ofHours(1));
     }
@@ -117,8 +117,8 @@ class LeaseExpiryTest {
   }
 
   @Test
-  @DisplayName("AM-6: the keepalive of a spawn gives no lease to other or later actors")
-  void aKeepaliveGivesNoLeaseToOthers() {
+  @DisplayName("AM-6: the keepalive of a spawn sets no timeout for other or later actors")
+  void aKeepaliveSetsNoTimeoutForOthers() {
     proc.worker("logger");
     keepAlive("logger", Optional.of("my spawn"), SECOND);
     keepAlive("nobody", Optional.empty(), SECOND);
@@ -130,9 +130,10 @@ class LeaseExpiryTest {
   }
 
   @Test
-  @DisplayName("PA-11: an actor does not inherit the lease of an earlier actor with the same name")
-  void anActorDoesNotInheritALease() {
-    leasedWorker("trainer", LEASE).tell(new Worker.Leave());
+  @DisplayName(
+      "PA-11: an actor does not inherit the timeout of an earlier actor with the same name")
+  void anActorDoesNotInheritATimeout() {
+    ownedWorker("trainer", OWNER_TIMEOUT).tell(new Worker.Leave());
     proc.awaitActors();
     proc.worker("trainer");
 
@@ -143,7 +144,7 @@ class LeaseExpiryTest {
   @Test
   @DisplayName("PA-12, PA-5: an orphan that does not stop is interrupted")
   void anOrphanThatDoesNotStopIsInterrupted() {
-    leasedWorker("trainer", SECOND);
+    ownedWorker("trainer", SECOND);
     proc.wedge("trainer");
 
     proc.timePasses(HALF);
@@ -157,7 +158,7 @@ class LeaseExpiryTest {
   @Test
   @DisplayName("PA-12: a keepalive does not cancel the stop of an orphan")
   void aKeepaliveDoesNotCancelAStop() {
-    leasedWorker("trainer", SECOND);
+    ownedWorker("trainer", SECOND);
     proc.wedge("trainer");
     proc.timePasses(HALF);
     keepAlive("trainer", Optional.empty(), Duration.ofHours(1));
@@ -170,13 +171,13 @@ class LeaseExpiryTest {
   @DisplayName("PA-12, PA-14: an orphan stops normally, and its event contains the reason")
   void anOrphanStopsNormally() {
     TestProbe<ActorSupervisionEvent> supervisor = supervisor();
-    leasedWorker("trainer", SECOND);
+    ownedWorker("trainer", SECOND);
     proc.timePasses(HALF);
 
     ActorSupervisionEvent event = supervisor.receiveMessage();
     assertThat(event.actor()).isEqualTo(TestProc.actor("trainer"));
     assertThat(event.cause())
-        .isEqualTo(new Cause.Stopped("orphaned, because its owner has not renewed its lease"));
+        .isEqualTo(new Cause.Stopped("orphaned, because its owner has sent no keepalive in time"));
     assertThat(event.isError()).isFalse();
   }
 
@@ -186,11 +187,11 @@ class LeaseExpiryTest {
             new ResourceName(name), spawnId, expiresAfter, kit.system().ignoreRef()));
   }
 
-  private ActorRef<Worker.Order> leasedWorker(String name, Duration expiresAfter) {
-    return leasedWorker(name, expiresAfter, Optional.empty());
+  private ActorRef<Worker.Order> ownedWorker(String name, Duration expiresAfter) {
+    return ownedWorker(name, expiresAfter, Optional.empty());
   }
 
-  private ActorRef<Worker.Order> leasedWorker(
+  private ActorRef<Worker.Order> ownedWorker(
       String name, Duration expiresAfter, Optional<String> spawnId) {
     TestProbe<GspawnResult> caller = proc.probe(GspawnResult.class);
     proc.agent.tell(
