@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @MeshTest
 @Tag("slow")
 class DriverExitTest {
-  private static final String SHORT_LEASE = "mesh.client.owner-timeout = 600ms\n";
+  private static final String SHORT_TIMEOUT = "mesh.client.owner-timeout = 600ms\n";
   private static final Queue<String> EVENTS = new ConcurrentLinkedQueue<>();
 
   private TestMesh mesh;
@@ -74,11 +74,12 @@ class DriverExitTest {
   }
 
   @Test
-  @DisplayName("CO-24: the values of a driver that has crashed are closed after its lease")
+  @DisplayName(
+      "CO-24: the values of a driver that has crashed are closed after the session timeout")
   void freesValuesAfterACrash() {
     String crashes = "akka.coordinated-shutdown.phases.before-cluster-shutdown.enabled = off";
     RankLocal<AutoCloseable> own = resource("own");
-    try (Driver driver = Driver.attach(mesh, world.id(), SHORT_LEASE + crashes)) {
+    try (Driver driver = Driver.attach(mesh, world.id(), SHORT_TIMEOUT + crashes)) {
       get(Compute.on(driver.world()).execute(own::get));
     }
 
@@ -106,7 +107,8 @@ class DriverExitTest {
   }
 
   @Test
-  @DisplayName("CO-23: a driver that returns after its lease is told that its values are lost")
+  @DisplayName(
+      "CO-23: a driver that returns after the session timeout is told that its values are lost")
   void refusesAValueThatHasExpired() {
     String suspendable =
         """
@@ -115,7 +117,7 @@ class DriverExitTest {
           thread-pool-executor.fixed-pool-size = 1
         }
         """;
-    try (Driver driver = Driver.attach(mesh, world.id(), SHORT_LEASE + suspendable)) {
+    try (Driver driver = Driver.attach(mesh, world.id(), SHORT_TIMEOUT + suspendable)) {
       Compute compute = Compute.on(driver.world());
       RankLocal<AutoCloseable> own = resource("own");
       get(compute.execute(own::get));

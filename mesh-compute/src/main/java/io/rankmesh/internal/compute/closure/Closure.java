@@ -15,7 +15,7 @@ import java.time.Duration;
  * @param source identifies the class loader of the function on the driver
  * @param version grows when the driver has redefined a class, as JShell does
  * @param isOfShell whether the function was typed into JShell
- * @param lease how long a rank keeps the {@link Session} of a driver that is silent
+ * @param sessionTimeout how long a rank keeps the {@link Session} of a driver that is silent
  */
 public record Closure(
     byte[] bytes,
@@ -23,13 +23,14 @@ public record Closure(
     String source,
     int version,
     boolean isOfShell,
-    Duration lease)
+    Duration sessionTimeout)
     implements MeshSerializable {
   /**
    * Returns a copy to send to the ranks, in which a large function is replaced by a reference. The
    * ranks can fetch the function until this closure is garbage collected.
    */
   public Closure offer(ActorSystem<?> system) {
-    return new Closure(LargeValues.offer(system, bytes), driver, source, version, isOfShell, lease);
+    return new Closure(
+        LargeValues.offer(system, bytes), driver, source, version, isOfShell, sessionTimeout);
   }
 }

@@ -48,7 +48,7 @@ public final class CodeServer implements Extension {
   private final GraphCodec codec;
   private final LinkTransport transport;
   private final ActorRef<Command> actor;
-  private final SessionLeases leases;
+  private final SessionRenewer renewer;
   private final Map<ClassLoader, String> sources = new ConcurrentHashMap<>();
 
   /** The names of the classes that define the functions sent so far. */
@@ -151,7 +151,7 @@ public final class CodeServer implements Extension {
                 .build(),
             "mesh-code-server",
             MeshProps.BLOCKING);
-    this.leases = new SessionLeases(system, actor, this::takeUnreachableKeys);
+    this.renewer = new SessionRenewer(system, actor, this::takeUnreachableKeys);
   }
 
   /**
@@ -193,7 +193,7 @@ public final class CodeServer implements Extension {
       }
     }
     return new Prepared(
-        new Closure(bytes, actor, source, version(), isOfShell, leases.add(ranks)),
+        new Closure(bytes, actor, source, version(), isOfShell, renewer.add(ranks)),
         owner,
         codec.withLoader(loader),
         states,
@@ -203,7 +203,7 @@ public final class CodeServer implements Extension {
   private void add(StateKey key, boolean isOfShell) {
     if (isOfShell && !initializers.isEmpty()) {
       System.gc(); // a new key often replaces an old one, whose values must make room
-      leases.renew();
+      renewer.renew();
     }
     List<StateKey> nested = new ArrayList<>();
     Class<?> owner = key.initializer.getClass().getNestHost();

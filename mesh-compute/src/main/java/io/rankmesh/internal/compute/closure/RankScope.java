@@ -164,7 +164,7 @@ public final class RankScope implements TaskContext, AutoCloseable {
     if (site.session.lost().contains(key.id)) {
       throw new IllegalStateException(
           "%s has lost its value, because the driver was silent for %d s; call remove(rank) to start afresh, or raise mesh.client.owner-timeout"
-              .formatted(key, site.function.lease().toSeconds()));
+              .formatted(key, site.function.sessionTimeout().toSeconds()));
     }
     try {
       return values.get(key.id, () -> create(key));

@@ -20,9 +20,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The {@link Session}s of one proc. Its actor ends a session when the driver releases it, when its
- * lease expires, or when the proc stops. A stopping proc therefore waits while the sessions'
- * RankLocal values are closed.
+ * The {@link Session}s of one proc. Its actor ends a session when the driver releases it, when it
+ * times out, or when the proc stops. A stopping proc therefore waits while the sessions' RankLocal
+ * values are closed.
  */
 final class Sessions {
   static final String NAME = "compute-sessions";
@@ -30,8 +30,8 @@ final class Sessions {
   sealed interface Command extends MeshSerializable, DeadLetterSuppression {}
 
   /**
-   * Tells a proc to keep a driver's {@link Session}, if it has one, for another lease period. Sent
-   * by {@link SessionLeases}.
+   * Tells a proc to keep a driver's {@link Session}, if it has one, for another session timeout.
+   * Sent by {@link SessionRenewer}.
    *
    * @param unreachable the RankLocals that the driver has garbage collected. If this message is
    *     lost, their values stay until the session ends.
@@ -50,11 +50,11 @@ final class Sessions {
 
   private record Expired(ActorRef<CodeServer.Command> driver) implements Command {}
 
-  private record Leased(Session session, Duration lease) {}
+  private record Open(Session session, Duration timeout) {}
 
   private final ProcId proc;
   private final CompletionStage<ActorRef<Command>> actor;
-  private final Map<ActorRef<?>, Leased> sessions = new ConcurrentHashMap<>();
+  private final Map<ActorRef<?>, Open> sessions = new ConcurrentHashMap<>();
   private final Map<ActorRef<?>, Set<String>> lost = new ConcurrentHashMap<>();
   private final CompletableFuture<Done> stopped = new CompletableFuture<>();
 
@@ -74,18 +74,18 @@ final class Sessions {
     return stopped;
   }
 
-  /** Returns the session of a function's driver, and renews its lease. Thread-safe. */
+  /** Returns the session of a function's driver, and renews it. Thread-safe. */
   Session of(Closure function) {
     Session session =
         sessions
             .computeIfAbsent(
                 function.driver(),
                 driver ->
-                    new Leased(
+                    new Open(
                         new Session(
                             proc,
                             lost.computeIfAbsent(driver, first -> ConcurrentHashMap.newKeySet())),
-                        function.lease()))
+                        function.sessionTimeout()))
             .session();
     actor.thenAccept(ref -> ref.tell(new Used(function.driver())));
     if (stopped.isDone()) {
@@ -115,10 +115,10 @@ final class Sessions {
 
   private Behavior<Command> renew(
       Timers<Command> timers, ActorRef<CodeServer.Command> driver, List<String> unreachable) {
-    Leased leased = sessions.get(driver);
-    if (leased != null) {
-      timers.startSingleTimer(new Expired(driver), leased.lease());
-      leased.session().store().discard(unreachable);
+    Open open = sessions.get(driver);
+    if (open != null) {
+      timers.startSingleTimer(new Expired(driver), open.timeout());
+      open.session().store().discard(unreachable);
     }
     return Behaviors.same();
   }
@@ -129,7 +129,7 @@ final class Sessions {
    */
   private Behavior<Command> onExpired(ActorRef<?> driver) {
     Optional.ofNullable(sessions.get(driver))
-        .map(Leased::session)
+        .map(Open::session)
         .ifPresent(session -> session.lost().addAll(session.store().values().keySet()));
     end(driver);
     lost.computeIfPresent(driver, (same, keys) -> keys.isEmpty() ? null : keys);

@@ -23,7 +23,7 @@ import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldWatch;
-import io.rankmesh.internal.compute.closure.SessionLeases;
+import io.rankmesh.internal.compute.closure.SessionRenewer;
 import io.rankmesh.internal.compute.collective.Fault;
 import io.rankmesh.internal.compute.collective.LocationTable;
 import io.rankmesh.internal.compute.job.JobMember.Aborted;
@@ -149,7 +149,7 @@ public final class Job {
 
   private Behavior<Command> start() {
     world.watch().add(listener);
-    Cancellable atExit = SessionLeases.atExit(context.getSystem(), this::stopAtExit);
+    Cancellable atExit = SessionRenewer.atExit(context.getSystem(), this::stopAtExit);
     result.whenComplete(
         (results, failure) -> {
           atExit.cancel();

@@ -26,7 +26,7 @@ import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.compute.closure.Closure;
 import io.rankmesh.internal.compute.closure.CodeServer;
-import io.rankmesh.internal.compute.closure.SessionLeases;
+import io.rankmesh.internal.compute.closure.SessionRenewer;
 import io.rankmesh.internal.compute.collective.Fault;
 import io.rankmesh.internal.compute.job.FailedStarts;
 import io.rankmesh.internal.compute.job.JobMember.Outcome;
@@ -145,7 +145,7 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
         CodeServer.get(ranks.system()).requireUnedited(map.function());
       }
       CodeServer.get(ranks.system()).begin(map.function(), ended);
-      Cancellable atExit = SessionLeases.atExit(ranks.system(), this::stopAtExit);
+      Cancellable atExit = SessionRenewer.atExit(ranks.system(), this::stopAtExit);
       ended.thenRun(atExit::cancel);
       UnfinishedWork.get(ranks.system())
           .add(
