@@ -219,7 +219,7 @@ public final class WorldSpec {
 
   /**
    * Stops the world together with the application that creates it with {@link Mesh#createWorld}:
-   * when the application's ActorSystem terminates, about {@code mesh.system.subscription-lease}
+   * when the application's ActorSystem terminates, about {@code mesh.system.subscription-timeout}
    * after its process was killed (at least {@code mesh.tolerated-silence} if it ran on another
    * machine than the control plane), or when it has been paused or unreachable for {@code
    * mesh.system.silent-creator-timeout}. By default, a world runs until it is stopped explicitly.

@@ -43,7 +43,7 @@ class StopWithCreatorTest {
       "SA-3, SA-19: after a takeover, a world stops with its lost creator, others continue")
   void aWorldEndsWithItsLostCreatorAfterATakeover() {
     try (Nodes nodes =
-        new Nodes("mesh.system.subscription-lease = 25s, mesh.control-plane-nodes = 3")) {
+        new Nodes("mesh.system.subscription-timeout = 25s, mesh.control-plane-nodes = 3")) {
       ActorSystem<Void> first = nodes.control();
       ActorSystem<Void> host = nodes.node(MeshRoles.HOST);
       Nodes.join(first, nodes.control(), nodes.control(), host);
@@ -69,7 +69,7 @@ class StopWithCreatorTest {
     try (LocalMesh local =
         LocalMesh.start(
             1,
-            ConfigFactory.parseString("mesh.system.subscription-lease = 10s")
+            ConfigFactory.parseString("mesh.system.subscription-timeout = 10s")
                 .withFallback(ConfigFactory.defaultApplication()))) {
       ActorSystem<Void> first = driver(local.system(), "job");
       WorldSpec same = WorldSpec.named("job");

@@ -1,6 +1,6 @@
 package io.rankmesh.testkit;
 
-import static io.rankmesh.testkit.TestPlane.LEASE;
+import static io.rankmesh.testkit.TestPlane.SUBSCRIPTION_TIMEOUT;
 import static io.rankmesh.testkit.TestPlane.TRAIN;
 import static io.rankmesh.testkit.TestPlane.life;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -112,13 +112,13 @@ class SubscriptionTest {
   }
 
   @Test
-  @DisplayName("SA-18: a subscription expires with its lease, and each repetition renews the lease")
-  void aSubscriptionIsALease() {
+  @DisplayName("SA-18: a subscription times out, and each repetition renews it")
+  void aSubscriptionTimesOut() {
     subscribe(SnapshotFilter.all());
     current();
-    plane.timePasses(LEASE.minusMillis(1));
+    plane.timePasses(SUBSCRIPTION_TIMEOUT.minusMillis(1));
     subscribe(SnapshotFilter.all());
-    plane.timePasses(LEASE.minusMillis(1));
+    plane.timePasses(SUBSCRIPTION_TIMEOUT.minusMillis(1));
     plane.create(TRAIN, 1);
     expectCreated(TRAIN);
 
@@ -143,16 +143,16 @@ class SubscriptionTest {
   void aWorldEndsWithTheSubscriptionOfItsOwner() {
     subscribe(SnapshotFilter.world(TRAIN));
     plane.create(TRAIN, ref);
-    plane.timePasses(LEASE.minusMillis(1));
+    plane.timePasses(SUBSCRIPTION_TIMEOUT.minusMillis(1));
     assertThat(plane.snapshot().worlds()).hasSize(1);
 
     TestPlane next = new TestPlane(KIT, plane);
     next.present();
-    next.timePasses(LEASE.minusMillis(1));
+    next.timePasses(SUBSCRIPTION_TIMEOUT.minusMillis(1));
     next.system.tell(
         new SystemMessage.Subscribe(SnapshotFilter.world(TRAIN), false, 0, Optional.empty(), ref));
     assertThat(next.snapshot().worlds()).hasSize(1);
-    next.timePasses(LEASE.minusMillis(1));
+    next.timePasses(SUBSCRIPTION_TIMEOUT.minusMillis(1));
     assertThat(next.snapshot().worlds()).hasSize(1);
     next.timePasses(Duration.ofMillis(1));
 
@@ -164,16 +164,16 @@ class SubscriptionTest {
   void aWorldSurvivesThePausesOfItsCreator() {
     createWithSilentCreator();
 
-    plane.timePasses(SILENT_CREATOR.minus(LEASE.multipliedBy(2)));
+    plane.timePasses(SILENT_CREATOR.minus(SUBSCRIPTION_TIMEOUT.multipliedBy(2)));
     plane.membership.creatorsAre(Presence.RESPONSIVE);
-    plane.timePasses(LEASE);
+    plane.timePasses(SUBSCRIPTION_TIMEOUT);
     subscribe(SnapshotFilter.world(TRAIN));
     plane.membership.creatorsAre(Presence.SILENT);
-    plane.timePasses(LEASE.multipliedBy(10));
+    plane.timePasses(SUBSCRIPTION_TIMEOUT.multipliedBy(10));
     assertThat(plane.snapshot().worlds()).hasSize(1);
 
     plane.membership.creatorsAre(Presence.GONE);
-    plane.timePasses(LEASE);
+    plane.timePasses(SUBSCRIPTION_TIMEOUT);
     assertThat(plane.snapshot().worlds()).isEmpty();
   }
 
@@ -183,7 +183,7 @@ class SubscriptionTest {
     createWithSilentCreator();
     plane.membership.creatorsAre(Presence.UNSUBSCRIBED);
 
-    plane.timePasses(LEASE);
+    plane.timePasses(SUBSCRIPTION_TIMEOUT);
 
     assertThat(plane.snapshot().worlds()).isEmpty();
   }
@@ -194,14 +194,14 @@ class SubscriptionTest {
     createWithSilentCreator();
     plane.membership.creatorsAre(Presence.RESPONSIVE);
 
-    plane.timePasses(SILENT_CREATOR.minus(LEASE));
+    plane.timePasses(SILENT_CREATOR.minus(SUBSCRIPTION_TIMEOUT));
     assertThat(plane.snapshot().worlds()).hasSize(1);
 
     LoggingTestKit.warn("runs, but has not reached the control plane for 18000 s")
         .expect(
             KIT.system(),
             () -> {
-              plane.timePasses(LEASE);
+              plane.timePasses(SUBSCRIPTION_TIMEOUT);
               return plane.snapshot();
             });
   }
@@ -215,7 +215,7 @@ class SubscriptionTest {
     plane.timePasses(TOLERATED_SILENCE);
     assertThat(plane.snapshot().worlds()).hasSize(1);
 
-    plane.timePasses(LEASE);
+    plane.timePasses(SUBSCRIPTION_TIMEOUT);
     assertThat(plane.snapshot().worlds()).isEmpty();
   }
 
@@ -234,7 +234,7 @@ class SubscriptionTest {
         .extracting(WorldSnapshot::isStopping)
         .containsExactly(false);
 
-    plane.timePasses(LEASE.multipliedBy(2));
+    plane.timePasses(SUBSCRIPTION_TIMEOUT.multipliedBy(2));
     assertThat(plane.snapshot().worlds()).allMatch(WorldSnapshot::isStopping);
   }
 

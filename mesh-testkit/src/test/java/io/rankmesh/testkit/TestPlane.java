@@ -62,7 +62,7 @@ final class TestPlane {
   static final Duration EVICTION = Duration.ofSeconds(30);
   static final Duration RECOVERY = Duration.ofMinutes(10);
   static final Duration SPAWN_ANSWER = Duration.ofSeconds(2);
-  static final Duration LEASE = Duration.ofSeconds(20);
+  static final Duration SUBSCRIPTION_TIMEOUT = Duration.ofSeconds(20);
   static final Duration RESTORE_TIME = Duration.ofSeconds(5);
   static final Duration PROC_TIMEOUT = Duration.ofSeconds(2);
 

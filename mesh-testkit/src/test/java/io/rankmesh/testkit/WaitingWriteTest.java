@@ -115,7 +115,7 @@ class WaitingWriteTest {
       plane.system.tell(
           new SystemMessage.Subscribe(
               SnapshotFilter.all(), false, 0, Optional.empty(), owner.ref()));
-      plane.timePasses(TestPlane.LEASE.dividedBy(2));
+      plane.timePasses(TestPlane.SUBSCRIPTION_TIMEOUT.dividedBy(2));
     }
     saved.complete(null);
     plane.timePasses(Duration.ZERO);
@@ -174,7 +174,7 @@ class WaitingWriteTest {
     List.of(affected, other).forEach(probe -> probe.receiveSeveralMessages(2));
     plane.store.hold();
     requestEval();
-    plane.timePasses(TestPlane.LEASE.minusSeconds(1));
+    plane.timePasses(TestPlane.SUBSCRIPTION_TIMEOUT.minusSeconds(1));
 
     renewals.run();
 

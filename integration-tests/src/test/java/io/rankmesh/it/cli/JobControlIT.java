@@ -219,7 +219,7 @@ class JobControlIT {
   @Test
   @DisplayName("the worlds of an application do not outlive a killed command")
   void leavesNoWorldBehindWhenItIsKilled() throws IOException {
-    try (RunningMesh mesh = new RunningMesh("mesh.system.subscription-lease=10s");
+    try (RunningMesh mesh = new RunningMesh("mesh.system.subscription-timeout=10s");
         Program run = Program.mesh("run", "--seed", mesh.seed(), application())) {
       run.stdout().awaitLine("ready");
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("faults")
 class PausesIT {
   private static final Duration PAUSE = AskingProgram.TIMEOUT.plusSeconds(1);
-  private static final String LEASE = "mesh.system.subscription-lease=4s";
+  private static final String SUBSCRIPTION_TIMEOUT = "mesh.system.subscription-timeout=4s";
   private static final String RENEWAL = "mesh.client.advanced.subscription-renewal=1s";
   private static final String READ = "echo up $RANK; [ $RANK != 0 ] || read line; echo finished";
 
@@ -30,7 +30,7 @@ class PausesIT {
   private static final Installation IMPATIENT =
       Installation.current()
           .with(
-              LEASE,
+              SUBSCRIPTION_TIMEOUT,
               RENEWAL,
               "akka.cluster.failure-detector.acceptable-heartbeat-pause=5s",
               "mesh.tolerated-silence=3s",
@@ -64,7 +64,7 @@ class PausesIT {
   void aRunningMeshWaitsForAPausedCommand() {
     try (RunningMesh mesh =
             new RunningMesh(
-                LEASE,
+                SUBSCRIPTION_TIMEOUT,
                 RENEWAL,
                 "mesh.system.silent-creator-timeout=16s",
                 "akka.cluster.failure-detector.acceptable-heartbeat-pause=10s",

@@ -74,7 +74,7 @@ class ResumedJobIT {
   @DisplayName(
       "CO-11, CO-10: a job on a running mesh resumes after its driver, then a host, is killed")
   void resumesOnARunningMesh() throws IOException {
-    try (RunningMesh mesh = new RunningMesh("mesh.system.subscription-lease=20s");
+    try (RunningMesh mesh = new RunningMesh("mesh.system.subscription-timeout=20s");
         Program host = Program.mesh("host", "--seed", mesh.seed());
         Program first = run("--seed=" + mesh.seed())) {
       killAfterACheckpoint(first);

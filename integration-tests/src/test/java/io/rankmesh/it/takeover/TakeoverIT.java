@@ -22,7 +22,7 @@ class TakeoverIT {
   @DisplayName("a driver continues with the world of a killed one, unless its code differs")
   void driversTakeOver() throws IOException {
     ConsumerProject.copyPackage(RestartedDriver.class, classes);
-    try (RunningMesh mesh = new RunningMesh("mesh.system.subscription-lease=20s");
+    try (RunningMesh mesh = new RunningMesh("mesh.system.subscription-timeout=20s");
         Program first = run(mesh)) {
       assertTotals(first, "none");
       killDriver(first);

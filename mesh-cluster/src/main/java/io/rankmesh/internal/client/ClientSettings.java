@@ -165,6 +165,6 @@ public record ClientSettings(
   }
 
   private static Duration derivedRenewal(Config root) {
-    return Settings.at(root, "mesh.system").positiveDuration("subscription-lease").dividedBy(4);
+    return Settings.at(root, "mesh.system").positiveDuration("subscription-timeout").dividedBy(4);
   }
 }

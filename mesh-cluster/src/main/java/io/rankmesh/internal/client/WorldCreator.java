@@ -58,7 +58,7 @@ public record WorldCreator(ControlPlaneClient client) {
 
   /**
    * Returns whether to keep waiting for a world name that is taken. The wait ends at the creation's
-   * time limit, or when the other creator proves to be alive by renewing its lease.
+   * time limit, or when the other creator proves to be alive by renewing its subscription.
    */
   private boolean mayBeFreed(
       WorldSpec spec, long sinceNanos, Optional<NameTaken> before, NameTaken now) {

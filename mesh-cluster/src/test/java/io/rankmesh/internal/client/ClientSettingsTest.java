@@ -36,7 +36,7 @@ class ClientSettingsTest {
                 """
                 mesh.host.proc-start-timeout = 3m
                 mesh.proc.start-actor-timeout = 50s
-                mesh.system.subscription-lease = 60s
+                mesh.system.subscription-timeout = 60s
                 """));
 
     assertThat(settings.createWorldTimeout()).hasMinutes(4);

@@ -67,7 +67,7 @@ class WorldWatchTest {
   }
 
   @Test
-  @DisplayName("SA-18: the subscription is renewed unchanged before its lease expires")
+  @DisplayName("SA-18: the subscription is renewed unchanged before it times out")
   void theSubscriptionIsRenewed() {
     controlPlane.next(SystemMessage.Subscribe.class);
     SystemMessage.Subscribe last = controlPlane.next(SystemMessage.Subscribe.class);

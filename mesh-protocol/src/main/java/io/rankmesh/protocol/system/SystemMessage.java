@@ -193,7 +193,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * WorldUpdate.State} and then its changes. Each Subscribe is also answered with a {@link
    * WorldUpdate.Bookmark}.
    *
-   * <p>A subscription expires after {@code mesh.system.subscription-lease}. The subscriber renews
+   * <p>A subscription expires after {@code mesh.system.subscription-timeout}. The subscriber renews
    * it by repeating this message several times within that period. The subscriber need not be a
    * member of the cluster. A repetition with the same filter only renews the subscription. Another
    * filter replaces the old one, and the subscriber receives the current state again.
@@ -336,7 +336,8 @@ public sealed interface SystemMessage extends ProtocolMessage
      * The request was refused, because its name belongs to a world that stops with its creator. A
      * later request succeeds if that creator has died.
      *
-     * @param silence time since the creator has renewed its lease; empty if it is known to be gone
+     * @param silence time since the creator has renewed its subscription; empty if it is known to
+     *     be gone
      */
     record NameTaken(Refusal refusal, Optional<Duration> silence) implements UpsertWorldReply {}
   }

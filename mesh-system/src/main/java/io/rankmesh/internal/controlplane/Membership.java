@@ -25,7 +25,7 @@ public interface Membership {
   /** Returns a probe for the subscriber of a world's creator, whose node need not be a member. */
   Probe probe(ActorRef<?> creator);
 
-  /** Finds out why a creator has not renewed a lease. */
+  /** Finds out why a creator has not renewed its subscription. */
   interface Probe {
     /** Completes within a few seconds, and never fails. Must not be called again before that. */
     CompletionStage<Presence> check();

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The creators of worlds whose subscriptions have expired. Each is probed once per lease. One that
- * has exited loses its worlds at once, but one that may be paused or asleep gets much longer.
+ * The creators of worlds whose subscriptions have expired. Each is probed once per subscription
+ * timeout. One that has exited loses its worlds at once, but one that may be paused or asleep gets
+ * much longer.
  */
 final class SilentCreators {
   private static final Logger LOG = LoggerFactory.getLogger(SystemActor.class);
@@ -49,7 +50,7 @@ final class SilentCreators {
   void probe(ActorRef<WorldUpdate> subscriber) {
     Creator creator =
         creators.computeIfAbsent(subscriber, first -> new Creator(membership.probe(first)));
-    creator.silence = creator.silence.plus(settings.subscriptionLease());
+    creator.silence = creator.silence.plus(settings.subscriptionTimeout());
     if (!creator.isProbing) {
       creator.isProbing = true;
       creator.probe.check().thenAccept(found -> self.tell(new CreatorProbed(subscriber, found)));
@@ -70,7 +71,7 @@ final class SilentCreators {
 
   /**
    * Returns how the creator was lost, or nothing if it may return. If the control plane is itself
-   * cut off, the creator's timeout restarts, with one extra lease.
+   * cut off, the creator's timeout restarts, and is longer by one subscription timeout.
    */
   Optional<String> onProbed(ActorRef<WorldUpdate> subscriber, Presence presence, boolean isCutOff) {
     Creator creator = creators.get(subscriber);
@@ -79,7 +80,7 @@ final class SilentCreators {
     }
     creator.isProbing = false;
     if (isCutOff) {
-      creator.silence = settings.subscriptionLease().negated();
+      creator.silence = settings.subscriptionTimeout().negated();
     }
     Optional<String> loss = loss(presence, creator.silence);
     if (loss.isEmpty() && !isCutOff && !creator.isLogged) {

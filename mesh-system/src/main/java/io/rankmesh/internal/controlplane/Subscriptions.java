@@ -28,11 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The subscribers to the state of worlds. Each one holds a lease: death watch is not an option
- * because subscribers need not be members of the cluster.
+ * The subscribers to the state of worlds. Each has a timer, which it restarts by renewing its
+ * subscription. Death watch is not an option, because subscribers need not be members of the
+ * cluster.
  *
- * <p>The lease outlasts a subscription that ends early, so that the worlds of a subscriber keep
- * running while it resubscribes. When the lease expires, {@link SilentCreators} decides whether
+ * <p>The timer outlasts a subscription that ends early, so that the worlds of a subscriber keep
+ * running while it resubscribes. When the timer expires, {@link SilentCreators} decides whether
  * these worlds are evicted.
  */
 public final class Subscriptions {
@@ -41,7 +42,7 @@ public final class Subscriptions {
   private final ActorRef<ControlPlaneCommand> self;
   private final Timers<ControlPlaneCommand> timers;
   private final ControlTransport transport;
-  private final Duration lease;
+  private final Duration timeout;
   private final Map<ActorRef<WorldUpdate>, Subscription> subscriptions = new LinkedHashMap<>();
   private final Map<ActorRef<WorldUpdate>, Long> renewedAtNanos = new HashMap<>();
   private final Set<ActorRef<WorldUpdate>> recorders = new LinkedHashSet<>();
@@ -61,7 +62,7 @@ public final class Subscriptions {
     this.self = self;
     this.timers = timers;
     this.transport = setup.transport();
-    this.lease = setup.settings().subscriptionLease();
+    this.timeout = setup.settings().subscriptionTimeout();
     this.creators = new SilentCreators(self, setup.membership(), setup.settings());
   }
 
@@ -98,12 +99,12 @@ public final class Subscriptions {
   void renew(ActorRef<WorldUpdate> subscriber) {
     creators.renewed(subscriber);
     renewedAtNanos.put(subscriber, AwakeClock.nanos());
-    startLease(subscriber);
+    startTimer(subscriber);
   }
 
   /**
-   * Returns the time since a world's creator last renewed its lease; empty if the creator is known
-   * to be gone.
+   * Returns the time since a world's creator last renewed its subscription; empty if the creator is
+   * known to be gone.
    */
   Optional<Duration> silence(Predicate<ActorRef<WorldUpdate>> isCreator) {
     return renewedAtNanos.entrySet().stream()
@@ -112,11 +113,11 @@ public final class Subscriptions {
         .findAny();
   }
 
-  private void startLease(ActorRef<WorldUpdate> subscriber) {
-    timers.startSingleTimer(subscriber, new SubscriptionExpired(subscriber), lease);
+  private void startTimer(ActorRef<WorldUpdate> subscriber) {
+    timers.startSingleTimer(subscriber, new SubscriptionExpired(subscriber), timeout);
   }
 
-  /** Starts the lease of a subscriber whose subscription has not arrived yet. */
+  /** Starts the timer of a subscriber whose subscription has not arrived yet. */
   void await(ActorRef<WorldUpdate> subscriber) {
     if (!subscriptions.containsKey(subscriber)) {
       renew(subscriber);
@@ -139,12 +140,12 @@ public final class Subscriptions {
     }
   }
 
-  /** Ends a subscription whose lease has expired. Probes the subscriber if it owns worlds. */
+  /** Ends a subscription that has timed out. Probes the subscriber if it owns worlds. */
   void expire(ActorRef<WorldUpdate> subscriber, boolean isCreator) {
     remove(subscriber);
     if (isCreator) {
       creators.probe(subscriber);
-      startLease(subscriber);
+      startTimer(subscriber);
     } else {
       creators.forget(subscriber);
       renewedAtNanos.remove(subscriber);

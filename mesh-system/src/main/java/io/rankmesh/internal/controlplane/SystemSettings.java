@@ -17,7 +17,7 @@ import java.util.List;
  * @param hostReportInterval interval at which the procs of a host are compared with the goals
  * @param spawnReplyTimeout how long a host may take to reply to a start request before it is resent
  * @param restoreTime how long requests wait for procs to rejoin after a failover
- * @param subscriptionLease how long a subscription lasts without renewal
+ * @param subscriptionTimeout how long a subscription lasts without renewal
  * @param silentCreatorTimeout how long a world outlasts a creator that may only be paused
  * @param slowWriteThreshold how long requests wait for a write before they are served without it
  * @param waitingRequests how many messages are stashed while the control plane loads the stored
@@ -28,7 +28,7 @@ public record SystemSettings(
     Duration announceInterval,
     Duration hostReportInterval,
     Duration spawnReplyTimeout,
-    Duration subscriptionLease,
+    Duration subscriptionTimeout,
     Duration silentCreatorTimeout,
     Duration restoreTime,
     Duration slowWriteThreshold,
@@ -64,7 +64,7 @@ public record SystemSettings(
         in.positiveDuration("advanced.announce-interval"),
         in.positiveDuration("advanced.host-report-interval"),
         in.positiveDuration("advanced.spawn-retry-interval"),
-        in.positiveDuration("subscription-lease"),
+        in.positiveDuration("subscription-timeout"),
         in.duration("silent-creator-timeout"),
         in.positiveDuration("advanced.restore-time"),
         in.positiveDuration("advanced.slow-write-threshold"),
@@ -76,7 +76,7 @@ public record SystemSettings(
    * That is the tolerated silence plus one renewal interval.
    */
   Duration leastCreatorSilence() {
-    return limits.toleratedSilence().plus(subscriptionLease.dividedBy(4));
+    return limits.toleratedSilence().plus(subscriptionTimeout.dividedBy(4));
   }
 
   Duration longestCreatorSilence() {

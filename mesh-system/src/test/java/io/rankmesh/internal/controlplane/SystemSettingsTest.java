@@ -86,7 +86,7 @@ class SystemSettingsTest {
     "world-eviction-timeout, 0s",
     "change-timeout, 0s",
     "advanced.spawn-retry-interval, 0s",
-    "subscription-lease, 0s",
+    "subscription-timeout, 0s",
     "advanced.restore-time, 0s",
     "completed-world-retention, 0s",
     "advanced.retry-interval, 0s",

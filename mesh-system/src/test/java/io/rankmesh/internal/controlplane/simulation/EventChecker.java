@@ -31,7 +31,8 @@ final class EventChecker {
   private final Set<ProcId> running = new HashSet<>();
 
   /**
-   * @param renewal the time between its renewals; if that exceeds the lease, it misses changes
+   * @param renewal the time between its renewals; if that exceeds the subscription timeout, it
+   *     misses changes
    */
   EventChecker(Mesh mesh, long renewal) {
     this.mesh = mesh;

@@ -23,7 +23,7 @@ final class PlaneEffects {
   private final Mesh mesh;
   private final Plane plane;
   private final Map<Deadline, Object> timers = new HashMap<>();
-  private final Map<EventChecker, Long> leases = new LinkedHashMap<>();
+  private final Map<EventChecker, Long> renewedAt = new LinkedHashMap<>();
   private final Map<EventChecker, WorldUpdate.Version> sent = new HashMap<>();
   private final WorldCache published = new WorldCache();
 
@@ -34,7 +34,7 @@ final class PlaneEffects {
 
   void subscribe(EventChecker watcher, WorldUpdate.State now) {
     if (!renew(watcher)) {
-      leases.put(watcher, mesh.clock.now());
+      renewedAt.put(watcher, mesh.clock.now());
       sent.put(watcher, now.version());
       watcher.tell(plane, now);
     }
@@ -43,11 +43,11 @@ final class PlaneEffects {
   /** Returns false if the watcher has no subscription, or it has expired. */
   boolean renew(EventChecker watcher) {
     expire();
-    return leases.replace(watcher, mesh.clock.now()) != null;
+    return renewedAt.replace(watcher, mesh.clock.now()) != null;
   }
 
   private void expire() {
-    leases.values().removeIf(at -> mesh.clock.now() - at > Times.LEASE);
+    renewedAt.values().removeIf(at -> mesh.clock.now() - at > Times.SUBSCRIPTION_TIMEOUT);
   }
 
   void run(List<Effect> effects) {
@@ -120,7 +120,7 @@ final class PlaneEffects {
       mesh.checker.worlds.published(plane, publish.worldLabels(), event);
     }
     expire();
-    for (EventChecker watcher : leases.keySet()) {
+    for (EventChecker watcher : renewedAt.keySet()) {
       WorldUpdate.Version previous = sent.put(watcher, publish.version());
       watcher.tell(plane, new WorldUpdate.Next(previous, publish.version(), publish.delta()));
     }

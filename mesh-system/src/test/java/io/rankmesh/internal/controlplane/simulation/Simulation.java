@@ -43,7 +43,7 @@ final class Simulation {
     this.user = new User(mesh);
     this.faithful = new EventChecker(mesh, Times.RENEWAL);
     this.latecomer = new EventChecker(mesh, Times.RENEWAL);
-    new EventChecker(mesh, 3 * Times.LEASE).start();
+    new EventChecker(mesh, 3 * Times.SUBSCRIPTION_TIMEOUT).start();
     this.faults = new Faults(mesh);
     this.operator = new Operator(mesh);
     if (clock.chance(0.2)) {

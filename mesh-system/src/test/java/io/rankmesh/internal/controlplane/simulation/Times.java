@@ -48,7 +48,7 @@ final class Times {
   static final long SPAWN_ANSWER = 2_000;
   static final long ANNOUNCE = 500;
   static final long HOST_REPORT = 10_000;
-  static final long LEASE = 20_000;
+  static final long SUBSCRIPTION_TIMEOUT = 20_000;
   static final long RENEWAL = 5_000;
   static final long SLOW_WRITE = 2_000;
   static final long JOIN_INTERVAL = 250;
