@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param drainingHosts nodes of hosts that are being drained, in order. Only included when the
  *     filter selects all worlds.
  * @param executionId the unique id of the mesh. It lasts as long as the store of the control plane.
- * @param epoch the term of the control plane that replied; increases each time the control plane
+ * @param epoch identifies the control plane that replied; increases each time the control plane
  *     starts or fails over
  * @param nodes addresses of the control plane nodes and the hosts, in order. Only included when the
  *     filter selects all worlds.

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Comparator;
 
 /**
- * The term of the control plane that sent a command. The epoch increases with every takeover.
+ * Identifies the control plane that sent a command. The epoch increases with every takeover.
  *
  * <p>Hosts and procs reject an epoch that is older than the newest one they have seen. A control
  * plane that was paused and replaced therefore cannot issue commands when it resumes.

@@ -34,7 +34,7 @@ import io.rankmesh.internal.shell.NativeText;
 import io.rankmesh.internal.shell.NestedJars;
 import io.rankmesh.internal.shell.UserEnvironment;
 import io.rankmesh.internal.subprocess.ChildProcess;
-import io.rankmesh.internal.subprocess.LeaseTerm;
+import io.rankmesh.internal.subprocess.LeasePeriod;
 import io.rankmesh.internal.subprocess.ProcLauncher;
 import io.rankmesh.internal.subprocess.ProgramLauncher;
 import io.rankmesh.internal.subprocess.environment.JvmCommand;
@@ -191,8 +191,8 @@ final class ChildLauncher {
             WallClock::now,
             setup.clock(),
             onTerminated);
-    Optional<LeaseTerm> term = leased.term(proc);
-    BooleanSupplier mayRun = term.isPresent() ? term.get()::isHeld : () -> true;
+    Optional<LeasePeriod> period = leased.period(proc);
+    BooleanSupplier mayRun = period.isPresent() ? period.get()::isHeld : () -> true;
     ActorRef<ProcMessage> agent =
         context.spawn(
             ProcAgent.create(procSetup, epoch, mayRun, service), proc.agentName(), MeshProps.AGENT);
@@ -390,7 +390,7 @@ final class ChildLauncher {
       ProcessOutput output) {
     Launch launch = launches.get(0);
     ProcId proc = launch.proc().proc();
-    Optional<LeaseTerm> term = leased.term(launch.proc());
+    Optional<LeasePeriod> period = leased.period(launch.proc());
     Map<String, String> variables = new HashMap<>();
     List<String> command = new ArrayList<>();
     List<CodeJar> files = launch.environment().files();
@@ -413,7 +413,7 @@ final class ChildLauncher {
                     rendezvous ->
                         new ProgramEnvironment(proc.rank(), launch.shape(), localRank, rendezvous));
         return programs.launch(
-            proc, program, directory, group, identity(launch, localRank), output, term);
+            proc, program, directory, group, identity(launch, localRank), output, period);
       }
       if (launch.environment() instanceof Environment.Jvm world) {
         command = jvm(world, jars.subList(0, firstFile), allocation, variables);
@@ -426,7 +426,7 @@ final class ChildLauncher {
         command.add(1, DebugTarget.JVM_OPTION);
       }
       variables.putAll(identity(launch, localRank));
-      return processes.launch(proc, command, variables, Optional.empty(), output, term);
+      return processes.launch(proc, command, variables, Optional.empty(), output, period);
     } catch (IOException e) {
       throw new CompletionException(e);
     }

@@ -27,7 +27,7 @@ import io.rankmesh.internal.host.core.StoppedWorld;
 import io.rankmesh.internal.host.outputstore.OutputStore;
 import io.rankmesh.internal.proc.ServiceDeclaration;
 import io.rankmesh.internal.subprocess.ChildProcess;
-import io.rankmesh.internal.subprocess.LeaseTerm;
+import io.rankmesh.internal.subprocess.LeasePeriod;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
@@ -211,10 +211,10 @@ public final class ChildSupervisor {
    */
   private void startLocalUnderLease(Launch launch) {
     ProcIncarnation proc = launch.proc();
-    CompletableFuture<LeaseTerm> admission = leased.admit(proc);
+    CompletableFuture<LeasePeriod> admission = leased.admit(proc);
     running.put(proc, new WaitingChild(admission));
     admission.whenComplete(
-        (term, cancelled) -> {
+        (period, cancelled) -> {
           if (cancelled == null) {
             startLocal(launch);
           } else {

@@ -7,7 +7,7 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.agent.HostAgent;
 import io.rankmesh.internal.host.HostAgentCommand.CheckLease;
-import io.rankmesh.internal.subprocess.LeaseTerm;
+import io.rankmesh.internal.subprocess.LeasePeriod;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.system.HostReport.ProcLoading;
 import io.rankmesh.protocol.system.SystemMessage;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * The procs that run only under the {@link HostLease}. They wait until the host holds the lease,
  * and are killed when it expires. The lease is checked only while there are such procs.
  *
- * <p>Any thread may call {@link #admit} and {@link #term}. The other methods are for the host's
+ * <p>Any thread may call {@link #admit} and {@link #period}. The other methods are for the host's
  * agent.
  */
 final class LeasedProcs {
@@ -54,12 +54,13 @@ final class LeasedProcs {
   private final ActorRef<SystemMessage> controlPlane;
   private final Consumer<ProcIncarnation> kill;
   private final Set<ProcIncarnation> procs = new HashSet<>();
-  private final Map<ProcIncarnation, CompletableFuture<LeaseTerm>> waiting = new LinkedHashMap<>();
-  private final Map<ProcIncarnation, LeaseTerm> admitted = new HashMap<>();
-  private Optional<LeaseTerm> current = Optional.empty();
+  private final Map<ProcIncarnation, CompletableFuture<LeasePeriod>> waiting =
+      new LinkedHashMap<>();
+  private final Map<ProcIncarnation, LeasePeriod> admitted = new HashMap<>();
+  private Optional<LeasePeriod> current = Optional.empty();
 
   /**
-   * @param kill kills a proc whose term has expired
+   * @param kill kills a proc whose period has expired
    */
   LeasedProcs(
       Timers<HostAgentCommand> timers,
@@ -81,20 +82,22 @@ final class LeasedProcs {
   }
 
   /** Completes when an added proc may run: immediately, or later in the host's agent. */
-  synchronized CompletableFuture<LeaseTerm> admit(ProcIncarnation proc) {
-    CompletableFuture<LeaseTerm> admission = new CompletableFuture<>();
+  synchronized CompletableFuture<LeasePeriod> admit(ProcIncarnation proc) {
+    CompletableFuture<LeasePeriod> admission = new CompletableFuture<>();
     if (procs.contains(proc)) { // otherwise, it was stopped in the meantime
-      held().ifPresentOrElse(term -> admit(proc, term, admission), () -> defer(proc, admission));
+      held()
+          .ifPresentOrElse(period -> admit(proc, period, admission), () -> defer(proc, admission));
     }
     return admission;
   }
 
-  private void admit(ProcIncarnation proc, LeaseTerm term, CompletableFuture<LeaseTerm> admission) {
-    admitted.put(proc, term);
-    admission.complete(term);
+  private void admit(
+      ProcIncarnation proc, LeasePeriod period, CompletableFuture<LeasePeriod> admission) {
+    admitted.put(proc, period);
+    admission.complete(period);
   }
 
-  private void defer(ProcIncarnation proc, CompletableFuture<LeaseTerm> admission) {
+  private void defer(ProcIncarnation proc, CompletableFuture<LeasePeriod> admission) {
     String text = "is waiting for its host to acquire a lease";
     if (waiting.isEmpty()) {
       LOG.info("proc {} {}, which requires contact with the cluster", proc.proc(), text);
@@ -105,35 +108,35 @@ final class LeasedProcs {
     waiting.put(proc, admission);
   }
 
-  private Optional<LeaseTerm> held() {
-    return current.filter(term -> !term.hasExpired());
+  private Optional<LeasePeriod> held() {
+    return current.filter(period -> !period.hasExpired());
   }
 
   /**
-   * Checks the lease, and schedules the next check. Kills the procs whose {@link LeaseTerm} has
+   * Checks the lease, and schedules the next check. Kills the procs whose {@link LeasePeriod} has
    * expired, and lets waiting procs start if the host holds the lease.
    */
   synchronized void check() {
-    current.filter(LeaseTerm::hasExpired).ifPresent(this::expire);
+    current.filter(LeasePeriod::hasExpired).ifPresent(this::expire);
     Duration remaining = setup.lease().remaining();
     if (current.isEmpty() && remaining.compareTo(Duration.ZERO) > 0) {
-      current = Optional.of(new LeaseTerm(setup.lease()::remaining));
+      current = Optional.of(new LeasePeriod(setup.lease()::remaining));
     }
     current.ifPresent(
-        term -> {
-          term.renew();
+        period -> {
+          period.renew();
           List.copyOf(waiting.keySet())
-              .forEach(proc -> admit(proc, term, requireNonNull(waiting.remove(proc))));
+              .forEach(proc -> admit(proc, period, requireNonNull(waiting.remove(proc))));
         });
     Duration beforeExpiry = Collections.max(List.of(remaining.dividedBy(2), MIN_INTERVAL));
     timers.startSingleTimer(
         new CheckLease(), Collections.min(List.of(beforeExpiry, setup.lease().renewalInterval())));
   }
 
-  private void expire(LeaseTerm term) {
+  private void expire(LeasePeriod period) {
     close();
     List<ProcIncarnation> expired =
-        admitted.keySet().stream().filter(proc -> admitted.get(proc) == term).toList();
+        admitted.keySet().stream().filter(proc -> admitted.get(proc) == period).toList();
     expired.forEach(kill);
     LOG.warn(
         "host on {}: its lease has expired, because it was paused or cut off from the cluster;"
@@ -142,13 +145,13 @@ final class LeasedProcs {
         expired.size());
   }
 
-  /** Returns the term in which a proc was admitted; empty if it waits or needs no lease. */
-  synchronized Optional<LeaseTerm> term(ProcIncarnation proc) {
+  /** Returns the period in which a proc was admitted; empty if it waits or needs no lease. */
+  synchronized Optional<LeasePeriod> period(ProcIncarnation proc) {
     return Optional.ofNullable(admitted.get(proc));
   }
 
   boolean hasExpired(ProcIncarnation proc) {
-    return term(proc).filter(LeaseTerm::hasExpired).isPresent();
+    return period(proc).filter(LeasePeriod::hasExpired).isPresent();
   }
 
   /**
@@ -170,9 +173,9 @@ final class LeasedProcs {
     return new ProcExit(outcome, exit.stderrTail(), exit.at());
   }
 
-  /** Closes the current {@link LeaseTerm}, which kills the processes that still run under it. */
+  /** Closes the current {@link LeasePeriod}, which kills the processes that still run under it. */
   synchronized void close() {
-    current.ifPresent(LeaseTerm::close);
+    current.ifPresent(LeasePeriod::close);
     current = Optional.empty();
   }
 }

@@ -54,7 +54,7 @@ public final class ProcLauncher implements AutoCloseable {
    * @param variables environment variables to set in addition to those of the host
    * @param directory working directory; by default, that of the host
    * @param output receives what the process writes to stdout and stderr
-   * @param term the process runs only during this term; empty if it needs no lease
+   * @param period the process runs only during this period; empty if it needs no lease
    * @throws IOException if the program does not exist or may not be executed, or if the system
    *     cannot create another process within a minute; the message states the reason in one line
    */
@@ -64,29 +64,31 @@ public final class ProcLauncher implements AutoCloseable {
       Map<String, String> variables,
       Optional<String> directory,
       ProcessOutput output,
-      Optional<LeaseTerm> term)
+      Optional<LeasePeriod> period)
       throws IOException {
     return parents.run(
-        () -> start(proc, ShellCommand.builder(command, variables, directory), output, term),
+        () -> start(proc, ShellCommand.builder(command, variables, directory), output, period),
         ChildProcess::kill);
   }
 
   private ChildProcess start(
-      ProcId proc, ProcessBuilder builder, ProcessOutput output, Optional<LeaseTerm> term)
+      ProcId proc, ProcessBuilder builder, ProcessOutput output, Optional<LeasePeriod> period)
       throws IOException {
-    ChildGuard guard = term.map(LeaseTerm::guard).orElse(unleased);
+    ChildGuard guard = period.map(LeasePeriod::guard).orElse(unleased);
     String mark = guard.prepare();
     builder.environment().put(OrphanReaper.MARK, mark);
     Process process = null;
     try (NamedPipes named = new NamedPipes(builder)) {
       ProcessPipes pipes =
           new ProcessPipes(proc.toString(), named, output, outputTimeout, stderrTailLines);
-      if (term.isPresent()) {
-        term.get().require();
+      if (period.isPresent()) {
+        period.get().require();
       }
       process = ParentThreads.fork(builder);
       Orphans orphans = new Orphans(process.pid(), reaper, mark, pipes);
-      if (term.filter(LeaseTerm::hasExpired).isPresent()) { // this JVM was paused during the fork
+      if (period
+          .filter(LeasePeriod::hasExpired)
+          .isPresent()) { // this JVM was paused during the fork
         process.toHandle().destroyForcibly();
       } else {
         register(guard, mark, process.toHandle(), proc);

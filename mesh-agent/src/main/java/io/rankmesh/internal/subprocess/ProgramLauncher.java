@@ -49,7 +49,7 @@ public final class ProgramLauncher {
    * @param group the variables of its process group, which the program can replace
    * @param identity the variables of {@link ProcEnvironment}, which it can't replace
    * @param output receives the output of the program
-   * @param term the program runs only during this term; empty if it needs no lease
+   * @param period the program runs only during this period; empty if it needs no lease
    */
   public ChildProcess launch(
       ProcId proc,
@@ -58,7 +58,7 @@ public final class ProgramLauncher {
       Optional<ProgramEnvironment> group,
       Map<String, String> identity,
       ProcessOutput output,
-      Optional<LeaseTerm> term)
+      Optional<LeasePeriod> period)
       throws IOException {
     Map<String, String> variables = new HashMap<>();
     group.ifPresent(peers -> variables.putAll(peers.variables(UserEnvironment.variables())));
@@ -74,7 +74,7 @@ public final class ProgramLauncher {
         Stream.concat(Stream.of(program.program()), program.arguments().stream())
             .map(NativeText::fromPortable)
             .toList();
-    ChildProcess process = processes.launch(proc, command, variables, chosen, output, term);
+    ChildProcess process = processes.launch(proc, command, variables, chosen, output, period);
     if (!program.hasInput() || proc.rank().value() > 0) {
       process.closeInput();
     }

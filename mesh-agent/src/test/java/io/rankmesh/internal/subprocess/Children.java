@@ -39,10 +39,11 @@ public final class Children implements AutoCloseable {
     return launch(Map.of(), "sh", "-c", script);
   }
 
-  ChildProcess sh(LeaseTerm term, String script) throws IOException {
+  ChildProcess sh(LeasePeriod period, String script) throws IOException {
     List<String> command = List.of("sh", "-c", script);
     ChildProcess child =
-        keeping.launch(PROC, command, Map.of(), Optional.empty(), output(echo), Optional.of(term));
+        keeping.launch(
+            PROC, command, Map.of(), Optional.empty(), output(echo), Optional.of(period));
     started.add(child);
     return child;
   }

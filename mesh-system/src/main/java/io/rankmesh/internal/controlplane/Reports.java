@@ -48,7 +48,7 @@ public final class Reports {
   private final ActorContext<ControlPlaneCommand> context;
   private final Timers<ControlPlaneCommand> timers;
   private final ControlPlaneSetup setup;
-  private final WorldStore.StoredState term;
+  private final WorldStore.StoredState initialState;
   private final Worlds worlds;
   private final EffectRunner effects;
 
@@ -59,13 +59,13 @@ public final class Reports {
       ActorContext<ControlPlaneCommand> context,
       Timers<ControlPlaneCommand> timers,
       ControlPlaneSetup setup,
-      WorldStore.StoredState term,
+      WorldStore.StoredState initialState,
       Worlds worlds,
       EffectRunner effects) {
     this.context = context;
     this.timers = timers;
     this.setup = setup;
-    this.term = term;
+    this.initialState = initialState;
     this.worlds = worlds;
     this.effects = effects;
   }
@@ -168,7 +168,7 @@ public final class Reports {
     JoinLocalReply reply =
         new JoinLocalReply(
             some(join, joined),
-            term.epoch(),
+            initialState.epoch(),
             some(join, refused.keySet()),
             refused.values().stream().findFirst());
     return () -> join.replyTo().tell(reply);
@@ -235,8 +235,8 @@ public final class Reports {
     new TypedSelection<HostMessage>(context.getSystem(), poll.host().agent().reference())
         .tell(
             new HostMessage.Announce(
-                term.epoch(),
-                term.executionId(),
+                initialState.epoch(),
+                initialState.executionId(),
                 context.messageAdapter(HostMessage.Announcement.class, HostAnnounced::new)));
   }
 

@@ -41,7 +41,7 @@ public final class Requests {
               + " nodes to start and the disks to free");
 
   private final ControlPlaneSetup setup;
-  private final WorldStore.StoredState term;
+  private final WorldStore.StoredState initialState;
   private final Worlds worlds;
   private final DurableCommits commits;
   private final EffectRunner effects;
@@ -54,7 +54,7 @@ public final class Requests {
 
   public Requests(
       ControlPlaneSetup setup,
-      WorldStore.StoredState term,
+      WorldStore.StoredState initialState,
       Worlds worlds,
       DurableCommits commits,
       EffectRunner effects,
@@ -62,7 +62,7 @@ public final class Requests {
       PayloadCodec codec) {
     this.setup = setup;
     this.codec = codec;
-    this.term = term;
+    this.initialState = initialState;
     this.worlds = worlds;
     this.commits = commits;
     this.effects = effects;
@@ -224,7 +224,7 @@ public final class Requests {
    * plane.
    */
   private boolean isAhead(SystemMessage.Subscribe request) {
-    return request.known().filter(copy -> copy.epoch() > term.epoch().value()).isPresent();
+    return request.known().filter(copy -> copy.epoch() > initialState.epoch().value()).isPresent();
   }
 
   private Runnable onBackup(SystemMessage.Backup request) {
@@ -233,7 +233,8 @@ public final class Requests {
     }
     worlds.confirmLeadership();
     List<Payload> records = worlds.allRecords(setup.now()).stream().map(codec::encode).toList();
-    var reply = new SystemMessage.Records(term.executionId(), term.epoch(), records);
+    var reply =
+        new SystemMessage.Records(initialState.executionId(), initialState.epoch(), records);
     return () -> replies.send(request.replyTo(), reply);
   }
 
@@ -244,8 +245,8 @@ public final class Requests {
         view.worlds(),
         isAll ? view.idleHosts() : List.of(),
         isAll ? view.drainingHosts() : List.of(),
-        term.executionId(),
-        term.epoch().value(),
+        initialState.executionId(),
+        initialState.epoch().value(),
         isAll ? Optional.of(setup.membership().nodes()) : Optional.empty(),
         withEnded ? storedEnds(filter) : List.of());
   }

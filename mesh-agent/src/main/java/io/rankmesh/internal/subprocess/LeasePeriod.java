@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /**
- * A period in which a host holds its lease without interruption. A leased rank runs only during the
- * term in which it was started. Expiry is final: a host that regains its lease begins a new term.
- * Each term has its own guard, so a late expiry never kills a process of the next term.
- * Thread-safe.
+ * A span of time in which a host holds its lease without interruption. A leased rank runs only
+ * during the period in which it was started. Expiry is final: a host that regains its lease begins
+ * a new period. Each period has its own guard, so a late expiry never kills a process of the next
+ * period. Thread-safe.
  */
-public final class LeaseTerm implements AutoCloseable {
+public final class LeasePeriod implements AutoCloseable {
   private final Supplier<Duration> lease;
   private final ChildGuard guard;
   private volatile boolean expired;
@@ -18,7 +18,7 @@ public final class LeaseTerm implements AutoCloseable {
   /**
    * @param lease returns the time until the host's lease expires
    */
-  public LeaseTerm(Supplier<Duration> lease) {
+  public LeasePeriod(Supplier<Duration> lease) {
     this.lease = lease;
     this.guard = new ChildGuard(this::remaining);
   }
@@ -31,7 +31,7 @@ public final class LeaseTerm implements AutoCloseable {
     return remaining;
   }
 
-  /** Returns whether code of this term may run in this JVM. Cheap enough to call per message. */
+  /** Returns whether code of this period may run in this JVM. Cheap enough to call per message. */
   public boolean isHeld() {
     return remaining().compareTo(Duration.ZERO) > 0;
   }
@@ -49,7 +49,7 @@ public final class LeaseTerm implements AutoCloseable {
     guard.renew();
   }
 
-  /** Fails unless a process of this term may run now. */
+  /** Fails unless a process of this period may run now. */
   void require() throws IOException {
     if (hasExpired()) {
       throw new IOException("its host's lease expired during the launch");

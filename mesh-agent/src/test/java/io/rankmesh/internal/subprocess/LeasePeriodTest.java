@@ -22,7 +22,7 @@ import org.junit.jupiter.api.condition.OS;
 
 /** The guard enforces a lease alone. Like a paused host, these tests stop renewing it. */
 @EnabledOnOs(OS.LINUX)
-class LeaseTermTest {
+class LeasePeriodTest {
   private static final Duration LONG = Duration.ofHours(1);
   private static final Duration SHORT = Duration.ofMillis(30);
   private static final String SLEEP = "exec sleep 600";
@@ -32,20 +32,20 @@ class LeaseTermTest {
       "trap '' TERM; (sleep 600 & echo $!); env -i sleep 600 & echo $!; wait";
 
   private volatile Duration remaining = LONG;
-  private final LeaseTerm term = new LeaseTerm(() -> remaining);
+  private final LeasePeriod period = new LeasePeriod(() -> remaining);
   private final Children children = new Children();
 
   @AfterEach
   void leaveNoProcessBehind() {
     children.close();
-    term.close();
+    period.close();
   }
 
   @Test
   @DisplayName("HA-16: the guard kills leased processes and their descendants, and no others")
   void killsLeasedProcesses() throws IOException {
     ChildProcess unleased = children.sh(SLEEP);
-    ChildProcess leased = children.sh(term, FAMILY);
+    ChildProcess leased = children.sh(period, FAMILY);
     List<ProcessHandle> family = List.of(children.nextProcess(), children.nextProcess());
     ProcessHandle guard = guard();
 
@@ -58,34 +58,34 @@ class LeaseTermTest {
   }
 
   @Test
-  @DisplayName("HA-16: nothing starts in a term that the guard has found expired")
+  @DisplayName("HA-16: nothing starts in a period that the guard has found expired")
   void expiryIsFinal() throws IOException {
-    ChildProcess child = children.sh(term, SLEEP);
+    ChildProcess child = children.sh(period, SLEEP);
     renewForTheLastTime();
     Children.exitOf(child);
 
     remaining = LONG;
 
     assertThatIOException()
-        .isThrownBy(() -> children.sh(term, SLEEP))
+        .isThrownBy(() -> children.sh(period, SLEEP))
         .withMessageContaining("lease expired");
   }
 
   @Test
-  @DisplayName("HA-16: a late renewal does not revive a term that the host has found expired")
+  @DisplayName("HA-16: a late renewal does not revive a period that the host has found expired")
   void aLateRenewalRevivesNothing() {
     remaining = Duration.ZERO;
-    assertThat(term.isHeld()).isFalse();
+    assertThat(period.isHeld()).isFalse();
 
     remaining = LONG;
-    assertThat(term.isHeld()).isFalse();
+    assertThat(period.isHeld()).isFalse();
   }
 
   @Test
   @DisplayName("HA-16: the guard kills a child that was forked but never registered")
   void killsAnUnregisteredChild() throws IOException {
     ProcessBuilder builder = new ProcessBuilder("sleep", "600");
-    builder.environment().put(OrphanReaper.MARK, term.guard().prepare());
+    builder.environment().put(OrphanReaper.MARK, period.guard().prepare());
     Process child = builder.start();
     try {
       renewForTheLastTime();
@@ -99,10 +99,10 @@ class LeaseTermTest {
   @Test
   @DisplayName("HA-16: leased processes get no grace period after the exit of their host")
   void expiresWithTheHost() throws IOException {
-    ChildProcess child = children.sh(term, SLEEP);
+    ChildProcess child = children.sh(period, SLEEP);
     ProcessHandle guard = guard();
 
-    term.close();
+    period.close();
 
     assertThat(Children.exitOf(child).code()).isEqualTo(137);
     Processes.awaitEnd(guard);
@@ -111,7 +111,7 @@ class LeaseTermTest {
   @Test
   @DisplayName("HA-16: the replacement of a killed guard enforces the lease")
   void aReplacedGuardHasTheDeadline() throws IOException {
-    ChildProcess child = children.sh(term, SLEEP);
+    ChildProcess child = children.sh(period, SLEEP);
     ProcessHandle first = guard();
     remaining = SHORT;
 
@@ -120,8 +120,8 @@ class LeaseTermTest {
     Waiting.until(
         "another guard",
         () -> {
-          term.renew();
-          return term.guard().process().filter(first::equals).isEmpty();
+          period.renew();
+          return period.guard().process().filter(first::equals).isEmpty();
         });
     assertThat(Children.exitOf(child).code()).isEqualTo(137);
   }
@@ -129,7 +129,7 @@ class LeaseTermTest {
   @Test
   @DisplayName("HA-16: a paused guard does not block its host")
   void aPausedGuardDoesNotBlock() throws IOException {
-    children.sh(term, SLEEP);
+    children.sh(period, SLEEP);
     ProcessHandle guard = guard();
     Children.exitOf(children.sh("kill -STOP " + guard.pid()));
     try {
@@ -138,7 +138,7 @@ class LeaseTermTest {
               () -> {
                 for (int i = 0; i < 10_000; i++) { // more than a pipe holds
                   remaining = LONG.plusSeconds(i);
-                  term.renew();
+                  period.renew();
                 }
               }));
     } finally {
@@ -149,7 +149,7 @@ class LeaseTermTest {
   @Test
   @DisplayName("HA-16: the guard has its own process group, so it is not paused with its host's")
   void theGuardLeavesTheGroupOfItsHost() {
-    term.guard().prepare();
+    period.guard().prepare();
     long pid = guard().pid();
 
     Waiting.until("a new process group", () -> ProcessState.isInGroup(pid, pid));
@@ -159,7 +159,7 @@ class LeaseTermTest {
   @DisplayName("HA-16: the guard's deadline is the end of the lease, on the kernel's clock")
   void theDeadlineIsTheEndOfTheLease() throws IOException {
     Duration earliest = uptime().plus(LONG);
-    term.guard().prepare();
+    period.guard().prepare();
     Duration latest = uptime().plus(LONG);
     File commandLine = new File("/proc/" + guard().pid() + "/cmdline");
 
@@ -178,11 +178,11 @@ class LeaseTermTest {
   }
 
   private ProcessHandle guard() {
-    return term.guard().process().orElseThrow();
+    return period.guard().process().orElseThrow();
   }
 
   private void renewForTheLastTime() {
     remaining = SHORT;
-    term.renew();
+    period.renew();
   }
 }
