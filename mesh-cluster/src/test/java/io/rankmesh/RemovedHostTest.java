@@ -35,7 +35,7 @@ import scala.Option;
 
 /**
  * A host that was cut off while a sole control plane node removed it. It would wait for the whole
- * grace period unless it is told.
+ * tolerated outage unless it is told.
  */
 class RemovedHostTest {
   private static final String SETTINGS =

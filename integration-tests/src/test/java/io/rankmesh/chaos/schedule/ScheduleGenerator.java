@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * Creates schedules. Faults overlap, but affect at most one control plane node and two hosts at a
  * time, including the recovery time after each fault. The exception is a deliberate loss of the
  * majority, or a blackout or pause of all machines. Most hosts are never killed at once, because
- * the mesh would then wait for {@code mesh down} or the grace period.
+ * the mesh would then wait for {@code mesh down} or the tolerated outage.
  *
  * <p>Before them come the disturbances that the mesh must tolerate. Each occurs alone, so that no
  * other fault can excuse a loss of work.

@@ -41,7 +41,7 @@ public sealed interface ProcAgentCommand extends DeadLetterSuppression {
   /** The timeout of a request to stop an actor has expired. */
   record StopTimeout(StopRequest request) implements ProcAgentCommand {}
 
-  /** The grace period of an actor that was interrupted for this request has expired. */
+  /** An actor that was interrupted for this request has had its time to stop. */
   record AbortTimeout(StopRequest request) implements ProcAgentCommand {}
 
   /** A request to stop an actor; the number distinguishes equal requests. */
@@ -80,7 +80,7 @@ public sealed interface ProcAgentCommand extends DeadLetterSuppression {
   /** The time for all actors of a stopping proc has expired. */
   record ProcStopTimeout(Duration after) implements ProcAgentCommand {}
 
-  /** The grace period of the proc's interrupted actors has expired. */
+  /** The proc's interrupted actors have had their time to stop. */
   record ProcAbortTimeout() implements ProcAgentCommand {}
 
   /** The actors of a stopping proc have stopped, and their last messages may have been sent. */

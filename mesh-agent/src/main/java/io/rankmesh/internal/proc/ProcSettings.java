@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param mode whether the procs of a node join the control plane or wait to be configured
  * @param startActorTimeout maximum time to create an actor's behaviour
  * @param stopActorTimeout time that actors have to stop if the request contains no timeout
- * @param abortGrace time that actors have to stop after an interrupt
+ * @param abortTimeout time that actors have to stop after an interrupt
  * @param joinInterval delay before the first join retry
  * @param joinIntervalMax maximum delay between join retries
  * @param retryInterval interval at which requests for addresses and reports of failures are resent
@@ -27,7 +27,7 @@ public record ProcSettings(
     ProcMode mode,
     Duration startActorTimeout,
     Duration stopActorTimeout,
-    Duration abortGrace,
+    Duration abortTimeout,
     Duration joinInterval,
     Duration joinIntervalMax,
     Duration retryInterval,
@@ -48,7 +48,7 @@ public record ProcSettings(
         in.flag("advanced.join") ? ProcMode.JOINING : ProcMode.CONFIGURED,
         in.positiveDuration("start-actor-timeout"),
         in.duration("stop-actor-timeout"),
-        in.duration("advanced.abort-grace"),
+        in.duration("advanced.abort-timeout"),
         in.positiveDuration("advanced.join-interval"),
         in.positiveDuration("advanced.join-interval-max"),
         in.positiveDuration("advanced.retry-interval"),

@@ -187,7 +187,7 @@ final class TestHost implements AutoCloseable {
         mesh.proc {
           start-actor-timeout = 1h
           stop-actor-timeout = 1h
-          advanced.abort-grace = 0s
+          advanced.abort-timeout = 0s
           advanced.join-interval = 1h
           advanced.retry-interval = 1h
         }

@@ -35,7 +35,7 @@ class ProcSettingsTest {
   void readsConfiguredValues() {
     Config set =
         with(
-            "advanced.join = off, start-actor-timeout = 7s, stop-actor-timeout = 0s, advanced.abort-grace = 0s, advanced.orphan-timeout = 0s, advanced.report-delay = 0s,"
+            "advanced.join = off, start-actor-timeout = 7s, stop-actor-timeout = 0s, advanced.abort-timeout = 0s, advanced.orphan-timeout = 0s, advanced.report-delay = 0s,"
                 + " advanced.join-interval = 1s, advanced.join-interval-max = 2s, advanced.retry-interval = 3s,"
                 + " advanced.terminated-retention = 0, actor-dispatcher = akka.actor.default-dispatcher");
 

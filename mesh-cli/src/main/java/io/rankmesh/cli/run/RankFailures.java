@@ -35,13 +35,13 @@ final class RankFailures {
    * How long to wait for further failures. Ranks that fail for the same reason usually do so within
    * this time.
    */
-  private static final long GRACE_MS = 1000;
+  private static final long DELAY_MS = 1000;
 
   /**
    * How long a rank may take to exit after it has closed its connections, in multiples of {@link
-   * #GRACE_MS}.
+   * #DELAY_MS}.
    */
-  private static final int GRACES_FOR_CAUSE = 3;
+  private static final int DELAYS_FOR_CAUSE = 3;
 
   private static final Restarts ANY = new Restarts(1, Duration.ofMinutes(1));
 
@@ -62,7 +62,7 @@ final class RankFailures {
    * @param failFast whether to stop all ranks when one fails
    */
   RankFailures(WorldSpec spec, boolean failFast, Messages messages) {
-    this(spec, failFast, messages, Background.after(Duration.ofMillis(GRACE_MS)));
+    this(spec, failFast, messages, Background.after(Duration.ofMillis(DELAY_MS)));
   }
 
   /**
@@ -172,7 +172,7 @@ final class RankFailures {
       boolean isCertain =
           causes.first().filter(first -> first.isAboutPeer() || first.isUnreachable()).isEmpty();
       if (failFast) {
-        awaitCause(isCertain ? 0 : GRACES_FOR_CAUSE);
+        awaitCause(isCertain ? 0 : DELAYS_FOR_CAUSE);
       }
     } else if (verdict instanceof WorldEvent.Unhealthy && causes.first().isPresent()) {
       // Omit the other causes: the client already logs how long the mesh waits for a silent host.
@@ -225,11 +225,11 @@ final class RankFailures {
     }
   }
 
-  private void awaitCause(int graces) {
-    if (graces == 0) {
+  private void awaitCause(int delays) {
+    if (delays == 0) {
       cause.complete(Done.getInstance());
     } else {
-      delayed.execute(() -> awaitCause(graces - 1));
+      delayed.execute(() -> awaitCause(delays - 1));
     }
   }
 

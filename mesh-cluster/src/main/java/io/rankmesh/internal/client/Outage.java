@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class Outage {
   private static final Logger LOG = LoggerFactory.getLogger(Outage.class);
 
-  private final Duration grace;
+  private final Duration toleratedOutage;
   private final Duration requestTimeout;
   private final Duration warnAfter;
 
@@ -39,10 +39,10 @@ final class Outage {
    */
   Outage(ClientSettings settings, boolean isOnControlPlaneNode) {
     this.isOnControlPlaneNode = isOnControlPlaneNode;
-    this.grace = settings.toleratedOutage();
+    this.toleratedOutage = settings.toleratedOutage();
     this.requestTimeout = settings.controlPlaneTimeout();
     this.warnAfter = requestTimeout.dividedBy(isOnControlPlaneNode ? 1 : 8);
-    this.limit = grace.plus(requestTimeout);
+    this.limit = toleratedOutage.plus(requestTimeout);
   }
 
   /**
@@ -72,7 +72,7 @@ final class Outage {
               ("the control plane has not responded for more than %s s, so the hosts that can't"
                       + " reach it have stopped their ranks; restart it sooner, or raise"
                       + " mesh.tolerated-outage")
-                  .formatted(grace.toSeconds()));
+                  .formatted(toleratedOutage.toSeconds()));
     }
     warn();
     return verdict.map(why -> new MeshException("system: " + why));
@@ -86,7 +86,7 @@ final class Outage {
           "system: the control plane does not respond, so the state of the ranks is unknown; this"
               + " client waits for up to {} s (mesh.tolerated-outage), and a new request"
               + " for {} s. Check that a majority of the `mesh system` nodes is running",
-          grace.toSeconds(),
+          toleratedOutage.toSeconds(),
           requestTimeout.toSeconds());
     }
   }

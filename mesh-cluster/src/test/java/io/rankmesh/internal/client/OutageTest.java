@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** A client of a running world whose control plane falls silent, with a manual clock. */
 class OutageTest {
-  private static final Duration GRACE = Duration.ofMinutes(10);
+  private static final Duration TOLERATED_OUTAGE = Duration.ofMinutes(10);
   private static final Duration STEP = Duration.ofSeconds(5);
   private static final WorldSnapshot TRAIN = Events.world(List.of(Events.proc(0, 1, ALIVE)));
   private static final SystemSnapshot STATE =
@@ -83,14 +83,14 @@ class OutageTest {
 
   @Test
   @DisplayName("SA-18: a client waits for as long as the hosts keep their ranks, and warns once")
-  void waitsOutlastTheGrace() {
+  void waitsOutlastTheToleratedOutage() {
     List<CompletableFuture<?>> waits = waitsOfAJob();
 
     LoggingTestKit.warn("the control plane does not respond")
         .expect(
             kit.system(),
             () -> {
-              passes(GRACE);
+              passes(TOLERATED_OUTAGE);
               return null;
             });
 
@@ -116,7 +116,7 @@ class OutageTest {
   void aWaitingStopIsNoOutage() {
     CompletableFuture<?> stop = client.stop(TRAIN.ref());
 
-    passes(GRACE);
+    passes(TOLERATED_OUTAGE);
     assertThat(stop).isNotDone();
     passes(client.settings().controlPlaneTimeout().multipliedBy(2));
 
@@ -134,7 +134,7 @@ class OutageTest {
         .expect(
             kit.system(),
             () -> {
-              passes(GRACE.multipliedBy(2));
+              passes(TOLERATED_OUTAGE.multipliedBy(2));
               return null;
             });
 
@@ -142,14 +142,14 @@ class OutageTest {
   }
 
   @Test
-  @DisplayName("SA-18: each outage has the whole grace")
+  @DisplayName("SA-18: each outage may last for the whole tolerated outage")
   void theNextOutageStartsAnew() {
     CompletableFuture<Done> subscription = new CompletableFuture<>();
     new EventStream(SnapshotFilter.all(), events::add, subscription).start(client);
 
     for (int outage = 0; outage < 2; outage++) {
       isSilent = true;
-      passes(GRACE);
+      passes(TOLERATED_OUTAGE);
       isSilent = false;
       passes(STEP);
     }
@@ -159,11 +159,12 @@ class OutageTest {
   }
 
   @Test
-  @DisplayName("SA-18: after the grace, all waits fail with the cause, and later ones fail soon")
-  void waitsEndAfterTheGrace() {
+  @DisplayName(
+      "SA-18: after the tolerated outage, all waits fail with the cause, and later ones fail soon")
+  void waitsEndAfterTheToleratedOutage() {
     List<CompletableFuture<?>> waits = new ArrayList<>(waitsOfAJob());
 
-    passes(GRACE.plus(client.settings().controlPlaneTimeout().multipliedBy(2)));
+    passes(TOLERATED_OUTAGE.plus(client.settings().controlPlaneTimeout().multipliedBy(2)));
     waits.add(client.stop(TRAIN.ref()));
     passes(client.settings().controlPlaneTimeout().plus(STEP));
 

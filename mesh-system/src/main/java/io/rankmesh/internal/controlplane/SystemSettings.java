@@ -47,7 +47,7 @@ public record SystemSettings(
   public static SystemSettings from(Config root) {
     Settings in = Settings.at(root, "mesh.system");
     Duration silence = ToleratedSilence.from(root);
-    Duration grace = Settings.at(root, "mesh").positiveDuration("tolerated-outage");
+    Duration outage = Settings.at(root, "mesh").positiveDuration("tolerated-outage");
     return new SystemSettings(
         new Limits(
             in.positiveDuration("advanced.stop-margin"),
@@ -58,9 +58,9 @@ public record SystemSettings(
             in.positiveDuration("completed-world-retention"),
             in.positiveDurationOrAuto(
                 "change-timeout", longest(derivedChangeTimeout(root), silence.plusSeconds(10))),
-            in.positiveDurationOrAuto(EVICTION, longest(grace, silence, AUTO_EVICTION)),
+            in.positiveDurationOrAuto(EVICTION, longest(outage, silence, AUTO_EVICTION)),
             silence,
-            grace),
+            outage),
         in.positiveDuration("advanced.announce-interval"),
         in.positiveDuration("advanced.host-report-interval"),
         in.positiveDuration("advanced.spawn-retry-interval"),

@@ -218,7 +218,7 @@ class ProcStopTest {
     proc.timePasses(TWO_SECONDS);
     assertThat(TestProc.error(spawning))
         .isEqualTo("train[3].slow: did not start: interrupted because it did not stop in time");
-    proc.expectNoMessageFor(TestProc.ABORT_GRACE.minus(TICK), stopping, caller);
+    proc.expectNoMessageFor(TestProc.ABORT_TIMEOUT.minus(TICK), stopping, caller);
     proc.timePasses(TICK);
 
     stopping.expectMessage(new StopActorResult.Timeout(WEDGED, hour));
@@ -240,7 +240,7 @@ class ProcStopTest {
     TestProbe<ProcStopResult> caller = proc.stop(TWO_SECONDS);
 
     proc.timePasses(TWO_SECONDS);
-    proc.timePasses(TestProc.ABORT_GRACE);
+    proc.timePasses(TestProc.ABORT_TIMEOUT);
 
     assertThat(caller.receiveMessage().running()).containsExactly(WEDGED);
     Waiting.untilAsserted(() -> assertThat(proc.exitCodes).containsExactly(1));

@@ -179,11 +179,11 @@ class StopActorTest {
 
     proc.timePasses(SECOND);
     hasty.expectNoMessage(Duration.ZERO);
-    proc.timePasses(TestProc.ABORT_GRACE);
+    proc.timePasses(TestProc.ABORT_TIMEOUT);
     hasty.expectMessage(new Timeout(TRAINER, SECOND));
     patient.expectNoMessage(Duration.ZERO);
-    proc.timePasses(SECOND.multipliedBy(2).minus(TestProc.ABORT_GRACE));
-    proc.timePasses(TestProc.ABORT_GRACE);
+    proc.timePasses(SECOND.multipliedBy(2).minus(TestProc.ABORT_TIMEOUT));
+    proc.timePasses(TestProc.ABORT_TIMEOUT);
     patient.expectMessage(new Timeout(TRAINER, THREE_SECONDS));
     lucky.expectNoMessage(Duration.ZERO);
     assertThat(proc.actors()).containsExactly(TRAINER);
@@ -204,10 +204,10 @@ class StopActorTest {
     proc.stopActor(LOGGER, THREE_SECONDS, caller.getRef());
 
     proc.timePasses(SECOND);
-    proc.timePasses(TestProc.ABORT_GRACE);
+    proc.timePasses(TestProc.ABORT_TIMEOUT);
     caller.expectMessage(new Timeout(TRAINER, SECOND));
-    proc.timePasses(SECOND.multipliedBy(2).minus(TestProc.ABORT_GRACE));
-    proc.timePasses(TestProc.ABORT_GRACE);
+    proc.timePasses(SECOND.multipliedBy(2).minus(TestProc.ABORT_TIMEOUT));
+    proc.timePasses(TestProc.ABORT_TIMEOUT);
     caller.expectMessage(new Timeout(LOGGER, THREE_SECONDS));
   }
 
@@ -223,7 +223,7 @@ class StopActorTest {
     caller.expectMessage(new Success(LOGGER));
 
     proc.timePasses(SECOND);
-    proc.timePasses(TestProc.ABORT_GRACE);
+    proc.timePasses(TestProc.ABORT_TIMEOUT);
 
     caller.expectMessage(new Timeout(TRAINER, SECOND));
   }
@@ -237,7 +237,7 @@ class StopActorTest {
     proc.stopActor(TRAINER, SECOND, caller.getRef());
 
     proc.timePasses(SECOND);
-    proc.timePasses(TestProc.ABORT_GRACE);
+    proc.timePasses(TestProc.ABORT_TIMEOUT);
 
     caller.expectMessage(new Timeout(TRAINER, SECOND));
     caller.expectMessage(new Timeout(TRAINER, SECOND));

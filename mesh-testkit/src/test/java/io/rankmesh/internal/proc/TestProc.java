@@ -48,7 +48,7 @@ final class TestProc implements AutoCloseable {
   static final Shape SHAPE = Shape.parse("host=2,gpu=4");
   static final Epoch EPOCH = new Epoch(5);
   static final ProcSettings SETTINGS = ProcSettings.from(ConfigFactory.load(config()));
-  static final Duration ABORT_GRACE = SETTINGS.abortGrace();
+  static final Duration ABORT_TIMEOUT = SETTINGS.abortTimeout();
 
   final TestProcAgent fixture;
   final TestProbe<SystemMessage> system;

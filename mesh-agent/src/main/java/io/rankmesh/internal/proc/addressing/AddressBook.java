@@ -104,10 +104,10 @@ public final class AddressBook {
     this.agent = agent;
     this.commands = commands;
     this.controlPlane = setup.controlPlane();
-    Duration grace =
+    Duration toleratedOutage =
         Settings.at(system.settings().config(), "mesh").positiveDuration("tolerated-outage");
     this.lookupTimeout =
-        Collections.max(List.of(grace, Duration.ofNanos(links.settings().delivery())));
+        Collections.max(List.of(toleratedOutage, Duration.ofNanos(links.settings().delivery())));
   }
 
   /** Returns the incarnation of a proc on this node, otherwise {@link Target#ANY_INCARNATION}. */

@@ -109,7 +109,8 @@ public record ProcStop(
   /** Interrupts the actors that are still running. */
   public void onTimeout(ProcAgentCommand.ProcStopTimeout timeout) {
     actors.abortAll(timeout.after());
-    timers.startSingleTimer(new ProcAgentCommand.ProcAbortTimeout(), setup.settings().abortGrace());
+    timers.startSingleTimer(
+        new ProcAgentCommand.ProcAbortTimeout(), setup.settings().abortTimeout());
   }
 
   public Behavior<ProcAgentCommand> kill() {

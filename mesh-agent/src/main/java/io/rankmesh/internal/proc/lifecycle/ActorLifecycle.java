@@ -310,7 +310,7 @@ public final class ActorLifecycle {
   }
 
   /**
-   * Interrupts the actor. After a grace period, replies with a timeout to this caller. Other
+   * Interrupts the actor. After the abort timeout, replies with a timeout to this caller. Other
    * callers may have longer timeouts.
    */
   public void onStopTimeout(ProcAgentCommand.StopTimeout timeout) {
@@ -321,7 +321,7 @@ public final class ActorLifecycle {
     context.stop(child.ref());
     interrupt(stop.actor());
     timers.startSingleTimer(
-        request, new ProcAgentCommand.AbortTimeout(request), setup.settings().abortGrace());
+        request, new ProcAgentCommand.AbortTimeout(request), setup.settings().abortTimeout());
   }
 
   public void onAbortTimeout(ProcAgentCommand.AbortTimeout timeout) {

@@ -60,7 +60,7 @@ public final class Job {
    * How long the job waits for all members to answer an abort, and for the control plane to confirm
    * a suspected loss. After this time, it retries or fails as soon as either has happened.
    */
-  private static final Duration GRACE = JobMember.INTERRUPT_AFTER.multipliedBy(2);
+  private static final Duration DIAGNOSIS_TIMEOUT = JobMember.INTERRUPT_AFTER.multipliedBy(2);
 
   private static final Duration LONG_WAIT = Duration.ofSeconds(30);
 
@@ -82,7 +82,7 @@ public final class Job {
 
   private record AbortAnswered(int attempt, int index, Reply<Aborted> reply) implements Command {}
 
-  private record GraceExpired(int attempt) implements Command {}
+  private record DiagnosisTimedOut(int attempt) implements Command {}
 
   private record CannotContinue(String why) implements Command {}
 
@@ -164,7 +164,7 @@ public final class Job {
         .onMessage(Replied.class, this::onReplied)
         .onMessage(Checkpointed.class, this::onCheckpointed)
         .onMessage(AbortAnswered.class, this::onAbortAnswered)
-        .onMessage(GraceExpired.class, this::onGraceExpired)
+        .onMessage(DiagnosisTimedOut.class, this::onDiagnosisTimedOut)
         .onMessage(CannotContinue.class, cannot -> fail(Optional.of(cannot.why())))
         .onSignal(PostStop.class, signal -> onPostStop())
         .build();
@@ -332,7 +332,7 @@ public final class Job {
                     .withTimeout(POLL)
                     .stream(
                         (index, reply) -> self.tell(new AbortAnswered(attempt, index, reply)))));
-    timers.startSingleTimer(new GraceExpired(attempt), GRACE);
+    timers.startSingleTimer(new DiagnosisTimedOut(attempt), DIAGNOSIS_TIMEOUT);
   }
 
   private Behavior<Command> onAbortAnswered(AbortAnswered answer) {
@@ -340,8 +340,8 @@ public final class Job {
     return advance();
   }
 
-  private Behavior<Command> onGraceExpired(GraceExpired expired) {
-    state.onGraceExpired(expired.attempt());
+  private Behavior<Command> onDiagnosisTimedOut(DiagnosisTimedOut expired) {
+    state.onDiagnosisTimedOut(expired.attempt());
     return advance();
   }
 

@@ -92,7 +92,7 @@ public final class JobState {
   private boolean hasFault;
   private boolean hasProgressed;
   private boolean isLostToSilence;
-  private boolean isGraceOver;
+  private boolean hasDiagnosisTimedOut;
 
   /**
    * Creates the state of a job before its first attempt.
@@ -202,7 +202,7 @@ public final class JobState {
     hasFault = false;
     hasProgressed = false;
     isLostToSilence = false;
-    isGraceOver = false;
+    hasDiagnosisTimedOut = false;
   }
 
   /**
@@ -299,8 +299,8 @@ public final class JobState {
     }
   }
 
-  void onGraceExpired(int ofAttempt) {
-    isGraceOver |= ofAttempt == attempt;
+  void onDiagnosisTimedOut(int ofAttempt) {
+    hasDiagnosisTimedOut |= ofAttempt == attempt;
   }
 
   /**
@@ -322,12 +322,12 @@ public final class JobState {
   /**
    * Returns whether the job knows why it has aborted the attempt. All members must have answered
    * the abort, and the control plane must have confirmed any suspected loss. After {@link
-   * #onGraceExpired}, all answers or a confirmation suffice.
+   * #onDiagnosisTimedOut}, all answers or a confirmation suffice.
    */
   private boolean isCauseKnown() {
     boolean haveAllAnswered = aborted.cardinality() == procs.size();
     boolean isExplained = hasLostRank() || isPlanned() || isWorldEnding;
-    return isGraceOver
+    return hasDiagnosisTimedOut
         ? haveAllAnswered || isExplained
         : haveAllAnswered && (isExplained || !causes.containsKey(Kind.SUSPECTED));
   }

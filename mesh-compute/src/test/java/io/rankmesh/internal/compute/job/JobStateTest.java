@@ -80,7 +80,7 @@ class JobStateTest {
     answersAbort(0);
     answersAbort(1);
     assertThat(phase()).isEqualTo(ABORTING);
-    job.onGraceExpired(job.attempt());
+    job.onDiagnosisTimedOut(job.attempt());
   }
 
   @Test
@@ -114,7 +114,7 @@ class JobStateTest {
       job = start(recovers);
       fails(0, THREW);
       answersAbort(0, THREW);
-      job.onGraceExpired(1);
+      job.onDiagnosisTimedOut(1);
       assertThat(phase()).isEqualTo(ABORTING);
       shows(1, GIVEN_UP);
 
@@ -160,7 +160,7 @@ class JobStateTest {
     job = start(false);
     shows(1, KILLED);
     assertThat(phase()).isEqualTo(ABORTING);
-    job.onGraceExpired(1);
+    job.onDiagnosisTimedOut(1);
 
     assertThat(phase()).isEqualTo(FAILED);
   }
@@ -252,13 +252,13 @@ class JobStateTest {
   }
 
   @Test
-  @DisplayName("the next attempt keeps the checkpoint, but no result, exception or grace period")
+  @DisplayName("the next attempt keeps the checkpoint, but no result, exception or timeout")
   void beginsAfresh() {
     job.onCheckpoint(3);
     returns(0, 10);
     shows(1, KILLED);
     answersAbort(0, THREW);
-    job.onGraceExpired(1);
+    job.onDiagnosisTimedOut(1);
     assertThat(job.otherExceptions()).containsExactly(THREW);
     resume();
 
@@ -266,7 +266,7 @@ class JobStateTest {
     assertThat(job.results()).containsOnlyNulls();
     assertThat(job.otherExceptions()).isEmpty();
     shows(1, KILLED);
-    job.onGraceExpired(1);
+    job.onDiagnosisTimedOut(1);
     assertThat(phase()).isEqualTo(ABORTING);
   }
 
