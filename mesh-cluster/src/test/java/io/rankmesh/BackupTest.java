@@ -62,7 +62,7 @@ class BackupTest {
         """
         mesh.store.directory = "%s"
         mesh.code.cache-directory = "%s"
-        mesh.system.advanced.restore-time = 100ms
+        mesh.system.advanced.takeover-timeout = 100ms
         """
             .formatted(store, original.resolve("cache")));
   }

@@ -21,9 +21,9 @@ import io.rankmesh.internal.controlplane.ControlPlaneCommand.MembershipChanged;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.PollHost;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.ProcStopped;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.Received;
-import io.rankmesh.internal.controlplane.ControlPlaneCommand.RestoreTimeout;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.Stored;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.SubscriptionExpired;
+import io.rankmesh.internal.controlplane.ControlPlaneCommand.TakeoverTimeout;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.UpdateReturned;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.WriteOverdue;
 import io.rankmesh.internal.controlplane.ControlPlaneSetup;
@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li><b>Loading.</b> The actor begins the epoch and loads the stored state. All messages wait.
- *   <li><b>Restoring.</b> {@link Requests} wait until hosts and procs have sent their {@link
+ *   <li><b>Taking over.</b> {@link Requests} wait until hosts and procs have sent their {@link
  *       Reports}.
  *   <li><b>Running.</b> After each input, {@link DurableCommits} stores the changes, then runs the
  *       effects with {@link EffectRunner} and sends the reply.
@@ -109,7 +109,7 @@ public final class SystemActor {
   private final DurableCommits commits;
   private final Reports reports;
   private final Requests requests;
-  private boolean isRestoring = true;
+  private boolean isTakingOver = true;
 
   private SystemActor(
       ActorContext<ControlPlaneCommand> context,
@@ -217,9 +217,9 @@ public final class SystemActor {
   private Behavior<ControlPlaneCommand> start() {
     context.getLog().info("system: the control plane has started, epoch {}", previous.epoch());
     timers.cancel(new WriteOverdue());
-    worlds.restore(previous.worlds(), setup.now());
-    commits.stored().restored();
-    timers.startSingleTimer(new RestoreTimeout(), setup.settings().restoreTime());
+    worlds.load(previous.worlds(), setup.now());
+    commits.stored().loaded();
+    timers.startSingleTimer(new TakeoverTimeout(), setup.settings().takeoverTimeout());
     setup
         .membership()
         .subscribe(
@@ -242,7 +242,7 @@ public final class SystemActor {
         .onMessage(SubscriptionExpired.class, m -> handle(() -> requests.onSubscriptionExpired(m)))
         .onMessage(CreatorProbed.class, m -> handle(() -> requests.onCreatorProbed(m)))
         .onMessage(UpdateReturned.class, m -> handle(() -> subscriptions.onReturned(m)))
-        .onMessage(RestoreTimeout.class, m -> handle(this::onRestoreTimeout))
+        .onMessage(TakeoverTimeout.class, m -> handle(this::onTakeoverTimeout))
         .onMessage(Stored.class, this::onStored)
         .onMessage(WriteOverdue.class, m -> handle(commits::overdue))
         .build();
@@ -253,7 +253,7 @@ public final class SystemActor {
       if (!(received.message() instanceof SystemMessage.Request request)) {
         return commit(dispatch(received.message()));
       }
-      if (isRestoring) {
+      if (isTakingOver) {
         return stash(waiting, received);
       }
       if (commits.isOverdue() && requests.readsOnlyCommitted(request)) {
@@ -307,10 +307,10 @@ public final class SystemActor {
     return commit(NO_REPLY);
   }
 
-  private void onRestoreTimeout() {
-    if (isRestoring) {
+  private void onTakeoverTimeout() {
+    if (isTakingOver) {
       context.getLog().info("system: not all hosts and procs have reported yet after the takeover");
-      worlds.restoreTimedOut(setup.now());
+      worlds.takeoverTimedOut(setup.now());
     }
   }
 
@@ -358,11 +358,11 @@ public final class SystemActor {
   }
 
   /**
-   * Returns the behaviour after an input. Releases the stashed requests once the state is restored.
+   * Returns the behaviour after an input. Releases the stashed requests once the takeover is over.
    */
   private Behavior<ControlPlaneCommand> next() {
-    if (isRestoring && worlds.isRestored()) {
-      isRestoring = false;
+    if (isTakingOver && worlds.hasTakenOver()) {
+      isTakingOver = false;
       context.getLog().info("system: the control plane is ready");
       waiting.forEach(context.getSelf()::tell);
       waiting.clear();

@@ -118,7 +118,7 @@ class TakeoverTest {
   }
 
   @Test
-  @DisplayName("SA-19: after a takeover, users wait no longer than the restore time")
+  @DisplayName("SA-19: after a takeover, users wait no longer than the takeover timeout")
   void usersDoNotWaitForever() {
     TestPlane first = new TestPlane(KIT);
     TestProbe<HostMessage> host = first.host("h");
@@ -131,7 +131,7 @@ class TakeoverTest {
     next.isPolled("h", host);
     var waiting = next.askSnapshot(SnapshotFilter.all());
     next.expectNoMessage(waiting);
-    next.timePasses(TestPlane.RESTORE_TIME);
+    next.timePasses(TestPlane.TAKEOVER_TIMEOUT);
 
     assertThat(waiting.receiveMessage().worlds().get(0).status())
         .isInstanceOf(WorldStatus.Unhealthy.class);
@@ -147,7 +147,7 @@ class TakeoverTest {
 
     for (int repetition = 0; repetition < 3; repetition++) {
       plane.system.tell(poison);
-      plane.timePasses(TestPlane.RESTORE_TIME.multipliedBy(2));
+      plane.timePasses(TestPlane.TAKEOVER_TIMEOUT.multipliedBy(2));
 
       assertThat(plane.store.records()).extracting(WorldRecord::world).containsExactly(TRAIN);
       assertThat(caller.expectMessageClass(Unavailable.class).reason())
@@ -170,7 +170,7 @@ class TakeoverTest {
     for (int repetition = 0; repetition < 4; repetition++) {
       TestProbe<Ack> ask = KIT.createTestProbe();
       plane.system.tell(new HostReport.AckRequested(poison, ask.ref()));
-      plane.timePasses(TestPlane.RESTORE_TIME.multipliedBy(2));
+      plane.timePasses(TestPlane.TAKEOVER_TIMEOUT.multipliedBy(2));
     }
 
     assertThat(plane.snapshot().epoch()).isEqualTo(3);
@@ -203,7 +203,7 @@ class TakeoverTest {
     for (int i = 0; i <= MAX_WAITING; i++) {
       next.askSnapshot(SnapshotFilter.all());
     }
-    next.timePasses(TestPlane.RESTORE_TIME);
+    next.timePasses(TestPlane.TAKEOVER_TIMEOUT);
 
     assertThat(next.snapshot().epoch()).isEqualTo(2);
   }

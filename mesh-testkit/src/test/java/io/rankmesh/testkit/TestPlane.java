@@ -63,7 +63,7 @@ final class TestPlane {
   static final Duration RECOVERY = Duration.ofMinutes(10);
   static final Duration SPAWN_ANSWER = Duration.ofSeconds(2);
   static final Duration SUBSCRIPTION_TIMEOUT = Duration.ofSeconds(20);
-  static final Duration RESTORE_TIME = Duration.ofSeconds(5);
+  static final Duration TAKEOVER_TIMEOUT = Duration.ofSeconds(5);
   static final Duration PROC_TIMEOUT = Duration.ofSeconds(2);
 
   /** The nodes that were downed, in order. Downing fails for names that start with bad-. */

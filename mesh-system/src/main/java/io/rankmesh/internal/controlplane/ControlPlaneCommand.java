@@ -47,7 +47,7 @@ public sealed interface ControlPlaneCommand extends DeadLetterSuppression {
   /** Asks a host to announce itself and its procs. */
   record PollHost(MembershipEvent.HostUp host) implements ControlPlaneCommand {}
 
-  record RestoreTimeout() implements ControlPlaneCommand {}
+  record TakeoverTimeout() implements ControlPlaneCommand {}
 
   /**
    * A write to the store is taking too long, so the control plane stops making requests wait for

@@ -41,7 +41,7 @@ import java.util.TreeMap;
 
 /**
  * Passes what the cluster, hosts and procs report to {@link Worlds}. Reports are handled even
- * during a takeover, because they restore the state. A handler's {@link Runnable} sends the reply,
+ * during a takeover, because they complete the state. A handler's {@link Runnable} sends the reply,
  * and runs once the changes are stored.
  */
 public final class Reports {

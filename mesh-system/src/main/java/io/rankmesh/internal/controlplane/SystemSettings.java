@@ -16,7 +16,7 @@ import java.util.List;
  * @param announceInterval interval between requests to a new host to announce itself
  * @param hostReportInterval interval at which the procs of a host are compared with the goals
  * @param spawnReplyTimeout how long a host may take to reply to a start request before it is resent
- * @param restoreTime how long requests wait for procs to rejoin after a failover
+ * @param takeoverTimeout how long requests wait for procs to rejoin after a failover
  * @param subscriptionTimeout how long a subscription lasts without renewal
  * @param silentCreatorTimeout how long a world outlasts a creator that may only be paused
  * @param slowWriteThreshold how long requests wait for a write before they are served without it
@@ -30,7 +30,7 @@ public record SystemSettings(
     Duration spawnReplyTimeout,
     Duration subscriptionTimeout,
     Duration silentCreatorTimeout,
-    Duration restoreTime,
+    Duration takeoverTimeout,
     Duration slowWriteThreshold,
     int waitingRequests) {
   private static final String EVICTION = "world-eviction-timeout";
@@ -66,7 +66,7 @@ public record SystemSettings(
         in.positiveDuration("advanced.spawn-retry-interval"),
         in.positiveDuration("subscription-timeout"),
         in.duration("silent-creator-timeout"),
-        in.positiveDuration("advanced.restore-time"),
+        in.positiveDuration("advanced.takeover-timeout"),
         in.positiveDuration("advanced.slow-write-threshold"),
         in.integer("advanced.max-waiting-requests", 1, Integer.MAX_VALUE));
   }

@@ -44,8 +44,8 @@ final class Incident {
   }
 
   /** Adds failures that have ended at {@code end}, and are known only from a snapshot. */
-  void restore(long end, List<FailureGroup> groups) {
-    failures.restore(groups);
+  void load(long end, List<FailureGroup> groups) {
+    failures.load(groups);
     groups.forEach(group -> ranks.or(RankSets.bits(group.ranks())));
     to = Math.max(to, end);
   }

@@ -144,9 +144,7 @@ final class Timeline {
       lastFailure = missed.stream().map(FailureGroup::last).max(Instant::compareTo).orElseThrow();
       incident =
           Optional.of(new Incident(now - Math.max(0, Duration.between(first, at).toMillis())));
-      incident
-          .get()
-          .restore(now - Math.max(0, Duration.between(lastFailure, at).toMillis()), missed);
+      incident.get().load(now - Math.max(0, Duration.between(lastFailure, at).toMillis()), missed);
       isRecovering = true;
     }
     incident.ifPresent(open -> open.explain(problems));

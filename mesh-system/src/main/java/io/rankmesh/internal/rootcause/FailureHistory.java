@@ -157,7 +157,7 @@ public final class FailureHistory {
   }
 
   /** Adds failures from a previous control plane or an earlier state. */
-  public void restore(List<FailureGroup> before) {
+  public void load(List<FailureGroup> before) {
     for (FailureGroup group : before) {
       Entry entry = new Entry(group.first());
       group.ranks().stream().forEach(entry.ranks::set);

@@ -87,7 +87,7 @@ class SystemSettingsTest {
     "change-timeout, 0s",
     "advanced.spawn-retry-interval, 0s",
     "subscription-timeout, 0s",
-    "advanced.restore-time, 0s",
+    "advanced.takeover-timeout, 0s",
     "completed-world-retention, 0s",
     "advanced.retry-interval, 0s",
     "advanced.max-waiting-requests, 0",

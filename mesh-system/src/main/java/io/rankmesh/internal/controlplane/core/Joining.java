@@ -116,7 +116,7 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
    */
   private boolean awaitsStopRequest(JoinRequest request) {
     long incarnation = request.incarnation().number();
-    return state.shutdown(request.proc().world()).filter(WorldShutdown::isRestored).isPresent()
+    return state.shutdown(request.proc().world()).filter(WorldShutdown::isInherited).isPresent()
         && state.slot(request.proc()).filter(slot -> slot.incarnation() == incarnation).isPresent();
   }
 

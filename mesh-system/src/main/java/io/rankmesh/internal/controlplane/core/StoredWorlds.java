@@ -49,8 +49,8 @@ public final class StoredWorlds {
     this.worlds = worlds;
   }
 
-  /** Fills the cache with the worlds that were restored from the store after a takeover. */
-  public void restored() {
+  /** Fills the cache with the worlds that were loaded from the store in a takeover. */
+  public void loaded() {
     for (WorldSnapshot world : worlds.snapshot(SnapshotFilter.all())) {
       published.apply(
           new WorldUpdate.Changed(world.ref(), world.procs(), world.pending(), Optional.of(world)));
@@ -68,7 +68,7 @@ public final class StoredWorlds {
    */
   void saving(List<WorldRecord> records) {
     records.forEach(record -> writing.add(record.world()));
-    if (worlds.isRestored() && !(isKnown && records.isEmpty())) {
+    if (worlds.hasTakenOver() && !(isKnown && records.isEmpty())) {
       Predicate<WorldId> isNoted = world -> !isKnown || writing.contains(world);
       afterWrite = Optional.of(new Hosts(worlds.hostsOf(isNoted), worlds.drainingHosts()));
     }

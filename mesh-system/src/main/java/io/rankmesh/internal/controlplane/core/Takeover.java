@@ -57,7 +57,7 @@ final class Takeover {
    * @param replaced removes a host that a newer record has replaced. Records are stored one by one,
    *     so an older one may still name it.
    */
-  void restore(List<WorldRecord> records, Consumer<ClusterNode> replaced, Instant now) {
+  void load(List<WorldRecord> records, Consumer<ClusterNode> replaced, Instant now) {
     isOver = false;
     isClusterKnown = false; // even without records, the cluster may have idle hosts
     boolean areConsistent = true;
@@ -97,11 +97,11 @@ final class Takeover {
       record
           .ending()
           .or(() -> everything)
-          .ifPresent(ending -> shutdowns.restore(record.world(), ending));
+          .ifPresent(ending -> shutdowns.inherit(record.world(), ending));
     }
 
     // Resume the stop of the whole mesh last, because its deadline depends on those of the worlds.
-    everything.ifPresent(ending -> shutdowns.restore(WorldId.SYSTEM, ending));
+    everything.ifPresent(ending -> shutdowns.inherit(WorldId.SYSTEM, ending));
   }
 
   /**
@@ -145,7 +145,7 @@ final class Takeover {
 
   /**
    * Returns whether the nodes of the cluster are known, every host has reported and every proc has
-   * rejoined, or the restore timeout has expired.
+   * rejoined, or the takeover timeout has expired.
    */
   boolean isOver() {
     while (!awaited.isEmpty() && !awaitsProcs(awaited.peek())) {
@@ -195,7 +195,7 @@ final class Takeover {
     return unconfirmed.contains(node);
   }
 
-  /** Completes the restoration. Procs that have not rejoined are unreachable until they do. */
+  /** Completes the takeover. Procs that have not rejoined are unreachable until they do. */
   void timedOut(Instant now) {
     finish();
     awaited.removeIf(world -> hasTerminated(world) || !world.isConverging());

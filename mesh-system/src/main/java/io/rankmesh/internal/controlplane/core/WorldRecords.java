@@ -126,7 +126,7 @@ record WorldRecords(MeshState state) {
     WorldState world = state.worldOrAwaiting(record.world());
     world.request(record.request());
     world.status(record.status());
-    world.goal().restore(record.restarts());
+    world.goal().load(record.restarts());
 
     record.hosts().forEach(host -> world.hosts().add(host.rank(), known(host.host())));
     for (WorldRecord.Ranks some : record.ranks()) {
@@ -134,7 +134,7 @@ record WorldRecords(MeshState state) {
     }
     world.group(record.group());
     record.deaths().forEach(world.budget()::spend);
-    world.failures().restore(record.failures());
+    world.failures().load(record.failures());
     if (record.status().isUp()) {
       world.failures().recovered(now);
     }

@@ -153,9 +153,9 @@ public final class Worlds {
 
   // Takeover
 
-  /** Restores the state that the previous control plane has stored. Must be the first call. */
-  public void restore(List<WorldRecord> records, Instant now) {
-    takeover.restore(records, node -> hosts.removed(node, now), now);
+  /** Loads the state that the previous control plane has stored. Must be the first call. */
+  public void load(List<WorldRecord> records, Instant now) {
+    takeover.load(records, node -> hosts.removed(node, now), now);
     drains.restartDeadline();
     state
         .unconfirmedStops()
@@ -176,15 +176,15 @@ public final class Worlds {
   }
 
   /**
-   * Returns whether all hosts and procs of the previous control plane have reported, or the restore
-   * timeout has expired.
+   * Returns whether all hosts and procs of the previous control plane have reported, or the
+   * takeover timeout has expired.
    */
-  public boolean isRestored() {
+  public boolean hasTakenOver() {
     return takeover.isOver();
   }
 
-  /** Completes the restoration. Procs that have not reported by now count as unreachable. */
-  public void restoreTimedOut(Instant now) {
+  /** Completes the takeover. Procs that have not reported by now count as unreachable. */
+  public void takeoverTimedOut(Instant now) {
     takeover.timedOut(now);
   }
 

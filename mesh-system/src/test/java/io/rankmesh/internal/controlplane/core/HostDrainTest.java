@@ -75,7 +75,7 @@ class HostDrainTest {
     scene.drain("q");
     scene.movesControlPlane();
     scene.present("p", "q", "r");
-    scene.restoreTimeIsOver();
+    scene.takeoverTimesOut();
     scene.forgetEffects();
 
     scene.create(EVAL, 3, 1);

@@ -55,8 +55,8 @@ class LateMessagesTest {
   }
 
   @Test
-  @DisplayName("SA-21: a late join does not restore a world that has ended")
-  void aLateJoinDoesNotRestoreAWorld() {
+  @DisplayName("SA-21: a late join does not revive a world that has ended")
+  void aLateJoinDoesNotReviveAWorld() {
     scene.poolHosts("p");
     scene.create(TRAIN, 2, 2);
     long incarnation = scene.incarnationOf(FIRST);

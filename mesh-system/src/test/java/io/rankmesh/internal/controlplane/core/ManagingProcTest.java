@@ -237,7 +237,7 @@ class ManagingProcTest {
 
     scene.ownerIsLost(OWNER);
     assertThat(scene.effects()).containsExactly(new Effect.AwaitOwner(OWNER));
-    scene.restoreTimeIsOver();
+    scene.takeoverTimesOut();
     scene.ownerIsLost(OWNER);
 
     assertThat(scene.all(Effect.StopWorldOnHost.class))

@@ -50,7 +50,7 @@ class MovedControlPlaneTest {
     scene.join(FIRST, scene.incarnationOf(FIRST));
     scene.forgetEffects();
 
-    scene.restoreTimeIsOver();
+    scene.takeoverTimesOut();
     assertThat(scene.ended()).isEmpty();
     scene.rejoinIsDue(TRAIN);
     assertThat(scene.ended()).containsExactly("q: train[1]");
@@ -92,18 +92,18 @@ class MovedControlPlaneTest {
 
     scene.poolHosts("p", "q");
     assertThat(scene.all(Effect.StopWorldOnHost.class)).hasSize(2);
-    scene.restoreTimeIsOver();
+    scene.takeoverTimesOut();
     scene.graceIsOver(TRAIN);
     assertThat(scene.events()).containsExactly(new WorldEvent.Stopped(TRAIN));
   }
 
   @Test
   @DisplayName(
-      "SA-19: a host that announces itself after the restore time still receives its requests")
+      "SA-19: a host that announces itself after the takeover timeout still receives its requests")
   void aLateHostReceivesItsRequests() {
     scene.movesControlPlane();
-    scene.restoreTimeIsOver();
-    assertThat(scene.worlds.isRestored()).isTrue();
+    scene.takeoverTimesOut();
+    assertThat(scene.worlds.hasTakenOver()).isTrue();
     scene.forgetEffects();
     scene.poolHosts("p");
 

@@ -297,7 +297,7 @@ class ProgramWorldsTest {
     scene.movesControlPlane();
     join(2, 3);
 
-    assertThat(scene.worlds.isRestored()).isFalse(); // the hosts have not reported
+    assertThat(scene.worlds.hasTakenOver()).isFalse(); // the hosts have not reported
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
     assertThat(scene.snapshot(TRAIN).pending())
         .extracting(Object::toString)
@@ -455,7 +455,7 @@ class ProgramWorldsTest {
 
     scene.movesControlPlane();
     scene.poolHosts("akka://mesh@10.0.0.3:25520");
-    scene.restoreTimeIsOver();
+    scene.takeoverTimesOut();
     scene.restart(TRAIN, 3);
 
     assertThat(scene.spawned()).isEmpty();
@@ -472,7 +472,7 @@ class ProgramWorldsTest {
 
     scene.movesControlPlane();
     scene.poolHosts("akka://mesh@10.0.0.3:25520");
-    scene.restoreTimeIsOver();
+    scene.takeoverTimesOut();
     assertThat(scene.spawned()).isEmpty();
 
     scene.programsHaveEnded(TRAIN);

@@ -69,7 +69,7 @@ class RankStateTest {
     programs.exits(TRAIN.proc(1), 0);
     programs.restart(TRAIN, 2);
     programs.poolHosts(HOST);
-    programs.restoreTimeIsOver();
+    programs.takeoverTimesOut();
     programs.rejoinIsDue(TRAIN);
     programs.removed(HOST);
 
@@ -77,7 +77,7 @@ class RankStateTest {
     respawning.movesControlPlane();
     respawning.join(TRAIN, 1);
     respawning.poolHosts(HOST);
-    respawning.restoreTimeIsOver();
+    respawning.takeoverTimesOut();
     respawning.rejoinIsDue(TRAIN);
     respawning.exits(FIRST, 1);
     respawning.exits(FIRST, 1);

@@ -111,7 +111,7 @@ final class Scene {
     epoch = new Epoch(epoch.value() + 1);
     worlds = new Worlds(epoch, LIMITS, transitions::add);
     forgetEffects();
-    worlds.restore(List.copyOf(records.values()), now);
+    worlds.load(List.copyOf(records.values()), now);
     keep();
   }
 
@@ -120,8 +120,8 @@ final class Scene {
     keep();
   }
 
-  void restoreTimeIsOver() {
-    worlds.restoreTimedOut(now);
+  void takeoverTimesOut() {
+    worlds.takeoverTimedOut(now);
     keep();
   }
 

@@ -205,7 +205,7 @@ class ServicesTest {
     WorldRef before = scene.ref(TRAIN);
 
     scene.movesControlPlane();
-    scene.restoreTimeIsOver();
+    scene.takeoverTimesOut();
     Stream.of("a", "b", "c").forEach(node -> declares(node, SHAPE));
     assertThat(scene.ended()).isEmpty();
     hostsObey();

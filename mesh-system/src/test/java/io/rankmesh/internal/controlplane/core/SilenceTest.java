@@ -138,7 +138,7 @@ class SilenceTest {
     scene.poolHosts("p");
     scene.join(TRAIN, 1);
 
-    scene.restoreTimeIsOver();
+    scene.takeoverTimesOut();
     scene.rejoinIsDue(TRAIN);
     scene.resubscribes();
     assertThat(scene.status(TRAIN)).isInstanceOf(WorldStatus.Unhealthy.class);
@@ -160,7 +160,7 @@ class SilenceTest {
     scene.movesControlPlane();
     scene.poolHosts("p");
     scene.join(TRAIN, 1);
-    scene.restoreTimeIsOver();
+    scene.takeoverTimesOut();
     scene.forgetEffects();
 
     scene.poolHosts("q");

@@ -265,7 +265,7 @@ class StopEverythingTest {
 
   @Test
   @DisplayName("SA-17: after a failover, the system does not end before its members are known")
-  void aRestoredStopWaitsForTheMembers() {
+  void anInheritedStopWaitsForTheMembers() {
     scene.poolHosts("p");
     scene.create(TRAIN, 1, 1);
     scene.poolHosts("idle");
@@ -284,7 +284,7 @@ class StopEverythingTest {
 
   @Test
   @DisplayName("SA-17: after a failover, the host of a world that was already stopping stops, too")
-  void aRestoredStopReachesEveryHost() {
+  void anInheritedStopReachesEveryHost() {
     scene.poolHosts("p");
     scene.create(TRAIN, 1, 1);
     scene.stop(TRAIN);

@@ -385,7 +385,7 @@ class WorldEventsTest {
     long incarnation = scene.incarnationOf(FIRST);
     scene.movesControlPlane();
     scene.poolHosts("p");
-    scene.restoreTimeIsOver();
+    scene.takeoverTimesOut();
     scene.rejoinIsDue(TRAIN);
 
     scene.join(FIRST, incarnation);

@@ -43,7 +43,7 @@ final class Plane {
   private Worlds worlds;
   private DurableCommits commits;
   private Epoch epoch;
-  private boolean isRestoring;
+  private boolean isTakingOver;
   private boolean isSaving;
   private long writes;
 
@@ -57,33 +57,33 @@ final class Plane {
   }
 
   void start() {
-    mesh.store.takeOver(node, this::restore);
+    mesh.store.takeOver(node, this::load);
   }
 
-  private void restore(Epoch begun, List<WorldRecord> records) {
+  private void load(Epoch begun, List<WorldRecord> records) {
     epoch = begun;
     worlds = new Worlds(epoch, Times.LIMITS);
     commits = new DurableCommits(worlds, this::save, effects::run, event -> {});
-    node.later(Times.RESTORE, this::restoreTimedOut);
-    mesh.clock.say("%s restores", this);
-    worlds.restore(records, now());
-    effects.onRestored(snapshot());
-    commits.stored().restored();
-    isRestoring = !worlds.isRestored();
+    node.later(Times.TAKEOVER_TIMEOUT, this::takeoverTimedOut);
+    mesh.clock.say("%s loads the state", this);
+    worlds.load(records, now());
+    effects.onLoaded(snapshot());
+    commits.stored().loaded();
+    isTakingOver = !worlds.hasTakenOver();
     commit();
     if (isNewest()) {
-      mesh.checker.worlds.restored(snapshot());
+      mesh.checker.worlds.loaded(snapshot());
     }
     view.begin(worlds.hosts().nodes());
     stash.forEach(Runnable::run);
     stash.clear();
   }
 
-  private void restoreTimedOut() {
-    if (isRestoring) {
-      mesh.clock.say("%s: the restore time is over", this);
-      mesh.seen.add("restore time over");
-      worlds.restoreTimedOut(now());
+  private void takeoverTimedOut() {
+    if (isTakingOver) {
+      mesh.clock.say("%s: the takeover has timed out", this);
+      mesh.seen.add("takeover timed out");
+      worlds.takeoverTimedOut(now());
       commit();
     }
   }
@@ -121,8 +121,8 @@ final class Plane {
     return isSaving;
   }
 
-  boolean isRestored() {
-    return worlds != null && !isRestoring;
+  boolean hasTakenOver() {
+    return worlds != null && !isTakingOver;
   }
 
   Epoch epoch() {
@@ -172,7 +172,7 @@ final class Plane {
   void receiveRequest(Runnable message) {
     receive(
         () -> {
-          if (isRestoring) {
+          if (isTakingOver) {
             early.add(message);
           } else {
             message.run();
@@ -186,13 +186,13 @@ final class Plane {
 
   private void commit(Runnable reply) {
     commits.submit(reply, now());
-    if (isNewest() && worlds.isRestored() && !mesh.checker.changes.open().isEmpty()) {
+    if (isNewest() && worlds.hasTakenOver() && !mesh.checker.changes.open().isEmpty()) {
       mesh.checker.changes.review(this).ifPresent(whenStored -> commits.submit(whenStored, now()));
     }
-    if (isRestoring && worlds.isRestored()) {
-      mesh.clock.say("%s: restored", this);
-      mesh.seen.add("restored");
-      isRestoring = false;
+    if (isTakingOver && worlds.hasTakenOver()) {
+      mesh.clock.say("%s: has taken over", this);
+      mesh.seen.add("taken over");
+      isTakingOver = false;
       if (isNewest()) {
         mesh.checker.changes.checkOutcomes(this);
       }
@@ -259,7 +259,7 @@ final class Plane {
 
   /** Returns whether it has stored a complete state, from which it can answer queries. */
   boolean hasStoredState() {
-    return isRestored() && commits.stored().isKnown();
+    return hasTakenOver() && commits.stored().isKnown();
   }
 
   void onCreate(WorldRequest spec, Consumer<UpsertWorldReply> replyTo) {

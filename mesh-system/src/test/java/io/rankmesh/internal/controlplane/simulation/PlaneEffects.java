@@ -126,8 +126,8 @@ final class PlaneEffects {
     }
   }
 
-  /** Keeps the restored state from counting as changes. */
-  void onRestored(List<WorldSnapshot> worlds) {
+  /** Keeps the loaded state from counting as changes. */
+  void onLoaded(List<WorldSnapshot> worlds) {
     worlds.forEach(
         world ->
             published.apply(

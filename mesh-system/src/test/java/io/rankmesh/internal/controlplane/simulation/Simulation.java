@@ -113,7 +113,7 @@ final class Simulation {
         + ": "
         + mesh.singleton
             .current()
-            .filter(Plane::isRestored)
+            .filter(Plane::hasTakenOver)
             .map(plane -> plane.worlds().progress(change.generation));
   }
 

@@ -41,7 +41,7 @@ class SimulationTest {
         .contains("StopHost", "Reply", "StartDeadline", "CancelDeadline", "TerminateSystem")
         .contains("Created", "Live", "Unhealthy", "ProcJoined", "ProcLost", "ProcCompleted")
         .contains("Stopped", "Evicted", "overlap", "repeated", "forgotten")
-        .contains("restored", "restore time over", "Updating", "shared JVM")
+        .contains("taken over", "takeover timed out", "Updating", "shared JVM")
         .contains("stale client", "long outage", "large record", "query during an overdue write");
     for (String change : List.of("Restart", "Move", "Drain")) {
       assertThat(seen)

@@ -68,11 +68,11 @@ final class Singleton {
     return current;
   }
 
-  /** Returns whether the newest control plane has taken over, is restored and can act. */
+  /** Returns whether the newest control plane has taken over and can act. */
   boolean isPresent() {
     return current
         .filter(plane -> plane.node.isRunning() && cluster.isInMajority(plane.node))
-        .filter(plane -> plane.isRestored() && cluster.reachesMajority(plane.node))
+        .filter(plane -> plane.hasTakenOver() && cluster.reachesMajority(plane.node))
         .filter(plane -> !store.isFull())
         .isPresent();
   }

@@ -44,7 +44,7 @@ final class Times {
   static final long TOLERATED_OUTAGE = 600_000;
 
   static final long RESTART_WINDOW = 300_000;
-  static final long RESTORE = 5_000;
+  static final long TAKEOVER_TIMEOUT = 5_000;
   static final long SPAWN_ANSWER = 2_000;
   static final long ANNOUNCE = 500;
   static final long HOST_REPORT = 10_000;

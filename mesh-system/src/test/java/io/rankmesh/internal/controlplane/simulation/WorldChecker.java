@@ -25,7 +25,7 @@ final class WorldChecker {
   private static final long CALM = 15_000;
 
   /** The maximum time for which a world may exist after its deadline, even with a takeover. */
-  private static final long LATE = Times.RESTORE + Times.CLOCK_SKEW_MOST + 3_000;
+  private static final long LATE = Times.TAKEOVER_TIMEOUT + Times.CLOCK_SKEW_MOST + 3_000;
 
   /** The time in which a control plane hears of a failure and stores its deadline. */
   private static final long TOLD_WITHIN = 5_000;
@@ -159,13 +159,13 @@ final class WorldChecker {
         history,
         history.lastWhole / 1000.0);
     check(
-        hasGivenUp || history.evictedAt - history.restoredAt >= Times.EVICTION / 2,
+        hasGivenUp || history.evictedAt - history.loadedAt >= Times.EVICTION / 2,
         "%s is evicted for the time in which there was no control plane",
         history);
   }
 
   /** Checks that each world reported to a user still exists after a takeover. */
-  void restored(List<WorldSnapshot> worlds) {
+  void loaded(List<WorldSnapshot> worlds) {
     for (WorldHistory history : newest.values()) {
       Optional<WorldSnapshot> world =
           worlds.stream().filter(some -> of(some.labels()) == history).findAny();
@@ -174,7 +174,7 @@ final class WorldChecker {
           "%s is not there after the takeover: %s",
           history,
           world);
-      history.restoredAt = mesh.clock.now();
+      history.loadedAt = mesh.clock.now();
       boolean hadDeadline = world.flatMap(some -> some.problems().keptUntil()).isPresent();
       history.timeAfterTakeover = history.recoveryMillis() / (hadDeadline ? 2 : 1);
     }

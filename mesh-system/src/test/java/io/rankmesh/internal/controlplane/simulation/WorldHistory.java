@@ -36,8 +36,8 @@ final class WorldHistory {
   /** The time after a takeover in which the world is not evicted. */
   long timeAfterTakeover;
 
-  /** The time at which a control plane last restored it. */
-  long restoredAt = Long.MIN_VALUE / 2;
+  /** The time at which a control plane last loaded it. */
+  long loadedAt = Long.MIN_VALUE / 2;
 
   private final Mesh mesh;
   private final List<SimulatedProc> begun = new ArrayList<>();

@@ -200,11 +200,11 @@ public final class Shutdowns {
   }
 
   /**
-   * Begins or restores a shutdown. It fails the changes in progress and awaits the world's hosts.
+   * Begins or inherits a shutdown. It fails the changes in progress and awaits the world's hosts.
    */
-  private WorldShutdown begin(WorldId id, Ending ending, boolean isRestored) {
+  private WorldShutdown begin(WorldId id, Ending ending, boolean isInherited) {
     long newestIncarnation = state.world(id).map(state::newestIncarnation).orElse(ProcSlot.NEVER);
-    WorldShutdown shutdown = new WorldShutdown(id, newestIncarnation, ending, isRestored);
+    WorldShutdown shutdown = new WorldShutdown(id, newestIncarnation, ending, isInherited);
     state.changes(id).orElseThrow().fail(any -> true, shutdown.interruption());
     state.add(shutdown);
     startDeadline(id);
@@ -284,7 +284,7 @@ public final class Shutdowns {
    * Continues a stop that was in progress at the time of the failover. Which hosts and procs were
    * already notified is unknown, so all are notified again when they report.
    */
-  public void restore(WorldId id, Ending ending) {
+  public void inherit(WorldId id, Ending ending) {
     begin(id, ending, true);
   }
 

@@ -124,7 +124,7 @@ public final class WorldGoal {
     return byGoal.map(WorldRecord.Restart::new);
   }
 
-  public void restore(List<WorldRecord.Restart> restarts) {
+  public void load(List<WorldRecord.Restart> restarts) {
     for (WorldRecord.Restart restart : restarts) {
       restart.ranks().stream().forEach(rank -> set(rank, restart.goal()));
     }

@@ -32,7 +32,7 @@ public final class WorldShutdown {
   private final WorldId world;
 
   private final long newestIncarnation;
-  private final boolean isRestored;
+  private final boolean isInherited;
   private final Map<ProcId, Incarnation> requested = new HashMap<>();
   private final Map<ProcId, ClusterNode> awaitedProcs = new TreeMap<>();
   private final Map<String, ClusterNode> awaitedHosts = new TreeMap<>();
@@ -47,15 +47,15 @@ public final class WorldShutdown {
 
   /**
    * @param newestIncarnation the newest incarnation number of the world's procs
-   * @param isRestored whether the stop began under a previous control plane. Which procs and hosts
+   * @param isInherited whether the stop began under a previous control plane. Which procs and hosts
    *     were notified is then unknown.
    */
-  public WorldShutdown(WorldId world, long newestIncarnation, Ending ending, boolean isRestored) {
+  public WorldShutdown(WorldId world, long newestIncarnation, Ending ending, boolean isInherited) {
     this.newestIncarnation = newestIncarnation;
     this.world = world;
     this.ending = ending;
-    this.isRestored = isRestored;
-    this.awaitsMembers = isRestored && world.equals(WorldId.SYSTEM);
+    this.isInherited = isInherited;
+    this.awaitsMembers = isInherited && world.equals(WorldId.SYSTEM);
   }
 
   public WorldId world() {
@@ -75,7 +75,7 @@ public final class WorldShutdown {
     ending = new Ending(ending.evictedFor(), ending.everything(), Optional.of(gracePeriod));
   }
 
-  /** Returns the state of the world when the stop began; empty if the stop was restored. */
+  /** Returns the state of the world when the stop began; empty if the stop was inherited. */
   public Optional<WorldSnapshot> before() {
     return before;
   }
@@ -84,8 +84,8 @@ public final class WorldShutdown {
     before = Optional.of(state);
   }
 
-  public boolean isRestored() {
-    return isRestored;
+  public boolean isInherited() {
+    return isInherited;
   }
 
   /**

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A control plane that restores the records of its predecessor (SA-19). */
-class RestoreTest {
+/** A control plane that loads the records of its predecessor (SA-19). */
+class TakeoverTest {
   private static final ProcId FIRST = TRAIN.proc(0);
   private static final ProcId LAST = TRAIN.proc(3);
   private static final Labels LABELS = Labels.of("team", "a");
@@ -46,8 +46,8 @@ class RestoreTest {
   }
 
   @Test
-  @DisplayName("SA-19: shape, labels, hosts and status of a world are restored after a takeover")
-  void theWorldIsRestored() {
+  @DisplayName("SA-19: shape, labels, hosts and status of a world survive a takeover")
+  void theWorldSurvives() {
     scene.join(TRAIN, 4);
     WorldSnapshot before = scene.snapshot(TRAIN);
     scene.movesControlPlane();
@@ -57,13 +57,13 @@ class RestoreTest {
     assertThat(after.shape()).isEqualTo(before.shape());
     assertThat(after.hosts()).isEqualTo(before.hosts());
     assertThat(after.status()).isEqualTo(new WorldStatus.Live());
-    assertThat(scene.worlds.isRestored()).isFalse();
+    assertThat(scene.worlds.hasTakenOver()).isFalse();
 
     scene.poolHosts("p", "q");
     scene.join(TRAIN, 4);
 
     assertThat(scene.snapshot(TRAIN).procs()).isEqualTo(before.procs());
-    assertThat(scene.worlds.isRestored()).isTrue();
+    assertThat(scene.worlds.hasTakenOver()).isTrue();
     assertThat(scene.events()).isEmpty();
     assertThat(scene.deadlines()).isEmpty();
   }
@@ -183,8 +183,8 @@ class RestoreTest {
   }
 
   @Test
-  @DisplayName("SA-19: the cause of a lost rank is restored after a takeover")
-  void theCauseIsRestored() {
+  @DisplayName("SA-19: the cause of a lost rank survives a takeover")
+  void theCauseSurvives() {
     scene.join(TRAIN, 4);
     scene.exits(LAST, 137);
     scene.movesControlPlane();
@@ -202,7 +202,7 @@ class RestoreTest {
         .forEach(rank -> scene.join(TRAIN.proc(rank), scene.incarnationOf(TRAIN.proc(rank))));
     scene.exits(LAST, 137);
 
-    assertThat(scene.worlds.isRestored()).isTrue();
+    assertThat(scene.worlds.hasTakenOver()).isTrue();
     assertThat(scene.status(TRAIN)).isInstanceOf(WorldStatus.Unhealthy.class);
     assertThat(scene.events())
         .extracting(event -> event.getClass().getSimpleName())
@@ -222,16 +222,16 @@ class RestoreTest {
 
   @Test
   @DisplayName(
-      "SA-19: procs that have not joined after the restore time make their world unhealthy")
+      "SA-19: procs that have not joined after the takeover timeout make their world unhealthy")
   void missingProcsMakeTheirWorldUnhealthy() {
     scene.join(TRAIN, 4);
     scene.movesControlPlane();
     scene.poolHosts("p", "q");
     List.of(0, 1, 2)
         .forEach(rank -> scene.join(TRAIN.proc(rank), scene.incarnationOf(TRAIN.proc(rank))));
-    scene.restoreTimeIsOver();
+    scene.takeoverTimesOut();
 
-    assertThat(scene.worlds.isRestored()).isTrue();
+    assertThat(scene.worlds.hasTakenOver()).isTrue();
     assertThat(scene.status(TRAIN)).isInstanceOf(WorldStatus.Unhealthy.class);
     assertThat(scene.deadlines()).isEmpty();
     scene.rejoinIsDue(TRAIN);
@@ -294,7 +294,7 @@ class RestoreTest {
     scene.movesControlPlane();
     scene.poolHosts("p", "q");
 
-    assertThat(scene.worlds.isRestored()).isTrue();
+    assertThat(scene.worlds.hasTakenOver()).isTrue();
   }
 
   @Test
@@ -306,10 +306,10 @@ class RestoreTest {
     hostless.stop(TRAIN);
     hostless.movesControlPlane();
 
-    assertThat(hostless.worlds.isRestored()).isFalse();
+    assertThat(hostless.worlds.hasTakenOver()).isFalse();
     hostless.join(FIRST, 1);
     hostless.answers(FIRST);
-    assertThat(hostless.worlds.isRestored()).isTrue();
+    assertThat(hostless.worlds.hasTakenOver()).isTrue();
   }
 
   @ParameterizedTest
@@ -332,12 +332,12 @@ class RestoreTest {
     reused.forgetEffects();
 
     if (timesOut) {
-      reused.restoreTimeIsOver();
+      reused.takeoverTimesOut();
     } else {
       reused.join(Scene.EVAL, 1);
     }
 
-    assertThat(reused.worlds.isRestored()).isTrue();
+    assertThat(reused.worlds.hasTakenOver()).isTrue();
     assertThat(reused.events()).noneMatch(WorldEvent.Stopped.class::isInstance);
   }
 
