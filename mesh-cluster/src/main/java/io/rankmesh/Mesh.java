@@ -353,10 +353,10 @@ public final class Mesh implements Extension, AutoCloseable {
    *
    * <p>The subscription is renewed every {@code mesh.client.advanced.subscription-renewal}. Each
    * event is delivered at most once, and events arrive in the order in which the control plane has
-   * learned of them. A checkpoint can therefore follow the loss of its rank. After a control plane
-   * failover or a network failure, the changes since the last event are delivered as events. These
-   * cover only the latest incarnation of each proc, and the end of each world that no longer
-   * exists. The full state is delivered again only if the whole mesh was restarted.
+   * learned of them. A checkpoint can therefore follow the loss of its rank. After a takeover of
+   * the control plane or a network failure, the changes since the last event are delivered as
+   * events. These cover only the latest incarnation of each proc, and the end of each world that no
+   * longer exists. The full state is delivered again only if the whole mesh was restarted.
    *
    * @param consumer called sequentially; if it blocks for longer than {@code
    *     mesh.system.subscription-timeout}, it misses events as in a network failure. If it throws,

@@ -23,7 +23,7 @@ public final class World extends WorldSlice {
   /**
    * Returns the procs of this world as this node knows them now, in rank order. A lost proc stays
    * in the list until its replacement has joined. A program that has exited before a control plane
-   * failover may be missing.
+   * takeover may be missing.
    */
   public List<ProcInfo> procs() {
     return client().locations().procs();

@@ -11,7 +11,7 @@ import java.util.function.DoubleSupplier;
 enum Metric {
   AGE("mesh.refresh.age", "Time since these metrics were last refreshed."),
   CONTROL_PLANE_UP("mesh.control.plane.up", "1 if the control plane replies to this node, else 0."),
-  CONTROL_PLANE_EPOCH("mesh.control.plane.epoch", "Increases at each start and failover."),
+  CONTROL_PLANE_EPOCH("mesh.control.plane.epoch", "Increases at each start and takeover."),
   HOSTS("mesh.hosts", "Hosts by state."),
   WORLDS("mesh.worlds", "Worlds by status."),
   WORLD_RANKS("mesh.world.ranks", "Ranks of each world by state."),

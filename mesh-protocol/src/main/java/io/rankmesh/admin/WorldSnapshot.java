@@ -234,7 +234,7 @@ public record WorldSnapshot(
    * @param count number of ranks, at least 1
    * @param activity the phase, as text
    * @param end how the ranks have ended, if they ended before joining, or before rejoining after a
-   *     control plane failover
+   *     takeover of the control plane
    * @param lostIncarnation incarnation number of their newest lost incarnation, or 0
    * @param endedIncarnation number of their newest incarnation if it has ended, as planned or not;
    *     otherwise 0

@@ -28,7 +28,7 @@ import io.rankmesh.internal.controlplane.ControlPlaneCommand.UpdateReturned;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.WriteOverdue;
 import io.rankmesh.internal.controlplane.ControlPlaneSetup;
 import io.rankmesh.internal.controlplane.EffectRunner;
-import io.rankmesh.internal.controlplane.Failover;
+import io.rankmesh.internal.controlplane.EpochSupervisor;
 import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.internal.controlplane.Reports;
 import io.rankmesh.internal.controlplane.Requests;
@@ -58,7 +58,7 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>The epoch ends when the mesh has stopped, when a write fails because a newer epoch has begun,
- * or with an exception. After an exception, {@link Failover} begins the next epoch.
+ * or with an exception. After an exception, {@link EpochSupervisor} begins the next epoch.
  *
  * <table>
  *   <caption>The messages of the original</caption>
@@ -101,7 +101,7 @@ public final class SystemActor {
   private final Timers<ControlPlaneCommand> timers;
   private final StashBuffer<ControlPlaneCommand> waiting;
   private final ControlPlaneSetup setup;
-  private final ActorRef<Failover.Poisoned> failover;
+  private final ActorRef<EpochSupervisor.Poisoned> supervisor;
   private final WorldStore.StoredState previous;
   private final Worlds worlds;
   private final Subscriptions subscriptions;
@@ -116,13 +116,13 @@ public final class SystemActor {
       Timers<ControlPlaneCommand> timers,
       StashBuffer<ControlPlaneCommand> waiting,
       ControlPlaneSetup setup,
-      ActorRef<Failover.Poisoned> failover,
+      ActorRef<EpochSupervisor.Poisoned> supervisor,
       WorldStore.StoredState previous) {
     this.context = context;
     this.timers = timers;
     this.waiting = waiting;
     this.setup = setup;
-    this.failover = failover;
+    this.supervisor = supervisor;
     this.previous = previous;
     this.worlds = new Worlds(previous.epoch(), setup.settings().limits());
     this.subscriptions = new Subscriptions(context.getSelf(), timers, setup);
@@ -142,18 +142,18 @@ public final class SystemActor {
 
   /** Creates the behaviour of the control plane. */
   public static Behavior<SystemMessage> create(ControlPlaneSetup setup) {
-    return Failover.create(setup, failover -> epoch(setup, failover));
+    return EpochSupervisor.create(setup, supervisor -> epoch(setup, supervisor));
   }
 
   private static Behavior<ControlPlaneCommand> epoch(
-      ControlPlaneSetup setup, ActorRef<Failover.Poisoned> failover) {
+      ControlPlaneSetup setup, ActorRef<EpochSupervisor.Poisoned> supervisor) {
     return Behaviors.setup(
         context ->
             Timers.withTimers(
                 timers ->
                     Behaviors.withStash(
                         setup.settings().waitingRequests(),
-                        waiting -> loading(context, timers, waiting, setup, failover))));
+                        waiting -> loading(context, timers, waiting, setup, supervisor))));
   }
 
   private static Behavior<ControlPlaneCommand> loading(
@@ -161,7 +161,7 @@ public final class SystemActor {
       Timers<ControlPlaneCommand> timers,
       StashBuffer<ControlPlaneCommand> waiting,
       ControlPlaneSetup setup,
-      ActorRef<Failover.Poisoned> failover) {
+      ActorRef<EpochSupervisor.Poisoned> supervisor) {
     timers.startSingleTimer(new WriteOverdue(), setup.settings().slowWriteThreshold());
     load(context, setup);
     return ReceiveBuilder.<ControlPlaneCommand>create()
@@ -169,7 +169,7 @@ public final class SystemActor {
             Loaded.class,
             loaded ->
                 waiting.unstashAll(
-                    new SystemActor(context, timers, waiting, setup, failover, loaded.state())
+                    new SystemActor(context, timers, waiting, setup, supervisor, loaded.state())
                         .start()))
         .onMessage(
             Received.class,
@@ -201,7 +201,7 @@ public final class SystemActor {
 
   /**
    * Stashes a message until the takeover is complete. Drops the message if the stash is full; any
-   * failover can lose messages.
+   * takeover can lose messages.
    */
   private static Behavior<ControlPlaneCommand> stash(
       StashBuffer<ControlPlaneCommand> waiting, Received received) {
@@ -264,7 +264,7 @@ public final class SystemActor {
           ? Behaviors.same()
           : commitRequest(dispatch(request));
     } catch (RuntimeException e) {
-      failover.tell(new Failover.Poisoned(received.message(), e));
+      supervisor.tell(new EpochSupervisor.Poisoned(received.message(), e));
       throw e;
     }
   }

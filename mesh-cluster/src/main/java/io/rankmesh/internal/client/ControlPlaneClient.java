@@ -500,7 +500,7 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * Returns the cause to report for a world that is missing after a failover. It counts as stopped
+   * Returns the cause to report for a world that is missing after a takeover. It counts as stopped
    * if this client has asked to stop it.
    */
   TerminationCause whyMissing(WorldRef world) {

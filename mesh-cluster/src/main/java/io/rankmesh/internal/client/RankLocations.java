@@ -113,7 +113,7 @@ public record RankLocations(CachedWorld world) {
 
   /**
    * Returns why the ActorSystem of a JVM proc is gone. Empty if the proc uses its host's node, is
-   * still running, or may yet rejoin after a failover.
+   * still running, or may yet rejoin after a takeover.
    */
   Optional<NodeLost> lossOfNode(ProcInfo proc) {
     if (!proc.address().hasOwnNode()) {

@@ -7,7 +7,7 @@ import java.util.Set;
 
 /**
  * Remembers which worlds a client has recently asked to stop, so that it reports them as stopped if
- * they are missing after a failover. Thread-safe.
+ * they are missing after a takeover. Thread-safe.
  */
 final class RequestedStops {
   private static final int MAX_WORLDS = 1_000;

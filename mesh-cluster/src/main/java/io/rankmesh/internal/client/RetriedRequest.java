@@ -29,7 +29,7 @@ import java.util.function.Function;
 final class RetriedRequest<T> {
   /**
    * The number of undeliverable replies after which the request fails; a single one may be due to a
-   * failover. The timeout can't end these retries, because each transfer of a reply restarts it.
+   * takeover. The timeout can't end these retries, because each transfer of a reply restarts it.
    */
   private static final int MAX_RETURNED = 3;
 

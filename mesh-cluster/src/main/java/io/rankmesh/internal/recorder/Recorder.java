@@ -154,7 +154,7 @@ public final class Recorder {
   }
 
   /**
-   * Renews the subscription when the membership of a control plane node changes. After a failover,
+   * Renews the subscription when the membership of a control plane node changes. After a takeover,
    * the recorder could otherwise miss short jobs.
    */
   private Behavior<Command> onMember(Member member) {

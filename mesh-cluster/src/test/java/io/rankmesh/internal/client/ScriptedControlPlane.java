@@ -47,7 +47,7 @@ public final class ScriptedControlPlane {
     script = Optional.of(new WorldScript(world));
   }
 
-  /** Loses the world and all subscriptions, as if it had been stopped before a failover. */
+  /** Loses the world and all subscriptions, as if it had been stopped before a takeover. */
   void forgetsTheWorld() {
     script = Optional.empty();
     failsOver();

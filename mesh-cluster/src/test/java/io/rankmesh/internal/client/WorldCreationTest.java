@@ -353,7 +353,7 @@ class WorldCreationTest {
   }
 
   @Test
-  @DisplayName("SA-19: a program that has exited during a failover has started")
+  @DisplayName("SA-19: a program that has exited during a takeover has started")
   void aProgramMayExitUnseen() {
     begin(SPEC.withShape("slot=2").withProgram("false"));
 

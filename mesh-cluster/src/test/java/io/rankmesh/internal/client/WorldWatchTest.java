@@ -104,7 +104,7 @@ class WorldWatchTest {
   }
 
   @Test
-  @DisplayName("SA-19: a loss that a failover has hidden is reported when the rank is back")
+  @DisplayName("SA-19: a loss that a takeover has hidden is reported when the rank is back")
   void aMissedLossIsDetected() {
     List<WorldEvent.ProcLost> ends = ends();
     controlPlane.failsOver();
@@ -119,7 +119,7 @@ class WorldWatchTest {
   }
 
   @Test
-  @DisplayName("SA-10: an unreachable proc is not lost, also after a failover")
+  @DisplayName("SA-10: an unreachable proc is not lost, also after a takeover")
   void anUnreachableProcIsNotLost() {
     List<WorldEvent.ProcLost> ends = ends();
     controlPlane.publish(new WorldEvent.ProcUnreachable(rank(1), UNREACHABLE));

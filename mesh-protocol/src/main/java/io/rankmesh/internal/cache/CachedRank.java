@@ -54,7 +54,7 @@ public record CachedRank(
 
   /**
    * Returns whether a process of the rank has run. An exit is enough, because the subscriber may
-   * miss the join during a failover.
+   * miss the join during a takeover.
    */
   public boolean hasStarted() {
     return proc.isPresent()

@@ -26,8 +26,8 @@ public final class ToleratedSilence {
     }
     Duration stableAfter = root.getDuration(STABLE_AFTER);
     Duration margin = root.getString(MARGIN).equals("off") ? stableAfter : root.getDuration(MARGIN);
-    Duration failover = root.getDuration(PAUSE).plus(stableAfter).plus(margin);
-    return Collections.max(List.of(setting, failover));
+    Duration takeover = root.getDuration(PAUSE).plus(stableAfter).plus(margin);
+    return Collections.max(List.of(setting, takeover));
   }
 
   /**

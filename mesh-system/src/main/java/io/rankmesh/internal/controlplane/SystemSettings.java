@@ -16,7 +16,7 @@ import java.util.List;
  * @param announceInterval interval between requests to a new host to announce itself
  * @param hostReportInterval interval at which the procs of a host are compared with the goals
  * @param spawnReplyTimeout how long a host may take to reply to a start request before it is resent
- * @param takeoverTimeout how long requests wait for procs to rejoin after a failover
+ * @param takeoverTimeout how long requests wait for procs to rejoin after a takeover
  * @param subscriptionTimeout how long a subscription lasts without renewal
  * @param silentCreatorTimeout how long a world outlasts a creator that may only be paused
  * @param slowWriteThreshold how long requests wait for a write before they are served without it

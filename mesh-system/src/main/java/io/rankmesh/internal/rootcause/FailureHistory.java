@@ -134,7 +134,7 @@ public final class FailureHistory {
     recoveredAt = now;
   }
 
-  /** Returns the permanent failures, which must survive a control plane failover. */
+  /** Returns the permanent failures, which must survive a takeover of the control plane. */
   public List<FailureGroup> ended() {
     return kinds.values().stream()
         .map(Entry::group)

@@ -111,7 +111,7 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
   }
 
   /**
-   * Returns whether the proc belongs to a world that was stopping at the time of the failover. The
+   * Returns whether the proc belongs to a world that was stopping at the time of the takeover. The
    * proc may join so that the stop request can be resent to it.
    */
   private boolean awaitsStopRequest(JoinRequest request) {

@@ -35,7 +35,8 @@ import java.util.function.Consumer;
  */
 final class Takeover {
   private static final ProcHealth SILENT =
-      new ProcHealth.ConnectionFailure("it has not rejoined since the control plane failover");
+      new ProcHealth.ConnectionFailure(
+          "it has not rejoined since the takeover of the control plane");
 
   private final MeshState state;
   private final Shutdowns shutdowns;

@@ -112,8 +112,8 @@ class ProgramWorldsTest {
   }
 
   @Test
-  @DisplayName("SA-18: a program that exits during a failover is not said to have never joined")
-  void anExitDuringAFailoverIsAnOrdinaryLoss() {
+  @DisplayName("SA-18: a program that exits during a takeover is not said to have never joined")
+  void anExitDuringATakeoverIsAnOrdinaryLoss() {
     create(new Recovery.Evict());
     join(0, 1, 2, 3);
     scene.exits(TRAIN.proc(0), 1);

@@ -264,7 +264,7 @@ class StopEverythingTest {
   }
 
   @Test
-  @DisplayName("SA-17: after a failover, the system does not end before its members are known")
+  @DisplayName("SA-17: after a takeover, the system does not end before its members are known")
   void anInheritedStopWaitsForTheMembers() {
     scene.poolHosts("p");
     scene.create(TRAIN, 1, 1);
@@ -283,7 +283,7 @@ class StopEverythingTest {
   }
 
   @Test
-  @DisplayName("SA-17: after a failover, the host of a world that was already stopping stops, too")
+  @DisplayName("SA-17: after a takeover, the host of a world that was already stopping stops, too")
   void anInheritedStopReachesEveryHost() {
     scene.poolHosts("p");
     scene.create(TRAIN, 1, 1);

@@ -19,7 +19,7 @@ final class LastStates {
   private LastStates() {}
 
   /**
-   * Returns the state in which a world has ended. If its stop began before a failover, only the
+   * Returns the state in which a world has ended. If its stop began before a takeover, only the
    * failed ranks are listed.
    *
    * @param after the state when the stop is complete

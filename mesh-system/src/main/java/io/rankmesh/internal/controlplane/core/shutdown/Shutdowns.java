@@ -281,7 +281,7 @@ public final class Shutdowns {
   // Resending
 
   /**
-   * Continues a stop that was in progress at the time of the failover. Which hosts and procs were
+   * Continues a stop that was in progress at the time of the takeover. Which hosts and procs were
    * already notified is unknown, so all are notified again when they report.
    */
   public void inherit(WorldId id, Ending ending) {

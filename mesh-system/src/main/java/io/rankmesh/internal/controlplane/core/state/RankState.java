@@ -108,7 +108,7 @@ public sealed interface RankState {
   record Unknown() implements RankState {
     @Override
     public String doing() {
-      return "has not rejoined since the control plane failover";
+      return "has not rejoined since the takeover of the control plane";
     }
   }
 

@@ -23,7 +23,7 @@ import java.util.function.Function;
  *
  * <p>Akka's restart would not do: the new epoch would receive the outcomes of the old one's writes.
  */
-public final class Failover {
+public final class EpochSupervisor {
   /**
    * The maximum number of messages that this actor remembers as having crashed the control plane.
    */
@@ -52,7 +52,7 @@ public final class Failover {
 
   private record Begin() implements Command {}
 
-  private Failover(
+  private EpochSupervisor(
       ActorContext<Command> context,
       ControlPlaneSetup setup,
       Function<ActorRef<Poisoned>, Behavior<ControlPlaneCommand>> newEpoch) {
@@ -65,7 +65,7 @@ public final class Failover {
       ControlPlaneSetup setup,
       Function<ActorRef<Poisoned>, Behavior<ControlPlaneCommand>> newEpoch) {
     Behavior<Command> behavior =
-        Behaviors.setup(context -> new Failover(context, setup, newEpoch).begin());
+        Behaviors.setup(context -> new EpochSupervisor(context, setup, newEpoch).begin());
     return Behaviors.transformMessages(
         SystemMessage.class, behavior, cases -> cases.matchAny(Received::new));
   }
