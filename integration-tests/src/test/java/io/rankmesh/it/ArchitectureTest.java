@@ -28,7 +28,6 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.cli.Main;
 import io.rankmesh.internal.controlplane.WorldStore;
-import io.rankmesh.internal.controlplane.core.NewerRecords;
 import io.rankmesh.internal.launch.ProcMain;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.ProtocolMessage;
@@ -106,7 +105,7 @@ class ArchitectureTest {
                     "io.rankmesh.admin..",
                     "io.rankmesh.internal.rootcause",
                     core)
-                .or(belongToAnyOf(WorldStore.class, NewerRecords.class)))
+                .or(belongToAnyOf(WorldStore.class)))
         .check(MAIN);
   }
 
@@ -449,7 +448,7 @@ class ArchitectureTest {
     noClasses()
         .that()
         .haveNameNotMatching(
-            ".*[.](ActorRefPort|EffectRunner|LinkEndpoint|ProcAgent|RecordCopier|ReplyRefs|TestMesh)([$].*)?")
+            ".*[.](ActorRefPort|EffectRunner|LinkEndpoint|ProcAgent|ReplyRefs|TestMesh)([$].*)?")
         .should()
         .accessTargetWhere(target(name("resolveActorRef")))
         .because("Artery may drop all messages to a reference without a uid; use TypedSelection")

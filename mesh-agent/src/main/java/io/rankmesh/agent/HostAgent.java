@@ -39,7 +39,6 @@ import io.rankmesh.internal.host.RejoinCoordinator;
 import io.rankmesh.internal.host.RendezvousPorts;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.core.HostLifecycle;
-import io.rankmesh.internal.host.core.RecordCopies;
 import io.rankmesh.internal.host.core.StoppedWorld;
 import io.rankmesh.internal.host.outputstore.OutputStore;
 import io.rankmesh.internal.link.LinkTransport;
@@ -62,7 +61,6 @@ import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.topology.ProcId.ProcAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -92,7 +90,6 @@ public final class HostAgent {
   private final RendezvousPorts ports;
   private final RejoinCoordinator rejoins;
   private final EpochGuard epochs = new EpochGuard();
-  private final RecordCopies records = new RecordCopies();
   private Epoch lastIgnoredAnnounce = new Epoch(0);
 
   /** The latest poll of the control plane, which names the mesh that this host serves. */
@@ -345,10 +342,6 @@ public final class HostAgent {
     } else if (message instanceof HostMessage.Announce announce) {
       lastPoll = Optional.of(announce);
       announce(announce);
-    } else if (message instanceof HostMessage.KeepRecord keep) {
-      records.keep(keep.copy(), keep.time(), setup.now());
-    } else if (message instanceof HostMessage.ReadRecords read) {
-      transport.send(read.replyTo(), keptRecords());
     } else if (message instanceof HostMessage.FindPort find) {
       find.replyTo().tell(ports.offer(find.world()));
     } else if (message instanceof HostMessage.Refused refused) {
@@ -396,17 +389,6 @@ public final class HostAgent {
       output.stopped(stop.world());
     }
     stops.stop(Optional.of(world), Optional.of(stop.gracePeriod()), stop.replyTo());
-  }
-
-  private HostMessage.KeptRecords keptRecords() {
-    List<HostMessage.RecordCopy> copies = records.all(setup.now());
-    // A host without records or procs names no mesh, because it holds no state of one.
-    boolean isUnused = copies.isEmpty() && table.procs().isEmpty();
-    return new HostMessage.KeptRecords(
-        setup.node(),
-        epochs.newest(),
-        isUnused ? Optional.empty() : lastPoll.map(HostMessage.Announce::executionId),
-        copies);
   }
 
   private HostNode identity() {

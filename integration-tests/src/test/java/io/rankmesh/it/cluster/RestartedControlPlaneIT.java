@@ -43,8 +43,8 @@ class RestartedControlPlaneIT {
 
   @Test
   @DisplayName("SY-8: hosts and procs continue without a control plane, which finds them again")
-  void findsItsProcs() throws IOException {
-    assertFindsItsProcs("store", "empty");
+  void findsItsProcs() {
+    assertFindsItsProcs();
   }
 
   @Test
@@ -60,16 +60,10 @@ class RestartedControlPlaneIT {
     Path file = Files.writeString(directory.resolve("discovery.conf"), settings);
     search = List.of("--config=" + file, "--discover=config:sole:" + port, "--nodes=1");
 
-    assertFindsItsProcs("store");
+    assertFindsItsProcs();
   }
 
-  /** Kills the node, and starts it with the next of these stores. */
-  private void assertFindsItsProcs(String... stores) throws IOException {
-    // A control plane with an empty store restarts to join the host, and drops open requests.
-    Path polling =
-        Files.writeString(
-            directory.resolve("polling.conf"),
-            "mesh.client { attach-timeout = 3s, control-plane-timeout = 3s }");
+  private void assertFindsItsProcs() {
     Program system = startSystem("store");
     Program host = startHost();
     RunningMesh.addressOf("host", host);
@@ -77,15 +71,13 @@ class RestartedControlPlaneIT {
     List<String> procs = procs();
     assertThat(procs).hasSize(2);
 
-    for (String store : stores) {
-      long waits = waits(host);
-      kill(system);
-      Waiting.until("the host's wait", () -> waits(host) > waits);
-      system = startSystem(store);
-      Waiting.until("the same procs as before", () -> procs("--config=" + polling).equals(procs));
-      Waiting.untilAsserted(
-          () -> assertThat(run("world", "show", "train").stdout()).contains("world train is LIVE"));
-    }
+    long waits = waits(host);
+    kill(system);
+    Waiting.until("the host's wait", () -> waits(host) > waits);
+    system = startSystem("store");
+    Waiting.until("the same procs as before", () -> procs().equals(procs));
+    Waiting.untilAsserted(
+        () -> assertThat(run("world", "show", "train").stdout()).contains("world train is LIVE"));
     shutDown(system, host);
   }
 
@@ -223,9 +215,8 @@ class RestartedControlPlaneIT {
   }
 
   /** Returns the pid of each proc, as the control plane knows it. */
-  private List<String> procs(String... options) {
-    Stream<String> show = Stream.concat(Stream.of("world", "show", "train"), Stream.of(options));
-    return run(show.toArray(String[]::new)).stdout().stream()
+  private List<String> procs() {
+    return run("world", "show", "train").stdout().stream()
         .takeWhile(line -> !line.contains("MEMORY")) // the table of usage
         .filter(line -> line.startsWith("train["))
         .map(line -> line.split(" +")[0] + " " + line.split(" +")[2])

@@ -204,8 +204,6 @@ class HostStopTest extends HostTest {
         .containsExactlyInAnyOrder(
             HostMessage.Announce.class,
             HostMessage.Refused.class,
-            HostMessage.KeepRecord.class,
-            HostMessage.ReadRecords.class,
             HostMessage.SpawnProc.class,
             HostMessage.FindPort.class,
             HostMessage.ProcReady.class,

@@ -11,36 +11,24 @@ import io.rankmesh.internal.protocol.StoredData;
 import io.rankmesh.internal.protocol.StoredData.Bucket;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.settings.MeshProps;
-import io.rankmesh.internal.store.core.Leader;
 import io.rankmesh.internal.store.core.Replica;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.Epoch;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
  * Replicates the records of worlds to the control plane nodes, through this node's {@link
- * ReplicaActor}. Hosts keep copies, from which a takeover restores what these nodes have lost.
- * Thread-safe.
+ * ReplicaActor}. Thread-safe.
  */
 public final class DistributedWorldStore implements WorldStore {
-  /**
-   * How many times a new control plane asks the hosts for their copies of world records, if its own
-   * store has not been synchronized since the node started and so may be outdated.
-   */
-  private static final int ATTEMPTS_AFTER_START = 10;
-
   private final ActorSystem<?> system;
   private final StoreSettings settings;
-  private final ControlPlaneMembers members;
-
   private final ActorRef<ReplicaActor.Command> replica;
-  private final ActorRef<RecordCopier.Command> copier;
 
   /** Receives the events of this node's replica of the store. The methods must not block. */
   public interface Listener {
@@ -71,7 +59,6 @@ public final class DistributedWorldStore implements WorldStore {
       Listener listener) {
     this.system = system;
     this.settings = settings;
-    this.members = members;
     Optional<StoreDirectory> directory =
         settings.directory().map(path -> DiskStore.open(system, path));
     List<StoredData> stored =
@@ -93,46 +80,28 @@ public final class DistributedWorldStore implements WorldStore {
             ReplicaActor.create(settings, members, listener, directory, stored),
             ReplicaActor.NAME,
             ReplicaActor.PROPS);
-    this.copier =
-        system.systemActorOf(RecordCopier.create(settings), "mesh-record-copier", MeshProps.AGENT);
   }
 
   @Override
   public CompletionStage<StoredState> takeOver() {
-    boolean isCaughtUp = members.isCaughtUp();
     return Leases.get(system)
         .whenPredecessorsStopped()
-        .thenCompose(
-            stopped ->
-                RecordCollector.collect(
-                    system, settings.replyTimeout(), isCaughtUp ? 1 : ATTEMPTS_AFTER_START))
-        .thenCompose(
-            hosts -> {
-              Leader.Takeover takeover =
-                  new Leader.Takeover(
-                      UUID.randomUUID().toString(),
-                      WallClock.now(),
-                      hosts.meshes(),
-                      hosts.newest(),
-                      hosts.copies());
-              return this.<StoredState>ask(reply -> new ReplicaActor.TakeOver(takeover, reply));
-            })
-        .thenCompose(state -> copy(state, state.worlds()).thenApply(sent -> state));
+        .thenCompose(stopped -> ask(ReplicaActor.TakeOver::new));
   }
 
   @Override
   public CompletionStage<Done> save(Epoch epoch, List<WorldRecord> worlds) {
     Instant expired = WallClock.now().minus(settings.endedKept());
-    return this.<StoredState>ask(reply -> new ReplicaActor.Save(epoch, worlds, expired, reply))
-        .thenCompose(state -> copy(state, worlds));
+    return this.<Void>ask(reply -> new ReplicaActor.Save(epoch, worlds, expired, reply))
+        .thenApply(stored -> Done.getInstance());
   }
 
   /**
    * Tells all control plane nodes that the mesh has stopped. Completes when a majority has stored
    * that.
    */
-  public CompletableFuture<?> stopMesh() {
-    return this.<StoredState>ask(ReplicaActor.StopMesh::new);
+  public CompletableFuture<Void> stopMesh() {
+    return ask(ReplicaActor.StopMesh::new);
   }
 
   /**
@@ -144,15 +113,5 @@ public final class DistributedWorldStore implements WorldStore {
     CompletableFuture<T> reply = new CompletableFuture<>();
     replica.tell(request.apply(reply));
     return reply.thenApplyAsync(Function.identity(), MeshProps.executor(system));
-  }
-
-  /**
-   * Sends backup copies of world records to the worlds' hosts. Completes once they are sent, so
-   * that the control plane sends its next commands after them.
-   */
-  private CompletionStage<Done> copy(StoredState state, List<WorldRecord> stored) {
-    CompletableFuture<Done> sent = new CompletableFuture<>();
-    copier.tell(new RecordCopier.Copy(state.executionId(), stored, sent));
-    return sent;
   }
 }

@@ -18,12 +18,14 @@ import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.store.core.Leader;
 import io.rankmesh.internal.store.core.Replica;
 import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -58,19 +60,16 @@ final class ReplicaActor implements Replica.Context {
 
   private record Received(ReplicaMessage message) implements Command {}
 
-  record TakeOver(Leader.Takeover takeover, CompletableFuture<StoredState> reply)
-      implements Command {}
+  record TakeOver(CompletableFuture<StoredState> reply) implements Command {}
 
   /**
-   * Asks to store world records on a majority of the control plane nodes. Replies with the state
-   * that was read when {@code epoch} began, or fails with {@link Superseded} if that epoch is
-   * outdated.
+   * Asks to store world records on a majority of the control plane nodes. Fails with {@link
+   * Superseded} if that epoch is outdated.
    */
-  record Save(
-      Epoch epoch, List<WorldRecord> worlds, Instant expired, CompletableFuture<StoredState> reply)
+  record Save(Epoch epoch, List<WorldRecord> worlds, Instant expired, CompletableFuture<Void> reply)
       implements Command {}
 
-  record StopMesh(CompletableFuture<StoredState> reply) implements Command {}
+  record StopMesh(CompletableFuture<Void> reply) implements Command {}
 
   private enum Tick implements Command {
     NOW
@@ -138,7 +137,7 @@ final class ReplicaActor implements Replica.Context {
   }
 
   private void onTakeOver(TakeOver takeOver) {
-    leader = Optional.of(replica.lead(takeOver.takeover()));
+    leader = Optional.of(replica.lead(UUID.randomUUID().toString(), WallClock.now()));
     write(Leader::state, takeOver.reply());
   }
 
@@ -155,18 +154,17 @@ final class ReplicaActor implements Replica.Context {
     }
   }
 
-  private void write(
-      Function<Leader, CompletableFuture<?>> operation, CompletableFuture<StoredState> reply) {
+  private <T> void write(
+      Function<Leader, CompletableFuture<T>> operation, CompletableFuture<T> reply) {
     waitingSinceNanos = AwakeClock.nanos();
     lastReply = reply;
-    Leader writer = leader.orElseThrow();
     operation
-        .apply(writer)
+        .apply(leader.orElseThrow())
         .whenComplete(
-            (stored, failure) -> {
+            (result, failure) -> {
               members.reached();
               if (failure == null) {
-                reply.complete(writer.state().join());
+                reply.complete(result);
               } else {
                 reply.completeExceptionally(failure);
               }

@@ -12,20 +12,18 @@ import java.util.Optional;
  * The section {@code mesh.store}: settings for the replicated data of the control plane's nodes.
  *
  * @param directory where this node stores its data on the disk; empty if only in memory
- * @param replyTimeout how long to wait for replies that are not essential
+ * @param retryInterval interval at which unanswered requests to other nodes are repeated
  * @param warningInterval interval between warnings while there is no majority
  * @param endedKept how long the record of a stopped world is kept
- * @param hostCopies how many hosts of a world keep a copy of its record
  * @param nodes the number of control plane nodes
  * @param admitsStandbys whether the cluster may have more than {@code nodes} control plane nodes,
  *     as an application's cluster has during a rolling update
  */
 public record StoreSettings(
     Optional<Path> directory,
-    Duration replyTimeout,
+    Duration retryInterval,
     Duration warningInterval,
     Duration endedKept,
-    int hostCopies,
     int nodes,
     boolean admitsStandbys) {
 
@@ -41,14 +39,6 @@ public record StoreSettings(
   }
 
   /**
-   * Returns the interval at which a replica of the store checks for requests that other replicas
-   * have not answered.
-   */
-  Duration retryInterval() {
-    return replyTimeout.dividedBy(4);
-  }
-
-  /**
    * Reads {@code mesh.store}.
    *
    * @throws IllegalArgumentException if a value is invalid; the message names its path
@@ -58,10 +48,9 @@ public record StoreSettings(
     String directory = in.text("directory");
     return new StoreSettings(
         directory.equals(OFF) ? Optional.empty() : Optional.of(Path.of(directory)),
-        in.positiveDuration("advanced.reply-timeout"),
+        in.positiveDuration("advanced.retry-interval"),
         in.positiveDuration("advanced.warning-interval"),
         in.positiveDuration("advanced.tombstone-retention"),
-        in.integer("advanced.host-copies", 0, 100),
         DiscoverySettings.nodes(root),
         !DiscoverySettings.hasOwnDowning(root));
   }

@@ -7,14 +7,12 @@ import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.simulation.Member.Status;
 import io.rankmesh.internal.store.core.Leader;
 import io.rankmesh.internal.store.core.Restoration;
-import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Epoch.RecordVersion;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -38,22 +36,13 @@ final class ControlPlane {
   private Optional<StoredState> state = Optional.empty();
   private boolean isWriting;
 
-  /** Starts to take over. The hosts report their mesh and epoch, but keep no copies of records. */
+  /** Starts to take over. */
   ControlPlane(Node node) {
     this.node = node;
     this.mesh = node.mesh;
     mesh.acknowledged.forEach((id, changes) -> acknowledgedBefore.put(id, Set.copyOf(changes)));
-    List<Node> hosts = hosts();
-    List<String> meshes =
-        hosts.stream().flatMap(it -> it.servedMesh.stream()).distinct().sorted().toList();
-    Epoch newest =
-        hosts.stream()
-            .map(it -> it.servedEpoch)
-            .max(Comparator.naturalOrder())
-            .orElse(new Epoch(0));
     Instant now = Instant.ofEpochSecond(mesh.second);
-    var takeover = new Leader.Takeover("mesh-" + mesh.nextNumber(), now, meshes, newest, Map.of());
-    leader = node.replica.orElseThrow().lead(takeover);
+    leader = node.replica.orElseThrow().lead("mesh-" + mesh.nextNumber(), now);
   }
 
   private List<Node> hosts() {
@@ -95,6 +84,10 @@ final class ControlPlane {
   /** A host obeys the newest control plane, and starts ranks only under its lease. */
   private void command(Node host) {
     StoredState own = state.orElseThrow();
+    if (!host.servedMesh.equals(Optional.of(own.executionId()))) {
+      host.ranks.clear();
+      host.servedEpoch = own.epoch();
+    }
     if (own.epoch().compareTo(host.servedEpoch) >= 0) {
       host.servedEpoch = own.epoch();
       host.servedMesh = Optional.of(own.executionId());

@@ -7,27 +7,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.Done;
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
-import akka.actor.testkit.typed.javadsl.TestProbe;
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Props;
-import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.controlplane.WorldStore.StoredState;
 import io.rankmesh.internal.controlplane.WorldStore.Superseded;
-import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.protocol.WorldRecord;
-import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.host.HostMessage.KeptRecords;
-import io.rankmesh.protocol.host.HostMessage.ReadRecords;
-import io.rankmesh.protocol.host.HostMessage.RecordCopy;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -120,33 +109,6 @@ class DistributedWorldStoreTest {
       assertThat(get(nodes.refusal)).startsWith("its store " + store(1) + " belongs to mesh ");
       nodes.removeOthers(0);
       get(nodes.store(0).save(epoch, List.of(TRAIN)));
-    }
-  }
-
-  @Test
-  @DisplayName("SA-19: a takeover with an empty store asks a silent host for its copies again")
-  void anEmptyStoreWaitsForASlowHost() {
-    List<String> roles = List.of(MeshRoles.HOST);
-    try (StoreNodes sole = new StoreNodes(1, node -> Map.of("akka.cluster.roles", roles))) {
-      ActorSystem<?> system = sole.system(0);
-      TestProbe<ReadRecords> host = TestProbe.create(system);
-      system.systemActorOf(
-          Behaviors.monitor(ReadRecords.class, host.ref(), Behaviors.ignore()),
-          NodeActors.HOST_AGENT,
-          Props.empty());
-      var copy =
-          new RecordCopy(
-              "id", TRAIN.world(), TRAIN.version(), new PayloadCodec(system).encode(TRAIN));
-
-      CompletionStage<StoredState> takeover = sole.store(0).takeOver();
-      host.receiveMessage(Waiting.LIMIT);
-      host.receiveMessage(Waiting.LIMIT)
-          .replyTo()
-          .tell(
-              new KeptRecords(
-                  system.address().toString(), new Epoch(1), Optional.of("id"), List.of(copy)));
-
-      assertThat(get(takeover).worlds()).containsExactly(TRAIN);
     }
   }
 

@@ -26,9 +26,7 @@ final class StoreNodes implements AutoCloseable, DistributedWorldStore.Listener 
       ConfigFactory.parseString(
               """
           akka.cluster.downing-provider-class = ""
-          akka.cluster.roles = []
-          mesh.store.advanced.reply-timeout = 500ms
-          mesh.store.advanced.host-copies = 0
+          mesh.store.advanced.retry-interval = 125ms
           akka.cluster.role.mesh-system.min-nr-of-members = 1
           """)
           .withFallback(ConfigFactory.defaultApplication());
@@ -52,11 +50,7 @@ final class StoreNodes implements AutoCloseable, DistributedWorldStore.Listener 
   /** Starts another node. Returns its number when it has joined. */
   int add() {
     Config own = ConfigFactory.parseMap(settings.apply(systems.size())).withFallback(SETTINGS);
-    NodeConfig roles = NodeConfig.withRoles(MeshRoles.SYSTEM);
-    for (String role : own.getStringList("akka.cluster.roles")) {
-      roles = roles.withRole(role);
-    }
-    Config config = roles.withAddress("127.0.0.1", 0).over(own);
+    Config config = NodeConfig.withRoles(MeshRoles.SYSTEM).withAddress("127.0.0.1", 0).over(own);
     ActorSystem<Void> system =
         ActorSystem.create(Behaviors.empty(), NodeConfig.SYSTEM_NAME, config);
     systems.add(system);

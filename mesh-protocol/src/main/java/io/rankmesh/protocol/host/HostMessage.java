@@ -14,12 +14,10 @@ import io.rankmesh.admin.WorldUsage.Usage;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Epoch.OfEpoch;
-import io.rankmesh.protocol.Epoch.RecordVersion;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
@@ -49,7 +47,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * <p>The host does not reply to a message with an older epoch. When a host first sees a newer
    * epoch, in this message or in any other command, it makes its joined procs rejoin.
    *
-   * @param executionId the id of the mesh; the host remembers it for {@link ReadRecords}
+   * @param executionId the id of the mesh
    */
   record Announce(Epoch epoch, String executionId, ActorRef<Announcement> replyTo)
       implements HostMessage, OfEpoch {}
@@ -67,34 +65,6 @@ public sealed interface HostMessage extends ProtocolMessage {
       List<ProcIncarnations> procs,
       Optional<String> fault,
       Map<WorldId, Shape> services)
-      implements ProtocolMessage {}
-
-  /**
-   * Gives the host a copy of the record of a world, in case the control plane loses its own
-   * records. The control plane sends this message to a few hosts of the world after each change of
-   * the record, and repeats it at intervals. There is no reply. If the message is lost, the host
-   * has an older copy or none until the next repetition. The host ignores a copy if it already has
-   * a newer one from the same mesh.
-   *
-   * @param time how long the host keeps the copy
-   */
-  record KeepRecord(RecordCopy copy, Duration time) implements HostMessage {}
-
-  /**
-   * Requests the copies of records that this host keeps. A new control plane sends this message
-   * once to each host, before its first command. The reply is {@link KeptRecords}.
-   */
-  record ReadRecords(ActorRef<KeptRecords> replyTo) implements HostMessage {}
-
-  /**
-   * Reply to {@link ReadRecords}.
-   *
-   * @param node address of the host
-   * @param newest the newest epoch that the host has seen
-   * @param mesh the id in the last {@link Announce}; empty before the first, and if the host has
-   *     neither records nor procs
-   */
-  record KeptRecords(String node, Epoch newest, Optional<String> mesh, List<RecordCopy> copies)
       implements ProtocolMessage {}
 
   /**
@@ -560,12 +530,4 @@ public sealed interface HostMessage extends ProtocolMessage {
       events = List.copyOf(events);
     }
   }
-
-  /**
-   * A copy of the record of a world, which a host keeps for the control plane.
-   *
-   * @param mesh the id of the mesh
-   * @param content the record, which only the control plane reads
-   */
-  record RecordCopy(String mesh, WorldId world, RecordVersion version, Payload content) {}
 }

@@ -2,7 +2,6 @@ package io.rankmesh.internal.store.core;
 
 import io.rankmesh.internal.controlplane.WorldStore.StoredState;
 import io.rankmesh.internal.controlplane.WorldStore.Superseded;
-import io.rankmesh.internal.controlplane.core.NewerRecords;
 import io.rankmesh.internal.protocol.ReplicaMessage.Accept;
 import io.rankmesh.internal.protocol.ReplicaMessage.Prepare;
 import io.rankmesh.internal.protocol.ReplicaMessage.Status;
@@ -54,7 +53,8 @@ public final class Leader {
 
   private final Replica replica;
   private final Replica.Context context;
-  private final Takeover takeover;
+  private final String newMesh;
+  private final Instant now;
   private final Buckets buckets = new Buckets();
   private final Set<ClusterNode> asked = new HashSet<>();
   private final Deque<Write> writes = new ArrayDeque<>();
@@ -66,28 +66,13 @@ public final class Leader {
   private boolean hasMeshStopped;
   private boolean hasResigned;
 
-  /**
-   * The inputs of a new leader that do not come from the replicas, mainly what the hosts remember.
-   *
-   * @param newMesh the id of the mesh, if neither a store nor a host has one
-   * @param now a lower bound for the new epoch, used if the stores may not know the latest epoch
-   * @param hostMeshes the ids of the meshes that have used the hosts
-   * @param hostEpoch the newest epoch that a host has seen
-   * @param hostCopies the records that the hosts keep, by the id of their mesh
-   */
-  public record Takeover(
-      String newMesh,
-      Instant now,
-      List<String> hostMeshes,
-      Epoch hostEpoch,
-      Map<String, List<WorldRecord>> hostCopies) {}
-
   private record Write(long revision, CompletableFuture<Void> stored) {}
 
-  Leader(Replica replica, Replica.Context context, Takeover takeover) {
+  Leader(Replica replica, Replica.Context context, String newMesh, Instant now) {
     this.replica = replica;
     this.context = context;
-    this.takeover = takeover;
+    this.newMesh = newMesh;
+    this.now = now;
     replica.buckets().newerThan(Map.of()).forEach(buckets::putIfNewer);
   }
 
@@ -182,17 +167,13 @@ public final class Leader {
 
   /**
    * Returns the candidate ids for the mesh to lead: the id in this node's store, else those of the
-   * other nodes and the first that the hosts name, else a new id. A term begins only if there is
-   * exactly one.
+   * other nodes, else a new id. A term begins only if there is exactly one.
    */
   private List<String> meshes() {
-    Stream<String> others =
-        Stream.concat(
-            replica.replies().stream().flatMap(reply -> reply.mesh().stream()),
-            takeover.hostMeshes().stream().limit(1));
+    Stream<String> others = replica.replies().stream().flatMap(reply -> reply.mesh().stream());
     List<String> known =
         replica.buckets().mesh().map(Stream::of).orElse(others).distinct().toList();
-    return known.isEmpty() ? List.of(term.map(Term::mesh).orElse(takeover.newMesh())) : known;
+    return known.isEmpty() ? List.of(term.map(Term::mesh).orElse(newMesh)) : known;
   }
 
   /**
@@ -322,19 +303,16 @@ public final class Leader {
     long newest =
         Stream.concat(
                 replies().stream().map(reply -> Replica.epoch(reply.promised(), reply.versions())),
-                Stream.of(term.map(Term::epoch).orElse(takeover.hostEpoch())))
+                term.map(Term::epoch).stream())
             .mapToLong(Epoch::value)
             .max()
             .orElseThrow();
     boolean knowsEpochs = won.isPresent() || before.haveAllChanges(replies());
-    Epoch epoch =
-        replica.unusedEpoch(Math.max(newest + 1, knowsEpochs ? 0 : takeover.now().toEpochMilli()));
+    Epoch epoch = replica.unusedEpoch(Math.max(newest + 1, knowsEpochs ? 0 : now.toEpochMilli()));
     List<Voter> voters = wanted(epoch).voters();
-    boolean hasLostVoters = before.voters().isEmpty() || !before.missing(replies()).isEmpty();
-    if (!knowsEpochs && hasLostVoters && !mesh.equals(takeover.newMesh())) {
+    if (!knowsEpochs && !before.missing(replies()).isEmpty() && !mesh.equals(newMesh)) {
       context.warn(
-          "taking over without the former stores of most nodes; changes that only they had are"
-              + " lost, unless a host has a copy");
+          "taking over without the former stores of most nodes; changes that only they had are lost");
     }
     context.log(
         "beginning term %s of mesh %s, because %s; voters: %s"
@@ -363,8 +341,12 @@ public final class Leader {
       edit(index, worlds -> {});
     }
     if (isFirst) {
-      adoptHostCopies();
       Term first = won.orElseThrow();
+      if (first.mesh().equals(newMesh)) {
+        context.log(
+            "creating the new mesh %s, without worlds, because all control plane nodes have empty stores"
+                .formatted(newMesh));
+      }
       List<WorldRecord> worlds =
           buckets.worlds().stream().sorted(Comparator.comparing(WorldRecord::world)).toList();
       Write write = new Write(revision, new CompletableFuture<>());
@@ -372,17 +354,6 @@ public final class Leader {
           .stored()
           .thenRun(() -> state.complete(new StoredState(first.epoch(), first.mesh(), worlds)));
       writes.add(write);
-    }
-  }
-
-  private void adoptHostCopies() {
-    List<WorldRecord> copies =
-        takeover.hostCopies().getOrDefault(won.orElseThrow().mesh(), List.of());
-    for (WorldRecord copy : NewerRecords.of(copies, buckets.worlds())) {
-      context.warn(
-          "world %s: taken over from its hosts, because the stores have an older record or none"
-              .formatted(copy.world()));
-      edit(Buckets.indexOf(copy.world()), worlds -> worlds.put(copy.world(), copy));
     }
   }
 
@@ -428,7 +399,7 @@ public final class Leader {
   public Optional<String> obstacle() {
     List<Status> all = replica.replies();
     if (all.size() > replies().size()) {
-      return Optional.of(Refusals.mismatch(all, takeover.hostMeshes()));
+      return Optional.of(Refusals.mismatch(all));
     }
     Quorum quorum = known();
     if (all.size() < Quorum.majority(quorum.size()) || isSafe(quorum, all)) {
@@ -456,7 +427,7 @@ public final class Leader {
           "giving up term %s, because a newer takeover has begun".formatted(term.get().epoch()));
     }
     hasResigned = true;
-    Superseded superseded = new Superseded(won.map(Term::epoch).orElse(takeover.hostEpoch()));
+    Superseded superseded = new Superseded(won.map(Term::epoch).orElse(new Epoch(0)));
     state.completeExceptionally(superseded);
     while (!writes.isEmpty()) {
       writes.remove().stored().completeExceptionally(superseded);

@@ -61,14 +61,14 @@ final class Refusals {
             >= Quorum.majority(node.size());
   }
 
-  static String otherMesh(String own, String other) {
+  private static String otherMesh(String own, String other) {
     return ("belongs to mesh %s, but the cluster that its node has joined runs mesh %s; if that is"
             + " the right cluster, move the directory away, and otherwise stop that cluster")
         .formatted(own, other);
   }
 
   /** Returns the error text for nodes that disagree about their mesh or its number of nodes. */
-  static String mismatch(List<Status> nodes, List<String> hostMeshes) {
+  static String mismatch(List<Status> nodes) {
     List<String> stores =
         nodes.stream()
             .map(
@@ -77,10 +77,9 @@ final class Refusals {
                         .formatted(node.from(), node.mesh().orElse("an empty store"), node.size()))
             .toList();
     boolean haveOneSize = nodes.stream().map(Status::size).distinct().count() == 1;
-    return "the nodes disagree about their mesh: %s%s. %s"
+    return "the nodes disagree about their mesh: %s. %s"
         .formatted(
             String.join(", ", stores),
-            hostMeshes.isEmpty() ? "" : ", and the hosts have " + hostMeshes,
             haveOneSize
                 ? "Keep the stores of one mesh, and restart the other nodes with empty ones. Each"
                     + " `mesh restore` creates another mesh"

@@ -1,6 +1,5 @@
 package io.rankmesh.internal.store.core;
 
-import io.rankmesh.internal.controlplane.core.NewerRecords;
 import io.rankmesh.internal.protocol.ReplicaMessage;
 import io.rankmesh.internal.protocol.ReplicaMessage.Accept;
 import io.rankmesh.internal.protocol.ReplicaMessage.Prepare;
@@ -15,7 +14,7 @@ import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Epoch.RecordVersion;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.topology.WorldId;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -175,18 +174,17 @@ public final class Replica {
     return files;
   }
 
-  /** Starts a takeover, and returns its leader. An earlier leader on this node resigns. */
-  public Leader lead(Leader.Takeover takeover) {
+  /**
+   * Starts a takeover, and returns its leader. An earlier leader on this node resigns.
+   *
+   * @param newMesh the id of the mesh, if no store has one
+   * @param now a lower bound for the new epoch, used if the stores may not know the latest epoch
+   */
+  public Leader lead(String newMesh, Instant now) {
     leader.ifPresent(Leader::resign);
     replies.clear();
-    Leader next = new Leader(this, context, takeover);
+    Leader next = new Leader(this, context, newMesh, now);
     leader = Optional.of(next);
-    if (!isCaughtUp && !takeover.hostMeshes().isEmpty()) {
-      buckets
-          .mesh()
-          .filter(own -> !takeover.hostMeshes().contains(own))
-          .ifPresent(own -> refuse(Refusals.otherMesh(own, takeover.hostMeshes().get(0))));
-    }
     onTick();
     return next;
   }
@@ -289,9 +287,7 @@ public final class Replica {
   private void onAccept(Accept accept) {
     promise(accept.term());
     for (Bucket bucket : accept.buckets()) {
-      List<WorldRecord> before = buckets.worlds(bucket.index());
       if (buckets.putIfNewer(bucket)) {
-        warnOfNewerRecords(before, bucket);
         context.store(bucket);
       }
     }
@@ -314,22 +310,6 @@ public final class Replica {
     }
   }
 
-  /**
-   * Warns of each world record that this node loses when the leader's {@link Bucket} overwrites its
-   * own. Ignores missing records of worlds that were not running, because the leader deletes those
-   * on purpose.
-   */
-  private void warnOfNewerRecords(List<WorldRecord> before, Bucket next) {
-    List<WorldId> kept = next.worlds().stream().map(WorldRecord::world).toList();
-    for (WorldRecord record : NewerRecords.of(before, next.worlds())) {
-      if (record instanceof WorldRecord.Created || kept.contains(record.world())) {
-        context.warn(
-            "discarding its record of world %s, because the mesh has continued without that change"
-                .formatted(record.world()));
-      }
-    }
-  }
-
   private Status status(List<Bucket> requested) {
     return new Status(
         self,
@@ -344,14 +324,13 @@ public final class Replica {
   }
 
   private void onStatus(Status status) {
-
     boolean isFirst = !replies.containsKey(status.from());
     replies.merge(status.from(), status, (a, b) -> a.number() > b.number() ? a : b);
     if (!isCaughtUp) {
       Refusals.of(status(List.of()), replies(), settings.admitsStandbys()).ifPresent(this::refuse);
     }
     if (isFirst && !isRefused && !isCaughtUp && isOfOtherMesh(status)) {
-      context.warn(Refusals.mismatch(List.of(status(List.of()), status), List.of()));
+      context.warn(Refusals.mismatch(List.of(status(List.of()), status)));
     }
     if (!isRefused) {
       leader.ifPresent(own -> own.onStatus(status));

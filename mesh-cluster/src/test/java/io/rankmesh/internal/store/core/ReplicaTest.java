@@ -418,38 +418,6 @@ class ReplicaTest {
   }
 
   @Test
-  @DisplayName("SA-19: a takeover adopts the newer copies of its own mesh from the hosts")
-  void adoptsTheCopiesOfItsMesh() {
-    Map<String, List<WorldRecord>> copies =
-        Map.of(first.executionId(), List.of(world("old", 1)), "other", List.of(world("foreign")));
-    Epoch seen = new Epoch(first.epoch().value() + 7);
-    nodes.all.forEach(node -> restart(node, Map.of()));
-
-    Leader next =
-        a.replica.lead(
-            new Leader.Takeover("new", LATER, List.of(first.executionId()), seen, copies));
-    nodes.settle();
-
-    StoredState state = next.state().getNow(null);
-    assertThat(state.worlds()).containsExactly(world("old", 1));
-    assertThat(state.executionId()).isEqualTo(first.executionId());
-    assertThat(state.epoch()).isGreaterThan(seen);
-  }
-
-  @Test
-  @DisplayName("SA-19: a node that starts among the hosts of another mesh is refused")
-  void theHostsOfAnotherMeshRefuseANode() {
-    restart(a, a.disk);
-
-    Leader next =
-        a.replica.lead(new Leader.Takeover("new", LATER, List.of("other"), new Epoch(1), Map.of()));
-    nodes.settle();
-
-    assertThat(a.isRefused).isTrue();
-    assertThat(next.state()).isNotDone();
-  }
-
-  @Test
   @DisplayName("SA-17, SA-26: a stop reaches all nodes, and the next start knows unconfirmed hosts")
   void aStoppedMeshStartsAgain() {
     WorldRecord.UnconfirmedStop remains =
@@ -501,18 +469,6 @@ class ReplicaTest {
 
     assertThat(nodes.all).filteredOn(node -> node.isRefused).containsExactly(c);
     assertThat(a.warnings).singleElement().asString().contains("Keep the stores of one mesh");
-  }
-
-  @Test
-  @DisplayName("SA-19: a node that starts among the hosts of its own mesh takes over")
-  void itsOwnHostsAcceptANode() {
-    restart(a, a.disk);
-    List<String> meshes = List.of("other", first.executionId());
-    Leader next =
-        a.replica.lead(new Leader.Takeover("new", LATER, meshes, first.epoch(), Map.of()));
-    nodes.settle();
-
-    assertThat(next.state()).isCompleted();
   }
 
   private static Term promise(Node node) {

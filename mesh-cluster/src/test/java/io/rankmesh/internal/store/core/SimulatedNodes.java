@@ -103,7 +103,7 @@ final class SimulatedNodes {
 
     Leader lead(Instant now) {
       String mesh = "mesh-" + ++lastNumber;
-      return replica.lead(new Leader.Takeover(mesh, now, List.of(), new Epoch(0), Map.of()));
+      return replica.lead(mesh, now);
     }
 
     Stream<Bucket> buckets() {

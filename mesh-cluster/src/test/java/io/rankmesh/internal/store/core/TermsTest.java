@@ -12,7 +12,6 @@ import io.rankmesh.internal.protocol.StoredData.Bucket;
 import io.rankmesh.internal.protocol.StoredData.Term;
 import io.rankmesh.internal.protocol.StoredData.Voter;
 import io.rankmesh.internal.protocol.WorldRecord;
-import io.rankmesh.internal.store.Records;
 import io.rankmesh.internal.store.core.SimulatedNodes.Node;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Epoch.RecordVersion;
@@ -137,16 +136,6 @@ class TermsTest {
   }
 
   @Test
-  @DisplayName(
-      "SA-19: a node warns when it discards a change, but not when a stopped world expires")
-  void warnsOfDiscardedChanges() {
-    ask(c, write(first, 99, world("changed", 2), world("expired"), Records.world("running", 2)));
-    ask(c, write(term(b, 1), 1, world("changed", 1)));
-
-    assertThat(c.warnings).hasSize(2).asString().contains("world changed", "world running");
-  }
-
-  @Test
   @DisplayName("SA-19: writes and takeovers wait for no tick, and an idle mesh sends nothing")
   void needsNoTicks() {
     CompletableFuture<Void> save = save();
@@ -208,27 +197,52 @@ class TermsTest {
 
   @Test
   @DisplayName(
-      "SA-19: a takeover takes its epoch from the clock, and warns, only if the stores are lost")
-  void usesTheClockOnlyWithoutStores() {
+      "SA-19: only a mesh that has lost all stores is new, says so, and takes its epoch from the clock")
+  void isNewWithoutStores() {
     b.lead(LATER);
     nodes.settle();
     assertThat(promiseOf(b)).isEqualTo(term(b, 1));
-    assertThat(nodes.all).allMatch(node -> node.warnings.isEmpty());
+    assertThat(b.log).noneMatch(line -> line.contains("new mesh"));
 
     for (Node node : nodes.all) {
       node.crash();
       node.disk.clear();
       node.start();
     }
-    var copies = Map.of(first.mesh(), List.of(world("copy")));
-    b.replica.lead(new Leader.Takeover("new", LATER, List.of(first.mesh()), new Epoch(0), copies));
+    b.lead(LATER);
     nodes.settle();
 
     assertThat(promiseOf(b).epoch()).isEqualTo(new Epoch(LATER.toEpochMilli()));
-    assertThat(b.warnings)
-        .asString()
-        .contains("without the former stores", "world copy: taken over from its hosts");
-    assertThat(nodes.all).allMatch(node -> node.isCaughtUp);
+    assertThat(promiseOf(b).mesh()).isNotEqualTo(first.mesh());
+    assertThat(b.log)
+        .containsOnlyOnce(
+            "creating the new mesh %s, without worlds, because all control plane nodes have empty stores"
+                .formatted(promiseOf(b).mesh()));
+    assertThat(nodes.all).allMatch(node -> node.isCaughtUp && node.warnings.isEmpty());
+  }
+
+  @Test
+  @DisplayName(
+      "SA-19: a mesh without disks continues with one store of three, and warns of lost changes")
+  void warnsWhenItContinuesWithAMinority() {
+    SimulatedNodes embedded = new SimulatedNodes(3, 3, false, true);
+    Leader before = embedded.all.get(0).lead();
+    embedded.settle();
+    List<Node> lost = embedded.all.subList(0, 2);
+    CompletableFuture<Void> save = before.save(List.of(world("lost")), Instant.EPOCH);
+    embedded.deliverAll(lost);
+    assertThat(save).isCompleted();
+    lost.forEach(Node::crash);
+    lost.forEach(Node::start);
+
+    Node survivor = embedded.all.get(2);
+    Leader after = survivor.lead(LATER);
+    embedded.settle();
+
+    assertThat(after.state().getNow(null).executionId())
+        .isEqualTo(before.state().join().executionId());
+    assertThat(after.state().join().worlds()).isEmpty();
+    assertThat(survivor.warnings).singleElement().asString().contains("without the former stores");
   }
 
   @Test

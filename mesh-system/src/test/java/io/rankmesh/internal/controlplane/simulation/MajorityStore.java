@@ -1,6 +1,5 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.internal.controlplane.core.NewerRecords;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.topology.WorldId;
@@ -13,9 +12,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * The records stored by a majority of the control-plane nodes, with copies on hosts. A request has
- * no effect on other nodes until its sender reaches a majority. That can also be after the sender
- * has ended.
+ * The records stored by a majority of the control-plane nodes. A request has no effect on other
+ * nodes until its sender reaches a majority. That can also be after the sender has ended.
  */
 final class MajorityStore {
   private static final long RETRY = 500;
@@ -24,7 +22,6 @@ final class MajorityStore {
   private final VirtualClock clock;
   private final Cluster cluster;
   private final Replicas replicas;
-  private final HostCopies copies;
   private final Map<WorldId, WorldRecord> saved = new TreeMap<>();
   private Epoch epoch = new Epoch(0);
   private long fullUntil;
@@ -33,8 +30,7 @@ final class MajorityStore {
     this.mesh = mesh;
     this.clock = mesh.clock;
     this.cluster = mesh.cluster;
-    this.replicas = new Replicas(clock, cluster.majority(), cluster::reachedVoters);
-    this.copies = new HostCopies(mesh);
+    this.replicas = new Replicas(clock, cluster::reachedVoters);
   }
 
   /** Fills the disks of a majority, so that all writes wait for this time. */
@@ -53,14 +49,7 @@ final class MajorityStore {
 
   /** Starts an epoch and returns it with all records. */
   void takeOver(Node node, BiConsumer<Epoch, List<WorldRecord>> then) {
-    whenMajority(
-        node,
-        () -> mayTakeOver(node),
-        () ->
-            copies.collect(
-                node,
-                found ->
-                    whenMajority(node, () -> mayTakeOver(node), () -> begin(node, found, then))));
+    whenMajority(node, () -> mayTakeOver(node), () -> begin(node, then));
   }
 
   /**
@@ -71,44 +60,20 @@ final class MajorityStore {
     return cluster.reachesMajority(node) && !cluster.isQuarantined(node);
   }
 
-  private void begin(
-      Node node, List<WorldRecord> onHosts, BiConsumer<Epoch, List<WorldRecord>> then) {
+  private void begin(Node node, BiConsumer<Epoch, List<WorldRecord>> then) {
     epoch = new Epoch(epoch.value() + 1);
     Epoch begun = epoch;
-    StoredRecords stored = replicas.read(node, cluster.majority());
-    List<WorldRecord> newer = NewerRecords.of(onHosts, stored.worlds().values());
-    if (!newer.isEmpty()) {
-      clock.say("from hosts: %s", newer.stream().map(RecordText::of).toList());
-      mesh.seen.add("records from hosts");
+    StoredRecords all = replicas.read(node, cluster.majority()).with(begun, List.of());
+    for (WorldRecord last : saved.values()) {
+      mesh.checker.check(
+          !isNewer(last, all.worlds().get(last.world())), "%s is lost", RecordText.of(last));
     }
-    StoredRecords all = stored.with(begun, newer);
-    all = all.with(begun, keptByOneDisk(all, onHosts));
     replicas.write(node, cluster.majority(), all);
     clock.say("epoch %s begins on %s", begun, node);
     List<WorldRecord> records = List.copyOf(all.worlds().values());
     records.forEach(this::takesEffect);
     mesh.checker.changes.takenOver();
-    copies.send(node, records);
     node.later(clock.between(1, 30), () -> then.accept(begun, records));
-  }
-
-  /**
-   * Checks that the newest record of each world was found. Disks may lose any record of which a
-   * reachable host has a copy. ADR 15 assumes that not all copies are lost, so one of the faulty
-   * disks has kept each of the others, and these are returned.
-   */
-  private List<WorldRecord> keptByOneDisk(StoredRecords found, List<WorldRecord> onHosts) {
-    List<WorldRecord> missing =
-        saved.values().stream()
-            .filter(last -> isNewer(last, found.worlds().get(last.world())))
-            .toList();
-    for (WorldRecord record : missing) {
-      mesh.checker.check(
-          !replicas.areReliable() && !onHosts.contains(record),
-          "%s is lost",
-          RecordText.of(record));
-    }
-    return missing;
   }
 
   private static boolean isNewer(WorldRecord record, WorldRecord than) {
@@ -120,16 +85,7 @@ final class MajorityStore {
    * some. Returns true, or false if a newer control plane has taken over.
    */
   void save(Node node, Epoch by, List<WorldRecord> records, Consumer<Boolean> then) {
-    saveEach(
-        node,
-        by,
-        new ArrayList<>(records),
-        isSaved -> {
-          if (isSaved) {
-            copies.send(node, records);
-          }
-          then.accept(isSaved);
-        });
+    saveEach(node, by, new ArrayList<>(records), then);
   }
 
   private void saveEach(Node node, Epoch by, List<WorldRecord> left, Consumer<Boolean> then) {

@@ -11,7 +11,7 @@ import java.util.function.Function;
 
 /**
  * What each control-plane node has stored, in its memory and on its disk. A node that starts again
- * has what its disk has kept: everything, an old version, or nothing.
+ * has what is on its disk.
  */
 final class Replicas {
   private static final long GOSSIP = 1_000;
@@ -19,35 +19,19 @@ final class Replicas {
   private final VirtualClock clock;
   private final Function<Node, List<Node>> reachable;
   private final Map<Node, StoredRecords> memories = new LinkedHashMap<>();
-  private final Map<String, List<StoredRecords>> disks = new LinkedHashMap<>();
-
-  /** The chance that a disk has lost its last changes or everything when its node starts again. */
-  private final double diskFaults;
+  private final Map<String, StoredRecords> disks = new LinkedHashMap<>();
 
   /**
-   * @param count number of control-plane nodes; several of them may have no disk at all
    * @param reachable returns the running members that a node reaches, with the node itself
    */
-  Replicas(VirtualClock clock, int count, Function<Node, List<Node>> reachable) {
+  Replicas(VirtualClock clock, Function<Node, List<Node>> reachable) {
     this.clock = clock;
     this.reachable = reachable;
-    this.diskFaults = clock.chance(0.5) ? 0 : count == 1 ? 0.1 : clock.chance(0.5) ? 0.3 : 1;
     clock.every(GOSSIP, this::gossip);
   }
 
-  /** Returns whether a majority of the nodes always knows everything that was saved. */
-  boolean areReliable() {
-    return diskFaults == 0;
-  }
-
   void starts(Node node) {
-    List<StoredRecords> disk = disks.computeIfAbsent(node.id.address(), a -> new ArrayList<>());
-    if (!disk.isEmpty() && clock.chance(diskFaults)) {
-      int kept = clock.chance(0.5) ? 0 : (int) clock.between(0, disk.size() - 1);
-      clock.say("FAULT: the disk of %s has %s of %s versions", node, kept, disk.size());
-      disk.subList(kept, disk.size()).clear();
-    }
-    memories.put(node, disk.isEmpty() ? StoredRecords.NONE : disk.get(disk.size() - 1));
+    memories.put(node, disks.getOrDefault(node.id.address(), StoredRecords.NONE));
   }
 
   /** Returns the merged version of a random majority, which the node then has, too. */
@@ -94,7 +78,7 @@ final class Replicas {
     StoredRecords merged = memory(node).merge(version);
     if (merged != memory(node)) {
       memories.put(node, merged);
-      disks.get(node.id.address()).add(merged);
+      disks.put(node.id.address(), merged);
     }
   }
 

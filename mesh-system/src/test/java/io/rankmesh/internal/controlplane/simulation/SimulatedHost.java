@@ -4,7 +4,6 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.Effect;
-import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;
 import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
@@ -13,7 +12,6 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
-import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,7 +37,6 @@ final class SimulatedHost {
   private final Map<ProcId, Long> newest = new HashMap<>();
   private final Map<ProcIncarnation, ProcExit> exits = new HashMap<>();
   private final List<HostStop> stops = new ArrayList<>();
-  private final Map<WorldId, WorldRecord> records = new TreeMap<>();
   private long newestEpoch;
   private long leaseUntil = -1;
   private boolean isShuttingDown;
@@ -73,18 +70,6 @@ final class SimulatedHost {
           ProcIncarnations.of(children.values().stream().map(child -> child.start).toList());
       mesh.network.send(node, plane.node, () -> plane.onHost(id, procs));
     }
-  }
-
-  /** Keeps a copy of a record unless it has a newer one. */
-  void keep(WorldRecord record) {
-    records.merge(
-        record.world(),
-        record,
-        (known, copy) -> copy.version().compareTo(known.version()) > 0 ? copy : known);
-  }
-
-  List<WorldRecord> records() {
-    return List.copyOf(records.values());
   }
 
   // The lease and the guard

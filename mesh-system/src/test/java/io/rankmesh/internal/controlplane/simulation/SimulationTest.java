@@ -58,8 +58,7 @@ class SimulationTest {
   @DisplayName("SA-19, SA-26: the same holds in many histories, which include the rare events")
   void changesComposeInManyHistories() {
     assertThat(runSeeds(SCHEDULES + 750, 10_000))
-        .contains(
-            "superseded", "records from hosts", "restart limit exceeded", "Completed", "Failed");
+        .contains("superseded", "restart limit exceeded", "Completed", "Failed");
   }
 
   /** Returns the kinds of events that have occurred. */
