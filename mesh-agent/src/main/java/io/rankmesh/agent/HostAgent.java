@@ -60,6 +60,7 @@ import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.topology.ProcId.ProcAddress;
+import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -73,6 +74,8 @@ import scala.jdk.javaapi.DurationConverters;
  * <p>While two control planes are running, the host obeys only the one with the newest epoch.
  * Commands of the other one have no effect. If such a command expects a reply, the reply states
  * that the command was ignored.
+ *
+ * <p>The host serves the mesh that has polled it last. No proc passes from one mesh to the next.
  */
 public final class HostAgent {
   private final ActorContext<HostAgentCommand> context;
@@ -94,6 +97,9 @@ public final class HostAgent {
 
   /** The latest poll of the control plane, which names the mesh that this host serves. */
   private Optional<HostMessage.Announce> lastPoll = Optional.empty();
+
+  /** Whether procs of a former mesh have yet to exit. */
+  private boolean isChangingMesh;
 
   private HostAgent(
       ActorContext<HostAgentCommand> context, Timers<HostAgentCommand> timers, HostSetup setup) {
@@ -239,10 +245,12 @@ public final class HostAgent {
   private void onChildExited(ChildExited exited) {
     ports.onExited(exited.proc());
     stops.onExited(children.onExited(exited.proc(), exited.exit()));
+    completeMeshChange();
   }
 
   private void onAgentTerminated(AgentTerminated agent) {
     stops.onExited(children.onAgentTerminated(agent.proc()));
+    completeMeshChange();
   }
 
   private static <M> Function<M, Behavior<HostAgentCommand>> then(Consumer<M> handler) {
@@ -263,6 +271,18 @@ public final class HostAgent {
   }
 
   private void onReceived(HostMessage message) {
+    if (message instanceof HostMessage.Announce poll) {
+      lastPoll
+          .map(HostMessage.Announce::executionId)
+          .filter(former -> !former.equals(poll.executionId()))
+          .ifPresent(former -> beginMeshChange(former, poll));
+    }
+    if (message instanceof OfEpoch && isChangingMesh) {
+      if (message instanceof HostMessage.Announce) {
+        handle(message);
+      }
+      return;
+    }
     if (message instanceof OfEpoch command) {
       if (epochs.isStale(command.epoch())) {
         ignore(message, epochs.whyStale(command.epoch()));
@@ -277,8 +297,34 @@ public final class HostAgent {
       observe(command.epoch());
     }
     handle(message);
-    if (message instanceof HostMessage.ProcReady ready) {
-      observe(ready.epoch()); // the proc may know a newer epoch than the host
+  }
+
+  private void beginMeshChange(String former, HostMessage.Announce poll) {
+    context
+        .getLog()
+        .warn(
+            "host on {}: stopping its {} ranks of mesh {}, because the cluster now runs mesh {},"
+                + " which is new or restored",
+            setup.node(),
+            table.procs().size(),
+            former,
+            poll.executionId());
+    isChangingMesh = true;
+    children.stopAll("another mesh has replaced its mesh");
+    completeMeshChange();
+  }
+
+  /**
+   * Forgets the former mesh once its procs have exited. The next mesh takes its epochs and
+   * incarnation numbers from another clock, so they may be lower.
+   */
+  private void completeMeshChange() {
+    if (isChangingMesh && table.isEmpty()) {
+      isChangingMesh = false;
+      table.worlds().forEach(this::release);
+      table.forgetMesh().forEach(output::forget);
+      epochs.reset();
+      batcher.tell(new ControlPlaneBatcher.MeshChanged());
     }
   }
 
@@ -377,7 +423,7 @@ public final class HostAgent {
         poll.replyTo(),
         new HostMessage.Announcement(
             identity(),
-            ProcIncarnations.of(table.procs()),
+            ProcIncarnations.of(children.mayBeRunning()),
             children.health().poll(),
             children.services()));
   }
@@ -385,10 +431,14 @@ public final class HostAgent {
   private void stopWorld(HostMessage.StopWorld stop) {
     StoppedWorld world = new StoppedWorld(stop.world(), stop.newestIncarnation());
     if (!table.hasSuccessor(world)) {
-      ports.onStopped(stop.world());
-      output.stopped(stop.world());
+      release(stop.world());
     }
     stops.stop(Optional.of(world), Optional.of(stop.gracePeriod()), stop.replyTo());
+  }
+
+  private void release(WorldId world) {
+    ports.onStopped(world);
+    output.stopped(world);
   }
 
   private HostNode identity() {

@@ -58,6 +58,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Takes each proc of a host from its start to its exit. Reports both to the control plane once, and
@@ -357,6 +358,17 @@ public final class ChildSupervisor {
     }
     report(exited);
     end.replyTo().tell(new Ack());
+  }
+
+  /** Stops all procs, each within the grace period of its world. */
+  public void stopAll(String reason) {
+    cancelWaiting(Optional.empty());
+    table.procs().forEach(proc -> stopper.stop(proc, reason));
+  }
+
+  /** Returns the procs that have not exited, and the abandoned ones whose member is blocked. */
+  public List<ProcIncarnation> mayBeRunning() {
+    return Stream.concat(table.procs().stream(), members.keySet().stream()).distinct().toList();
   }
 
   /**

@@ -67,6 +67,9 @@ public final class ControlPlaneBatcher {
   /** Another control plane has taken over. */
   public record TakenOver(Epoch epoch) implements Command {}
 
+  /** The host has left its mesh, whose epochs no longer count. */
+  public record MeshChanged() implements Command {}
+
   /**
    * Runs the task, on this actor's thread, after the control plane has acknowledged all stopped
    * procs or the wait for its acknowledgement has expired.
@@ -135,6 +138,7 @@ public final class ControlPlaneBatcher {
         .onMessage(Stopped.class, stopped -> collect(stopped.result()))
         .onMessage(AfterReports.class, this::onAfterReports)
         .onMessage(TakenOver.class, this::onTakenOver)
+        .onMessage(MeshChanged.class, changed -> onMeshChanged())
         .onMessage(JoinReplied.class, replied -> onJoinReply(replied.reply()))
         .onMessage(StopsAcknowledged.class, ack -> onAcknowledged(unacknowledged - 1))
         .onMessage(AckTimeout.class, timeout -> onAcknowledged(0))
@@ -200,6 +204,11 @@ public final class ControlPlaneBatcher {
   private Behavior<Command> onTakenOver(TakenOver takeover) {
     epochs.observe(takeover.epoch());
     timers.cancel(JoinsPending.class);
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onMeshChanged() {
+    epochs.reset();
     return Behaviors.same();
   }
 

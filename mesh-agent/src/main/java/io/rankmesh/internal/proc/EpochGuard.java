@@ -24,6 +24,11 @@ public final class EpochGuard {
     newest = isStale(epoch) ? newest : epoch;
   }
 
+  /** Forgets all epochs, because those of another mesh are not comparable with them. */
+  public void reset() {
+    newest = new Epoch(0);
+  }
+
   /** Returns true if a newer control plane has taken over. */
   public boolean isStale(Epoch epoch) {
     return epoch.compareTo(newest) < 0;

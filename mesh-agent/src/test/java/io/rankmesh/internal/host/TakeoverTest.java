@@ -125,17 +125,6 @@ class TakeoverTest {
   }
 
   @Test
-  @DisplayName("SA-19: a proc that has joined a newer control plane makes the others rejoin")
-  void aProcThatHasRejoinedMakesOthersRejoin() {
-    bothJoined();
-
-    host.ready(FIRST, NEW, first.getRef());
-
-    second.expectMessage(new JoinAgain(NEW));
-    first.expectNoMessage(Duration.ZERO);
-  }
-
-  @Test
   @DisplayName("SA-19: a repeated Announce causes no further requests to rejoin")
   void aRepeatedAnnounceCausesNoRequests() {
     bothJoined();

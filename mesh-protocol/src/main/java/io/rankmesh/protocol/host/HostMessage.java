@@ -47,6 +47,10 @@ public sealed interface HostMessage extends ProtocolMessage {
    * <p>The host does not reply to a message with an older epoch. When a host first sees a newer
    * epoch, in this message or in any other command, it makes its joined procs rejoin.
    *
+   * <p>Epochs are comparable only within a mesh. A host that is polled by another mesh than before
+   * stops all its procs, and ignores all commands until they have exited. It still replies, so that
+   * the new mesh knows which procs are left.
+   *
    * @param executionId the id of the mesh
    */
   record Announce(Epoch epoch, String executionId, ActorRef<Announcement> replyTo)
@@ -56,7 +60,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * Reply to {@link Announce}. The control plane stops each listed proc that is not part of its
    * desired state. A host sends it again when it declares a service.
    *
-   * @param procs the incarnations that have not exited
+   * @param procs the incarnations that have not exited, and blocked members of services
    * @param fault why the host can't start processes; empty if it can
    * @param services the shape of each service that the host has declared
    */

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -46,6 +47,9 @@ public final class ChildTable {
 
   /** The incarnations that this host has started, by world. Kept until the world is stopped. */
   private final Map<WorldId, IncarnationHistory> histories = new HashMap<>();
+
+  /** The last incarnations of the previous mesh. A mesh restored from it may request them again. */
+  private Set<ProcIncarnation> ofFormerMesh = Set.of();
 
   /** A stop of one world, or of all worlds, and the procs whose exit it waits for. */
   private record Stop(
@@ -166,6 +170,7 @@ public final class ChildTable {
    */
   boolean hasBegun(ProcIncarnation proc) {
     return history(proc.proc().world()).contains(proc)
+        || ofFormerMesh.contains(proc)
         || find(proc.proc())
             .filter(child -> child.proc().incarnation() >= proc.incarnation())
             .isPresent();
@@ -294,6 +299,27 @@ public final class ChildTable {
     if (!history(world.name()).forget(world.newestIncarnation(), children.keySet())) {
       histories.remove(world.name());
     }
+  }
+
+  /** Returns the worlds that have started procs on this host, and have not been stopped. */
+  public Set<WorldId> worlds() {
+    return Set.copyOf(histories.keySet());
+  }
+
+  /**
+   * Forgets all procs, so that another mesh can start them with lower incarnation numbers. All must
+   * have exited. Returns those that were still kept.
+   */
+  public List<ProcIncarnation> forgetMesh() {
+    ofFormerMesh =
+        histories.values().stream()
+            .flatMap(history -> history.newest.entrySet().stream())
+            .map(start -> new ProcIncarnation(start.getKey(), start.getValue().number()))
+            .collect(Collectors.toSet());
+    List<ProcIncarnation> kept = exited.stream().map(Child::proc).toList();
+    histories.clear();
+    exited.clear();
+    return kept;
   }
 
   /** Returns whether a later world of the same name has begun to start procs. */
