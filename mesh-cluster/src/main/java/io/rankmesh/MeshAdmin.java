@@ -382,9 +382,9 @@ public final class MeshAdmin {
    *
    * @param source a backup, or the directory of a store
    * @param store a directory that is empty or does not exist
-   * @param nodes the number of control plane nodes of the new mesh, 1 to 99
+   * @param nodes the number of control plane nodes of the new mesh: odd, and 1 to 99
    * @throws MeshException if the source or the directory can't be used
-   * @throws IllegalArgumentException if {@code nodes} is out of range
+   * @throws IllegalArgumentException if {@code nodes} is even or out of range
    */
   public static Restored restore(Path source, Path store, int nodes) {
     return Backups.restore(source, store, nodes);

@@ -346,11 +346,13 @@ public final class NodeConfig {
   }
 
   /** Returns the default number of control plane nodes. */
-  private static int nodes(Config known) {
+  private int nodes(Config known) {
     if (known.hasPath(DISCOVERY) && !known.getString(DISCOVERY).equals(OFF)) {
       return DISCOVERED_NODES;
     }
-    return DiscoverySettings.seedIndex(known) >= 0 && DiscoverySettings.isStandalone(known)
+    return roles.contains(MeshRoles.SYSTEM)
+            && DiscoverySettings.seedIndex(known) >= 0
+            && DiscoverySettings.isStandalone(known)
         ? (int) known.getStringList(DiscoverySettings.SEEDS).stream().distinct().count()
         : 1;
   }

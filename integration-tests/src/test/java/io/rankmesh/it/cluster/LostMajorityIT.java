@@ -73,10 +73,11 @@ class LostMajorityIT {
     running.get(0).send(Signal.TERM);
     running.get(0).awaitExit();
 
-    restore("backup", "restored", 2);
-    seeds = List.of(0, 1);
+    restore("backup", "restored", 3);
+    seeds = List.of(0, 1, 2);
     startWithStore(0, "restored");
     start(1);
+    start(2);
 
     assertThat(running.get(HOST).awaitExit()).isEqualTo(1);
     assertThat(running.get(HOST).stderr().text()).contains("restored mesh");

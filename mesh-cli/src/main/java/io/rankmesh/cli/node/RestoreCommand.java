@@ -42,7 +42,7 @@ public final class RestoreCommand implements Runnable {
       names = "--nodes",
       paramLabel = "N",
       required = true,
-      description = "Number of control plane nodes of the new mesh.",
+      description = "Odd number of control plane nodes of the new mesh.",
       converter = Arguments.Count.class)
   private int nodes;
 

@@ -50,7 +50,7 @@ public final class SystemCommand extends NodeCommand {
       names = "--nodes",
       paramLabel = "N",
       description = {
-        "Number of control plane nodes. A new mesh needs all of them, and then a majority. Only"
+        "Odd number of control plane nodes. A new mesh needs all of them, and then a majority. Only"
             + " `mesh restore` can change the number."
             + " Default: 3 with --discover, the number of seeds if this node is one of them, else 1."
       },

@@ -50,9 +50,20 @@ public record DiscoverySettings(
         ToleratedSilence.from(config));
   }
 
-  /** Returns the number of control plane nodes of the complete mesh. */
+  /**
+   * Returns the number of control plane nodes of the complete mesh.
+   *
+   * @throws IllegalArgumentException if it is even or out of range
+   */
   public static int nodes(Config config) {
-    return Settings.at(config, "mesh").integer("control-plane-nodes", 1, MOST_NODES);
+    int nodes = Settings.at(config, "mesh").integer("control-plane-nodes", 1, MOST_NODES);
+    if (nodes % 2 == 0) {
+      throw new IllegalArgumentException(
+          ("%s: %d is even, and tolerates no more faults than %d; use %3$d or %d control plane nodes."
+                  + " Their number is --nodes or this setting, and by default that of the seeds")
+              .formatted(NODES, nodes, nodes - 1, nodes + 1));
+    }
+    return nodes;
   }
 
   /** Returns the smallest majority of this number of control plane nodes. */

@@ -53,7 +53,7 @@ record WaitingReason(
     }
     String only = lists + "only " + all;
     return Optional.of(
-        isRestarted
+        isRestarted || listed.size() % 2 == 0
             ? only + remedy()
             : "%s. If the mesh has no other control plane nodes, start them with --nodes %d"
                 .formatted(only, listed.size()));

@@ -44,6 +44,8 @@ class WaitingReasonTest {
   void reportsAWrongList() {
     assertThat(discovering.fault(List.of("a"), Optional.empty()).orElseThrow())
         .contains("dns:mesh lists only a", "--nodes 1");
+    assertThat(discovering.fault(List.of("a", "b"), Optional.empty()).orElseThrow())
+        .endsWith("dns:mesh lists only a, b");
     assertThat(discovering.fault(List.of("b", "c"), SILENT).orElseThrow())
         .contains("lists b, c, but not this node, a", "--bind");
     assertThat(discovering.lookupFailed("dns:mesh lists no addresses"))

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class LeaseSettingsTest {
   @ParameterizedTest
-  @CsvSource({"mesh-system, 1, 1", "mesh-system, 2, 2", "mesh-system, 5, 3", "mesh-host, 5, 1"})
+  @CsvSource({"mesh-system, 1, 1", "mesh-system, 3, 2", "mesh-system, 5, 3", "mesh-host, 5, 1"})
   @DisplayName(
       "SY-3: a lease lasts as long as a node may be silent, and the voters set its majority")
   void followsTheClusterSettings(String role, int nodes, int majority) {

@@ -95,6 +95,19 @@ class NodeConfigTest {
     assertThat(nodes("akka://shop@a:1", "akka://shop@self:1")).isEqualTo(1);
   }
 
+  @Test
+  @DisplayName(
+      "SA-19: an even number of control plane nodes is refused, but a host may have two seeds")
+  void refusesAnEvenNumber() {
+    String[] seeds = {"akka://mesh@a:1", "akka://mesh@self:1"};
+    Config four = ConfigFactory.parseString("mesh.control-plane-nodes = 4");
+
+    assertThatThrownBy(() -> nodes(seeds)).hasMessageContainingAll("2 is even", "1 or 3", "seeds");
+    assertThatThrownBy(() -> NodeConfig.withRoles(MeshRoles.SYSTEM).over(four))
+        .hasMessageContainingAll("mesh.control-plane-nodes", "4 is even", "3 or 5");
+    NodeConfig.withRoles(MeshRoles.HOST).withAddress("self", 1).withSeeds(List.of(seeds)).load();
+  }
+
   private static int nodes(String... seeds) {
     return NodeConfig.withRoles(MeshRoles.SYSTEM)
         .withAddress("self", 1)
@@ -175,7 +188,11 @@ class NodeConfigTest {
   @Test
   @DisplayName("SA-19: the first seed node waits longer than the others before it forms a cluster")
   void theFirstSeedWaitsForTheOthers() {
-    List<String> seeds = List.of("akka://mesh@127.0.0.1:4711", "akka://mesh@127.0.0.1:4712");
+    List<String> seeds =
+        List.of(
+            "akka://mesh@127.0.0.1:4711",
+            "akka://mesh@127.0.0.1:4712",
+            "akka://mesh@127.0.0.1:4713");
 
     assertThat(seedTimeout(4711, seeds)).isEqualTo(Duration.ofSeconds(5));
     assertThat(seedTimeout(4712, seeds)).isEqualTo(Duration.ofSeconds(1));

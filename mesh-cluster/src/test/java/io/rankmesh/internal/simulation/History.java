@@ -20,7 +20,7 @@ final class History {
   static final long RECOVERY_SECONDS = 2 * Node.GRACE.plus(Node.LEASE).toSeconds() + 60;
 
   private static final int FAULTS = 5;
-  private static final List<Integer> SIZES = List.of(1, 1, 2, 3, 3, 3, 3, 5);
+  private static final List<Integer> SIZES = List.of(1, 1, 3, 3, 3, 3, 3, 5);
 
   /** Shorter and longer than a lease, and than the grace period. */
   private static final List<Integer> SECONDS = List.of(2, 6, 14, 25, 60);

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
@@ -67,6 +68,16 @@ class BackupsTest {
     assertAll(
         () -> assertThat(synced).endsWith(store),
         () -> assertThat(termOf(store).epoch()).isGreaterThan(tomorrow));
+  }
+
+  @Test
+  @DisplayName("SA-19: a restore refuses an even number of nodes, and writes nothing")
+  void refusesAnEvenNumber() throws IOException {
+    Path backup = backUp(List.of());
+    Path store = directory.resolve("store");
+
+    assertThatThrownBy(() -> Backups.restore(backup, store, 2)).hasMessageContaining("2 is even");
+    assertThat(store).doesNotExist();
   }
 
   private Path backUp(List<WorldRecord> worlds) throws IOException {

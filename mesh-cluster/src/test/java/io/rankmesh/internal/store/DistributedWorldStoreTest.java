@@ -82,10 +82,11 @@ class DistributedWorldStoreTest {
   }
 
   @Test
-  @DisplayName("SA-19, SY-3: one of two nodes is no majority, even if it is the only member")
+  @DisplayName("SA-19, SY-3: one of three nodes is no majority, even if it is the only member")
   void theMajorityDoesNotShrink() {
-    try (StoreNodes nodes = new StoreNodes(1, node -> Map.of("mesh.control-plane-nodes", 2))) {
+    try (StoreNodes nodes = new StoreNodes(1, node -> Map.of("mesh.control-plane-nodes", 3))) {
       CompletionStage<StoredState> takeover = waits(nodes, nodes.store(0)::takeOver);
+      nodes.add();
       nodes.add();
       Epoch epoch = get(takeover).epoch();
 

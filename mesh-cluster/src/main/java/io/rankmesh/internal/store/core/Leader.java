@@ -307,7 +307,7 @@ public final class Leader {
             .mapToLong(Epoch::value)
             .max()
             .orElseThrow();
-    boolean knowsEpochs = won.isPresent() || before.haveAllChanges(replies());
+    boolean knowsEpochs = won.isPresent() || before.isMajority(replies());
     Epoch epoch = replica.unusedEpoch(Math.max(newest + 1, knowsEpochs ? 0 : now.toEpochMilli()));
     List<Voter> voters = wanted(epoch).voters();
     if (!knowsEpochs && !before.missing(replies()).isEmpty() && !mesh.equals(newMesh)) {

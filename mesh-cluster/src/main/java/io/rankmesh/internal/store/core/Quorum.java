@@ -74,23 +74,12 @@ record Quorum(int size, List<Voter> voters) {
   }
 
   /**
-   * Returns whether these nodes overlap every majority of the {@link Voter}s, so that together they
-   * have every committed write.
-   */
-  boolean haveAllChanges(List<Status> nodes) {
-    return intact(nodes) > size - majority(size);
-  }
-
-  /**
    * Returns whether a leader that has replies from all nodes may continue without a majority of the
    * {@link Voter}s. It may if no missing voter had its state on disk, as in a new or restored mesh.
-   * Half of the voters also suffice if they have each received the state from a leader since they
-   * started, and so can't have been replaced.
    */
   boolean mayContinueWith(List<Status> nodes) {
     return nodes.size() >= size
-        && (haveAllChanges(nodes.stream().filter(Status::isCaughtUp).toList())
-            || missing(nodes).stream().noneMatch(voter -> voter.store().isDurable()));
+        && missing(nodes).stream().noneMatch(voter -> voter.store().isDurable());
   }
 
   /** Returns the voters whose stores are not among these nodes. */

@@ -301,30 +301,6 @@ class ReplicaTest {
     assertThat(after.state()).isCompleted();
   }
 
-  @Test
-  @DisplayName("SA-19: one of two nodes can be replaced while the other runs, and only then")
-  void oneOfTwoNodesIsReplaced() {
-    SimulatedNodes two = new SimulatedNodes(2);
-    Leader before = two.all.get(0).lead();
-    two.settle();
-    before.save(List.of(world("kept")), Instant.EPOCH);
-    two.settle();
-    Map<Integer, StoredData> replaced = Map.copyOf(two.all.get(0).disk);
-    restart(two.all.get(0), Map.of());
-
-    Leader after = two.all.get(0).lead();
-    two.settle();
-
-    assertThat(names(after.state().getNow(null).worlds())).containsExactly("kept");
-
-    restart(two.all.get(0), replaced);
-    restart(two.all.get(1), Map.of());
-    Leader stale = two.all.get(0).lead();
-    two.settle();
-
-    assertThat(stale.state()).isNotDone();
-  }
-
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   @DisplayName(

@@ -77,7 +77,7 @@ class StoreHistoriesTest {
 
     History(long seed) {
       random = new Random(new Random(seed).nextLong());
-      int size = any(List.of(1, 2, 3, 3, 3, 3, 5));
+      int size = any(List.of(1, 3, 3, 3, 3, 3, 5));
       boolean hasDisks = random.nextInt(4) > 0;
       nodes = new SimulatedNodes(size, size, hasDisks, !hasDisks);
       loss = any(List.of(0.0, 0.02, 0.2));
@@ -181,8 +181,7 @@ class StoreHistoriesTest {
 
     /**
      * Keeps a majority of the disks with the mesh's state, because most of a history would
-     * otherwise wait for a restore. A mesh of one or two nodes survives no loss that a history
-     * could check.
+     * otherwise wait for a restore. A mesh of one node survives no loss that a history could check.
      */
     private boolean mayLose(Node node) {
       return nodes.all.stream().filter(other -> other != node && hasState(other)).count()
