@@ -233,6 +233,7 @@ public final class TestSystemActor {
             ProcessHandle.current().pid(),
             Labels.none(),
             ProcLifecycle.MANAGED_BY_SYSTEM,
+            false,
             agent.ref(),
             caller.ref()));
     if (caller.receiveMessage() instanceof JoinReply.Refused refused) {

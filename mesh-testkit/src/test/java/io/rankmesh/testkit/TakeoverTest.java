@@ -18,6 +18,7 @@ import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.system.HostReport;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
@@ -115,6 +116,29 @@ class TakeoverTest {
     TestProbe<HostMessage> host = KIT.createTestProbe(HostMessage.class);
     next.isPolled("h", host);
     host.expectMessageClass(HostMessage.Stop.class);
+  }
+
+  @Test
+  @DisplayName("HA-37: a proc that a host has started for another mesh can't join")
+  void aProcOfAnotherMeshIsRefused() {
+    TestPlane plane = new TestPlane(KIT);
+    TestProbe<JoinReply> caller = KIT.createTestProbe(JoinReply.class);
+
+    plane.system.tell(
+        new SystemMessage.Join(
+            PROC,
+            TestPlane.life(1),
+            "h",
+            TestPlane.node("h"),
+            100,
+            Labels.none(),
+            ProcLifecycle.MANAGED_BY_SYSTEM,
+            true,
+            KIT.system().ignoreRef(),
+            caller.ref()));
+
+    assertThat(caller.expectMessageClass(JoinReply.Refused.class).refusal().reason())
+        .isEqualTo("its world does not exist in this mesh");
   }
 
   @Test

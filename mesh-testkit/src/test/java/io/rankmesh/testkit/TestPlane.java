@@ -302,6 +302,7 @@ final class TestPlane {
         100,
         Labels.of("kind", "gpu"),
         lifecycle,
+        false,
         agent,
         replyTo);
   }

@@ -53,6 +53,7 @@ class ReceptionistTest {
             100,
             Labels.none(),
             ProcLifecycle.MANAGED_BY_SYSTEM,
+            true,
             kit.<ProcMessage>createTestProbe().ref(),
             proc.ref());
     receptionist.tell(join);

@@ -78,6 +78,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * @param member the cluster member that the proc depends on: its own node or, if that is not a
    *     member, the node of its host
    * @param pid operating system process id of the proc
+   * @param hasHost whether a host has started the proc. It can then only join an existing world.
    */
   record Join(
       ProcId proc,
@@ -87,12 +88,14 @@ public sealed interface SystemMessage extends ProtocolMessage
       long pid,
       Labels labels,
       ProcLifecycle lifecycle,
+      boolean hasHost,
       ActorRef<ProcMessage> agent,
       ActorRef<JoinReply> replyTo)
       implements SystemMessage {
     /** Returns a copy with a different {@code replyTo}. */
     public Join withReplyTo(ActorRef<JoinReply> recipient) {
-      return new Join(proc, incarnation, node, member, pid, labels, lifecycle, agent, recipient);
+      return new Join(
+          proc, incarnation, node, member, pid, labels, lifecycle, hasHost, agent, recipient);
     }
   }
 

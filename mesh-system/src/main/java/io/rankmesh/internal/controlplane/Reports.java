@@ -130,18 +130,19 @@ public final class Reports {
   }
 
   public Runnable onJoin(SystemMessage.Join join) {
+    JoinRequest request =
+        new JoinRequest(
+            join.proc(),
+            join.incarnation(),
+            join.node(),
+            join.member(),
+            join.pid(),
+            effects.addressOf(join.agent()),
+            join.labels(),
+            join.lifecycle());
+    Instant now = setup.now();
     JoinReply reply =
-        worlds.join(
-            new JoinRequest(
-                join.proc(),
-                join.incarnation(),
-                join.node(),
-                join.member(),
-                join.pid(),
-                effects.addressOf(join.agent()),
-                join.labels(),
-                join.lifecycle()),
-            setup.now());
+        join.hasHost() ? worlds.joinFromHost(request, now) : worlds.join(request, now);
     return () -> join.replyTo().tell(reply);
   }
 
@@ -159,7 +160,7 @@ public final class Reports {
               join.agent(proc, joined.size() + refused.size()),
               join.labels(),
               ProcLifecycle.MANAGED_BY_SYSTEM);
-      if (worlds.join(request, setup.now()) instanceof JoinReply.Refused no) {
+      if (worlds.joinFromHost(request, setup.now()) instanceof JoinReply.Refused no) {
         refused.put(proc.proc().rank().value(), no.refusal());
       } else {
         joined.add(proc.proc().rank().value());

@@ -76,6 +76,7 @@ class ProcJoinTest {
                 ProcessHandle.current().pid(),
                 Labels.of("role", "test"),
                 ProcLifecycle.MANAGED_BY_SYSTEM,
+                true,
                 proc.agent,
                 join.replyTo()));
   }

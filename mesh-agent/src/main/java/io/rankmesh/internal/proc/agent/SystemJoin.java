@@ -65,6 +65,7 @@ public final class SystemJoin {
             setup.pid(),
             setup.labels(),
             ProcLifecycle.MANAGED_BY_SYSTEM,
+            setup.host().isPresent(),
             agent,
             context.getSelf().unsafeUpcast());
     this.request = () -> setup.controlPlane().tell(join);

@@ -28,6 +28,16 @@ import java.util.Optional;
 public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions evictions) {
   private static final String STOP_IT = "stop this proc";
 
+  /** Refuses a proc without a world, because hosts start procs only for worlds that exist. */
+  JoinReply joinFromHost(JoinRequest request, Instant now) {
+    ProcId proc = request.proc();
+    if (state.world(proc.world()).flatMap(WorldState::request).isPresent()) {
+      return join(request, now);
+    }
+    Refusal unknown = new Refusal("proc " + proc, "its world does not exist in this mesh", STOP_IT);
+    return new JoinReply.Refused(refusal(request).orElse(unknown), state.epoch());
+  }
+
   JoinReply join(JoinRequest request, Instant now) {
     Optional<Refusal> refusal = refusal(request);
     if (refusal.isPresent()) {

@@ -234,6 +234,11 @@ public final class Worlds {
     return joining.join(request, now);
   }
 
+  /** Handles a proc that a host has started, possibly for another mesh. */
+  public JoinReply joinFromHost(JoinRequest request, Instant now) {
+    return joining.joinFromHost(request, now);
+  }
+
   /**
    * Validates a {@link Change}, such as a restart or drain, and applies it to the desired state.
    */
