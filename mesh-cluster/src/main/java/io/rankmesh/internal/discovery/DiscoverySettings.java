@@ -5,6 +5,7 @@ import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.downing.MeshDowning;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.settings.ToleratedSilence;
+import io.rankmesh.internal.store.core.Voters;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -68,7 +69,7 @@ public record DiscoverySettings(
 
   /** Returns the smallest majority of this number of control plane nodes. */
   public static int majority(int nodes) {
-    return nodes / 2 + 1;
+    return Voters.majority(nodes);
   }
 
   /**

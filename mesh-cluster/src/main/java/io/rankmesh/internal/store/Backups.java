@@ -118,17 +118,11 @@ public final class Backups {
    * @throws MeshException if the source or the directory can't be used
    */
   public static Restored restore(Path source, Path store, int nodes) {
+    int size =
+        DiscoverySettings.nodes(ConfigFactory.parseMap(Map.of(DiscoverySettings.NODES, nodes)));
     Config config =
-        ConfigFactory.parseMap(
-                Map.of(
-                    DiscoverySettings.NODES,
-                    nodes,
-                    "akka.loglevel",
-                    "OFF",
-                    "akka.stdout-loglevel",
-                    "OFF"))
+        ConfigFactory.parseString("akka { loglevel = OFF, stdout-loglevel = OFF }")
             .withFallback(ConfigFactory.defaultReference());
-    int size = DiscoverySettings.nodes(config);
     ActorSystem<Void> serializers = ActorSystem.create(Behaviors.empty(), "mesh-restore", config);
     try {
       return new Backups(serializers).createStore(source, store, size);

@@ -113,24 +113,13 @@ public final class DiskStore {
   /**
    * Deserializes the files of a store directory.
    *
-   * @throws MeshException if a file can't be read, or the files belong to different meshes
+   * @throws MeshException if a file can't be read
    */
   static List<StoredData> load(ActorSystem<?> system, Path directory, Map<String, byte[]> values) {
     Serialization serialization = SerializationExtension.get(system);
-    List<StoredData> loaded = new ArrayList<>();
-    values.forEach(
-        (name, bytes) -> loaded.add(read(serialization, directory.resolve(name), bytes)));
-    List<String> meshes =
-        loaded.stream()
-            .filter(Bucket.class::isInstance)
-            .map(data -> ((Bucket) data).mesh())
-            .distinct()
-            .toList();
-    if (meshes.size() > 1) {
-      throw StoreDirectory.refusal(
-          directory, "has files of the meshes " + meshes, "move the directory away");
-    }
-    return loaded;
+    return values.entrySet().stream()
+        .map(file -> read(serialization, directory.resolve(file.getKey()), file.getValue()))
+        .toList();
   }
 
   private static StoredData read(Serialization serialization, Path file, byte[] bytes) {

@@ -65,12 +65,11 @@ public final class DistributedWorldStore implements WorldStore {
         directory
             .map(files -> DiskStore.load(system, files.path(), files.values()))
             .orElse(List.of());
-    Replica.refusal(stored, settings.nodes())
-        .ifPresent(
-            reason -> {
-              throw new MeshException(
-                  "store %s %s".formatted(directory.orElseThrow().path(), reason));
-            });
+    Optional<String> refusal = Replica.refusal(stored, settings.nodes());
+    if (refusal.isPresent()) {
+      throw new MeshException(
+          "store %s %s".formatted(directory.orElseThrow().path(), refusal.get()));
+    }
     stored.stream()
         .filter(Bucket.class::isInstance)
         .map(Bucket.class::cast)

@@ -71,9 +71,7 @@ final class ReplicaActor implements Replica.Context {
 
   record StopMesh(CompletableFuture<Void> reply) implements Command {}
 
-  private enum Tick implements Command {
-    NOW
-  }
+  private record Tick() implements Command {}
 
   private ReplicaActor(
       ActorContext<Command> context,
@@ -86,12 +84,13 @@ final class ReplicaActor implements Replica.Context {
     this.members = members;
     this.listener = listener;
     this.disk =
-        directory
-            .map(files -> DiskStore.create(files, settings.warningInterval()))
-            .map(behavior -> context.spawn(behavior, "disk", PROPS));
+        directory.map(
+            files ->
+                context.spawn(DiskStore.create(files, settings.warningInterval()), "disk", PROPS));
     this.place = directory.map(files -> files.path().toString()).orElse("in memory");
     this.transport = LinkTransport.get(context.getSystem());
-    this.replica = new Replica(members.self(), stored, settings.replica(), this);
+    var own = new Replica.Settings(settings.nodes(), disk.isPresent(), settings.admitsStandbys());
+    this.replica = new Replica(members.self(), stored, own, this);
   }
 
   static Behavior<Command> create(
@@ -105,7 +104,7 @@ final class ReplicaActor implements Replica.Context {
             context ->
                 Behaviors.withTimers(
                     timers -> {
-                      timers.startTimerWithFixedDelay(Tick.NOW, settings.retryInterval());
+                      timers.startTimerWithFixedDelay(new Tick(), settings.retryInterval());
                       return new ReplicaActor(
                               context, settings, members, listener, directory, stored)
                           .running();
@@ -126,7 +125,7 @@ final class ReplicaActor implements Replica.Context {
             .onMessage(TakeOver.class, takeOver -> same(() -> onTakeOver(takeOver)))
             .onMessage(Save.class, save -> same(() -> onSave(save)))
             .onMessage(StopMesh.class, stop -> same(() -> write(Leader::stopMesh, stop.reply())))
-            .onMessageEquals(Tick.NOW, () -> same(this::onTick))
+            .onMessage(Tick.class, tick -> same(this::onTick))
             .build();
     return Behaviors.supervise(running).onFailure(SupervisorStrategy.resume());
   }

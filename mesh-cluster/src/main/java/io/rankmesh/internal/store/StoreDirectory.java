@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The values that one node stores on its disk: a file for each name, in a directory that no other
@@ -80,13 +79,13 @@ public final class StoreDirectory implements AutoCloseable {
     }
   }
 
-  private StoreDirectory(
-      Path directory, List<String> names, MeshVersion version, Disk disk, Closeable lock) {
+  private StoreDirectory(Path directory, List<String> names, MeshVersion version, Disk disk)
+      throws IOException {
     this.disk = disk;
     this.directory = directory;
     this.names = names;
     this.version = version;
-    this.lock = lock;
+    this.lock = lock(directory);
   }
 
   /**
@@ -104,20 +103,12 @@ public final class StoreDirectory implements AutoCloseable {
   }
 
   static StoreDirectory open(Path directory, List<String> names, MeshVersion version, Disk disk) {
-    Closeable lock = null;
     try {
-      lock = lock(directory);
-      StoreDirectory store = new StoreDirectory(directory, names, version, disk, lock);
-      store.read();
-      return store;
+      return new StoreDirectory(directory, names, version, disk).load();
     } catch (IOException e) {
-      close(lock);
       throw new MeshException(
           "store %s: %s; use another directory, or `off` to store nothing on disk"
               .formatted(directory, reason(e)));
-    } catch (MeshException e) {
-      close(lock);
-      throw e;
     }
   }
 
@@ -144,21 +135,18 @@ public final class StoreDirectory implements AutoCloseable {
         .orElseThrow(() -> new IOException("another process is using the directory"));
   }
 
-  private static void close(@Nullable Closeable lock) {
+  /** Reads all values. Releases the lock if that fails. */
+  private StoreDirectory load() throws IOException {
     try {
-      if (lock != null) {
-        lock.close();
+      for (Path left : PrivateDirectory.list(directory, "*" + TEMPORARY)) {
+        Files.delete(left);
       }
-    } catch (IOException e) {
-      // Ignore the error, because the lock is released anyway when this process exits.
+      values.putAll(read(directory, names, version));
+      return this;
+    } catch (IOException | MeshException e) {
+      close();
+      throw e;
     }
-  }
-
-  private void read() throws IOException {
-    for (Path left : PrivateDirectory.list(directory, "*" + TEMPORARY)) {
-      Files.delete(left);
-    }
-    values.putAll(read(directory, names, version));
   }
 
   /**
@@ -322,6 +310,10 @@ public final class StoreDirectory implements AutoCloseable {
 
   @Override
   public void close() {
-    close(lock);
+    try {
+      lock.close();
+    } catch (IOException e) {
+      // Ignore the error, because the lock is released anyway when this process exits.
+    }
   }
 }

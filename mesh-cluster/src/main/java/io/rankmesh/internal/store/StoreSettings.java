@@ -3,7 +3,6 @@ package io.rankmesh.internal.store;
 import com.typesafe.config.Config;
 import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.settings.Settings;
-import io.rankmesh.internal.store.core.Replica;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -32,10 +31,6 @@ public record StoreSettings(
   /** Returns the subdirectory of a store in which the worlds' jars are kept. */
   public static Path code(Path directory) {
     return directory.resolve("code");
-  }
-
-  Replica.Settings replica() {
-    return new Replica.Settings(nodes, directory.isPresent(), admitsStandbys);
   }
 
   /**

@@ -31,9 +31,18 @@ public final class WorldCode {
    * worlds that have ended. Not thread-safe.
    */
   public void onBucket(Bucket bucket) {
-    Map<WorldId, List<CodeJar>> jars = jars(bucket);
-    update(byBucket.getOrDefault(bucket.index(), Map.of()), jars);
-    byBucket.put(bucket.index(), jars);
+    Map<WorldId, List<CodeJar>> before = byBucket.getOrDefault(bucket.index(), Map.of());
+    Map<WorldId, List<CodeJar>> now = jars(bucket);
+    byBucket.put(bucket.index(), now);
+    now.forEach(
+        (world, jars) -> {
+          if (!jars.equals(before.get(world))) {
+            agent.tell(new CodeAgent.Load(world, jars, text -> {}, new CompletableFuture<>()));
+          }
+        });
+    before.keySet().stream()
+        .filter(world -> !now.containsKey(world))
+        .forEach(world -> agent.tell(new CodeAgent.Release(world)));
   }
 
   private static Map<WorldId, List<CodeJar>> jars(Bucket bucket) {
@@ -45,17 +54,5 @@ public final class WorldCode {
       }
     }
     return jars;
-  }
-
-  private void update(Map<WorldId, List<CodeJar>> before, Map<WorldId, List<CodeJar>> now) {
-    now.forEach(
-        (world, jars) -> {
-          if (!jars.equals(before.get(world))) {
-            agent.tell(new CodeAgent.Load(world, jars, text -> {}, new CompletableFuture<>()));
-          }
-        });
-    before.keySet().stream()
-        .filter(world -> !now.containsKey(world))
-        .forEach(world -> agent.tell(new CodeAgent.Release(world)));
   }
 }

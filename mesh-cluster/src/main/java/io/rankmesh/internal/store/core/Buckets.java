@@ -22,8 +22,7 @@ final class Buckets {
 
   /** Stores a bucket if it is newer than the known version, and returns whether it was. */
   boolean putIfNewer(Bucket bucket) {
-    Bucket known = byIndex.get(bucket.index());
-    boolean isNewer = known == null || bucket.version().compareTo(known.version()) > 0;
+    boolean isNewer = isNewer(bucket.index(), bucket.version(), versions());
     if (isNewer) {
       byIndex.put(bucket.index(), bucket);
     }

@@ -127,10 +127,15 @@ public final class Leader {
   }
 
   private CompletableFuture<Void> commit() {
-    Write write = new Write(revision, new CompletableFuture<>());
-    writes.add(write);
+    CompletableFuture<Void> stored = whenStored();
     advance();
-    return write.stored();
+    return stored;
+  }
+
+  /** Completes when a majority has all edits so far. */
+  private CompletableFuture<Void> whenStored() {
+    writes.add(new Write(revision, new CompletableFuture<>()));
+    return writes.getLast().stored();
   }
 
   void onTick() {
@@ -154,7 +159,7 @@ public final class Leader {
     if (meshes().size() == 1 && isSafe(known(), replies())) {
       reasonForTerm().ifPresent(this::begin);
     }
-    if (term.isPresent() && !won.equals(term) && isSafe(Quorum.of(term.get()), promises())) {
+    if (term.isPresent() && !won.equals(term) && isSafe(Voters.of(term.get()), promises())) {
       win();
     }
     if (term.isPresent()) {
@@ -194,13 +199,13 @@ public final class Leader {
    * Returns the newest {@link Voter}s that this leader or any node knows of. Consults the local
    * replica directly too, because the replies may be outdated.
    */
-  private Quorum known() {
+  private Voters known() {
     List<Term> terms =
         Stream.concat(Stream.of(replica.promised()), replies().stream().map(Status::promised))
             .flatMap(Optional::stream)
             .filter(promised -> meshes().contains(promised.mesh()))
             .toList();
-    return Quorum.newestOf(
+    return Voters.newestOf(
         replica.settings().size(), Stream.concat(won.stream(), terms.stream()).toList());
   }
 
@@ -208,7 +213,7 @@ public final class Leader {
    * Returns the {@link Voter}s to propose for a new Paxos term. Replaces missing voters only after
    * all nodes have replied, because a silent node may be one of those voters.
    */
-  private Quorum wanted(Epoch epoch) {
+  private Voters wanted(Epoch epoch) {
     return replica.replies().size() == replica.members().size()
         ? known().filledWith(replies(), epoch)
         : known();
@@ -243,19 +248,19 @@ public final class Leader {
             .filter(
                 node -> node.versions().values().stream().anyMatch(v -> v.compareTo(needed) >= 0))
             .toList();
-    return Quorum.of(term.get()).isMajority(stored)
+    return Voters.of(term.get()).isMajority(stored)
         && (!replica.settings().admitsStandbys()
-            || stored.size() >= Quorum.majority(replica.members().size()));
+            || stored.size() >= Voters.majority(replica.members().size()));
   }
 
   /**
    * Returns whether replies from these nodes suffice to propose or win a Paxos term. They must
    * include a majority of the {@link Voter}s, or else be all nodes and pass {@link
-   * Quorum#mayContinueWith}.
+   * Voters#mayContinueWith}.
    */
-  private boolean isSafe(Quorum quorum, List<Status> nodes) {
-    return quorum.isMajority(nodes)
-        || (nodes.size() == replica.members().size() && quorum.mayContinueWith(nodes));
+  private boolean isSafe(Voters voters, List<Status> nodes) {
+    return voters.isMajority(nodes)
+        || (nodes.size() == replica.members().size() && voters.mayContinueWith(nodes));
   }
 
   private boolean isSuperseded() {
@@ -292,14 +297,14 @@ public final class Leader {
     } else if (!Set.copyOf(term.get().nodes()).equals(Set.copyOf(replica.members()))) {
       return Optional.of("a node has joined or left");
     }
-    return Quorum.of(term.get()).succeeds(wanted(term.get().epoch()))
+    return Voters.of(term.get()).succeeds(wanted(term.get().epoch()))
         ? Optional.empty()
         : Optional.of("the voters have changed");
   }
 
   private void begin(String reason) {
     String mesh = meshes().get(0);
-    Quorum before = known();
+    Voters before = known();
     long newest =
         Stream.concat(
                 replies().stream().map(reply -> Replica.epoch(reply.promised(), reply.versions())),
@@ -349,11 +354,8 @@ public final class Leader {
       }
       List<WorldRecord> worlds =
           buckets.worlds().stream().sorted(Comparator.comparing(WorldRecord::world)).toList();
-      Write write = new Write(revision, new CompletableFuture<>());
-      write
-          .stored()
+      whenStored()
           .thenRun(() -> state.complete(new StoredState(first.epoch(), first.mesh(), worlds)));
-      writes.add(write);
     }
   }
 
@@ -364,7 +366,7 @@ public final class Leader {
   private void request(Term own, Status node) {
     boolean takesPart =
         own.nodes().contains(node.from())
-            && (replica.settings().admitsStandbys() || Quorum.of(own).hasVoter(node.store()));
+            && (replica.settings().admitsStandbys() || Voters.of(own).hasVoter(node.store()));
     if (takesPart && acceptsEpoch(node, own) && !isUpToDate(node) && asked.add(node.from())) {
       context.send(
           node.from(),
@@ -401,19 +403,19 @@ public final class Leader {
     if (all.size() > replies().size()) {
       return Optional.of(Refusals.mismatch(all));
     }
-    Quorum quorum = known();
-    if (all.size() < Quorum.majority(quorum.size()) || isSafe(quorum, all)) {
+    Voters voters = known();
+    if (all.size() < Voters.majority(voters.size()) || isSafe(voters, all)) {
       return Optional.empty();
     }
     List<String> lost =
-        quorum.missing(all).stream()
+        voters.missing(all).stream()
             .filter(voter -> voter.store().isDurable())
             .map(Voter::address)
             .toList();
     return Optional.of(
         lost.isEmpty()
             ? "waiting for all %d control plane nodes, because fewer than a majority of them have the mesh's state"
-                .formatted(quorum.size())
+                .formatted(voters.size())
             : ("waiting for the stores that were last used at %s, which may have changes that the"
                     + " other nodes lack. Start one with its node. If they are gone for good, create"
                     + " a new mesh from a surviving store with `mesh restore`")

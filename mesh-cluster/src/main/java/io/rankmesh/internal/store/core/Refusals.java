@@ -27,7 +27,10 @@ final class Refusals {
       boolean prevails =
           other.isCaughtUp() || (hasMajority(other, nodes) && !hasMajority(own, nodes));
       if (prevails && own.mesh().isPresent() && !own.mesh().equals(other.mesh())) {
-        return Optional.of(otherMesh(own.mesh().get(), other.mesh().orElseThrow()));
+        return Optional.of(
+            ("belongs to mesh %s, but the cluster that its node has joined runs mesh %s; if that is"
+                    + " the right cluster, move the directory away, and otherwise stop that cluster")
+                .formatted(own.mesh().get(), other.mesh().orElseThrow()));
       }
       if (prevails && own.size() != other.size()) {
         return Optional.of(Replica.otherSize(other.size(), own.size()));
@@ -58,13 +61,7 @@ final class Refusals {
   private static boolean hasMajority(Status node, List<Status> nodes) {
     return node.mesh().isPresent()
         && nodes.stream().filter(other -> other.mesh().equals(node.mesh())).count()
-            >= Quorum.majority(node.size());
-  }
-
-  private static String otherMesh(String own, String other) {
-    return ("belongs to mesh %s, but the cluster that its node has joined runs mesh %s; if that is"
-            + " the right cluster, move the directory away, and otherwise stop that cluster")
-        .formatted(own, other);
+            >= Voters.majority(node.size());
   }
 
   /** Returns the error text for nodes that disagree about their mesh or its number of nodes. */

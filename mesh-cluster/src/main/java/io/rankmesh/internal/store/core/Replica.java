@@ -254,7 +254,7 @@ public final class Replica {
       return Optional.of("this node has promised that term to another leader");
     }
     return promised
-        .filter(own -> own.mesh().equals(term.mesh()) && !Quorum.of(term).succeeds(Quorum.of(own)))
+        .filter(own -> own.mesh().equals(term.mesh()) && !Voters.of(term).succeeds(Voters.of(own)))
         .map(own -> "it counts a store that has been replaced");
   }
 
@@ -293,7 +293,7 @@ public final class Replica {
     }
     if (!isCaughtUp) {
       isCaughtUp = true;
-      boolean isVoter = Quorum.of(accept.term()).hasVoter(store);
+      boolean isVoter = Voters.of(accept.term()).hasVoter(store);
       context.log(
           "has caught up with term %s, as a %s"
               .formatted(accept.term().epoch(), isVoter ? "voter" : "standby"));
@@ -324,28 +324,14 @@ public final class Replica {
   }
 
   private void onStatus(Status status) {
-    boolean isFirst = !replies.containsKey(status.from());
     replies.merge(status.from(), status, (a, b) -> a.number() > b.number() ? a : b);
-    if (!isCaughtUp) {
-      Refusals.of(status(List.of()), replies(), settings.admitsStandbys()).ifPresent(this::refuse);
-    }
-    if (isFirst && !isRefused && !isCaughtUp && isOfOtherMesh(status)) {
-      context.warn(Refusals.mismatch(List.of(status(List.of()), status)));
-    }
-    if (!isRefused) {
-      leader.ifPresent(own -> own.onStatus(status));
-    }
-  }
-
-  private boolean isOfOtherMesh(Status other) {
-    return buckets.mesh().isPresent()
-        && other.mesh().isPresent()
-        && !buckets.mesh().equals(other.mesh());
-  }
-
-  private void refuse(String reason) {
-    isRefused = true;
-    context.onRefused(reason);
+    Optional<String> refusal =
+        isCaughtUp
+            ? Optional.empty()
+            : Refusals.of(status(List.of()), replies(), settings.admitsStandbys());
+    isRefused = refusal.isPresent();
+    refusal.ifPresentOrElse(
+        context::onRefused, () -> leader.ifPresent(own -> own.onStatus(status)));
   }
 
   private void updateMembers() {

@@ -104,9 +104,11 @@ class ReplicaTest {
 
     for (Node node : nodes.all) {
       assertThat(waitingTakeover(node))
-          .contains("node-1 has " + first.executionId(), "node-2 has other");
+          .contains(
+              "node-1 has " + first.executionId(),
+              "node-2 has other",
+              "Keep the stores of one mesh");
     }
-    assertThat(b.warnings).anyMatch(warning -> warning.contains("node-2 has other"));
     assertThat(nodes.all).noneMatch(node -> node.isRefused);
   }
 
@@ -444,7 +446,6 @@ class ReplicaTest {
     nodes.settle();
 
     assertThat(nodes.all).filteredOn(node -> node.isRefused).containsExactly(c);
-    assertThat(a.warnings).singleElement().asString().contains("Keep the stores of one mesh");
   }
 
   private static Term promise(Node node) {

@@ -333,7 +333,7 @@ class TermsTest {
   @DisplayName("SA-19: a store that becomes a voter again does not count with its old buckets")
   void aReadmittedStoreMustCatchUp() {
     List<Status> old = List.of(statusOf(c));
-    Quorum vacant = new Quorum(1, List.of());
+    Voters vacant = new Voters(1, List.of());
 
     assertThat(vacant.filledWith(old, first.epoch()).isMajority(old)).isTrue();
     assertThat(vacant.filledWith(old, term(a, 1).epoch()).isMajority(old)).isFalse();
@@ -343,8 +343,8 @@ class TermsTest {
   @DisplayName(
       "SA-19: of two stores that rivals have given the same place, exactly one succeeds the other")
   void rivalReplacementsAreOrdered() {
-    Quorum one = new Quorum(1, first.voters().subList(0, 1));
-    Quorum other = new Quorum(1, first.voters().subList(1, 2));
+    Voters one = new Voters(1, first.voters().subList(0, 1));
+    Voters other = new Voters(1, first.voters().subList(1, 2));
 
     assertThat(one.succeeds(other)).isNotEqualTo(other.succeeds(one));
   }
@@ -352,7 +352,7 @@ class TermsTest {
   @Test
   @DisplayName("SA-19: a store that rivals have given two places keeps only the first")
   void aStoreHasOnePlace() {
-    Quorum twice = new Quorum(2, Collections.nCopies(2, first.voters().get(0)));
+    Voters twice = new Voters(2, Collections.nCopies(2, first.voters().get(0)));
     List<Status> all = nodes.all.stream().map(this::statusOf).toList();
 
     assertThat(twice.filledWith(all, first.epoch()).voters())
@@ -402,7 +402,7 @@ class TermsTest {
   @Test
   @DisplayName("SA-19: a vote belongs to a store, not to the address of its node")
   void aVoteMovesWithItsStore() {
-    Quorum moved = new Quorum(1, List.of(new Voter(statusOf(b).store(), first.epoch(), c.address)));
+    Voters moved = new Voters(1, List.of(new Voter(statusOf(b).store(), first.epoch(), c.address)));
 
     assertThat(moved.isMajority(List.of(statusOf(b)))).isTrue();
     assertThat(moved.isMajority(List.of(statusOf(c)))).isFalse();

@@ -23,19 +23,19 @@ import java.util.stream.IntStream;
  * @param size the number of control plane nodes
  * @param voters at most {@code size}
  */
-record Quorum(int size, List<Voter> voters) {
+public record Voters(int size, List<Voter> voters) {
   private static final Comparator<Voter> SUCCESSION =
       Comparator.comparing(Voter::since).thenComparingLong(voter -> voter.store().value());
 
-  static Quorum of(Term term) {
-    return new Quorum(term.size(), term.voters());
+  static Voters of(Term term) {
+    return new Voters(term.size(), term.voters());
   }
 
   /**
    * Merges the {@link Voter} lists of these Paxos terms, keeping the most recently appointed voter
    * at each position.
    */
-  static Quorum newestOf(int size, List<Term> terms) {
+  static Voters newestOf(int size, List<Term> terms) {
     List<Voter> newest = new ArrayList<>();
     for (int index = 0; index < size; index++) {
       int at = index;
@@ -44,18 +44,19 @@ record Quorum(int size, List<Voter> voters) {
           .max(SUCCESSION)
           .ifPresent(newest::add);
     }
-    return new Quorum(size, newest);
+    return new Voters(size, newest);
   }
 
-  static int majority(int nodes) {
+  /** Returns the smallest majority of this number of nodes. */
+  public static int majority(int nodes) {
     return nodes / 2 + 1;
   }
 
   /**
-   * Returns whether this quorum is at least as new as {@code other}: each position has the same
+   * Returns whether these voters are at least as new as {@code other}: each position has the same
    * {@link Voter}, or a later replacement.
    */
-  boolean succeeds(Quorum other) {
+  boolean succeeds(Voters other) {
     return voters.size() >= other.voters.size()
         && IntStream.range(0, other.voters.size())
             .allMatch(index -> SUCCESSION.compare(voters.get(index), other.voters.get(index)) >= 0);
@@ -70,7 +71,10 @@ record Quorum(int size, List<Voter> voters) {
    * that have received the full state.
    */
   boolean isMajority(List<Status> nodes) {
-    return intact(nodes) >= majority(size);
+    return nodes.stream()
+            .filter(node -> voters.stream().anyMatch(it -> hasCaughtUp(it, node)))
+            .count()
+        >= majority(size);
   }
 
   /**
@@ -88,12 +92,12 @@ record Quorum(int size, List<Voter> voters) {
   }
 
   /**
-   * Returns the quorum in which nodes without a vote have taken the places of the missing voters.
+   * Returns the voters after nodes without a vote have taken the places of the missing ones.
    *
    * @param nodes all control plane nodes of the cluster, with distinct stores
    * @param epoch the term in which they take these places
    */
-  Quorum filledWith(List<Status> nodes, Epoch epoch) {
+  Voters filledWith(List<Status> nodes, Epoch epoch) {
     List<Status> candidates = new ArrayList<>(nodes);
     candidates.removeIf(node -> hasVoter(node.store()));
     List<Voter> next = new ArrayList<>();
@@ -102,7 +106,7 @@ record Quorum(int size, List<Voter> voters) {
       // Find the node that still votes at this index. Concurrent takeovers can list one voter at
       // two indexes; the second is then vacant.
       Optional<Status> holder =
-          last.filter(voter -> !new Quorum(size, next).hasVoter(voter.store()))
+          last.filter(voter -> !new Voters(size, next).hasVoter(voter.store()))
               .flatMap(voter -> find(voter, nodes));
       Optional<Status> successor =
           candidates.stream().filter(node -> mayReplace(node, last, nodes)).findFirst();
@@ -115,7 +119,7 @@ record Quorum(int size, List<Voter> voters) {
         last.ifPresent(next::add);
       }
     }
-    return new Quorum(size, next);
+    return new Voters(size, next);
   }
 
   /**
@@ -134,12 +138,6 @@ record Quorum(int size, List<Voter> voters) {
 
   private static Optional<Status> find(Voter voter, List<Status> nodes) {
     return nodes.stream().filter(node -> node.store().equals(voter.store())).findFirst();
-  }
-
-  private long intact(List<Status> nodes) {
-    return nodes.stream()
-        .filter(node -> voters.stream().anyMatch(voter -> hasCaughtUp(voter, node)))
-        .count();
   }
 
   private static boolean hasCaughtUp(Voter voter, Status node) {
