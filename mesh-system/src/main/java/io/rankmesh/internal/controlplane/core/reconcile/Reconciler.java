@@ -228,6 +228,22 @@ public record Reconciler(
         : queue.readyToStart();
   }
 
+  /** Takes the ranks that can stop. A JVM stops as a whole, so it waits until all have a host. */
+  private static List<ProcSlot> takeReadyToStop(WorldState world) {
+    WorkQueue queue = world.queue();
+    List<ProcSlot> ready = new ArrayList<>(world.ranks().get(queue.readyToStop().take()));
+    if (!ready.isEmpty() && !queue.needHost().isEmpty()) {
+      List<ProcSlot> stuck =
+          world.sharingJvmWith(ready).stream()
+              .filter(slot -> slot.state().isActive() && queue.needHost().contains(slot.rank()))
+              .toList();
+      world.sharingJvmWith(stuck).stream()
+          .filter(ready::remove)
+          .forEach(slot -> queue.needHost().add(slot.rank()));
+    }
+    return ready;
+  }
+
   /**
    * Stops and starts the ranks that are ready. A joint restart has two barriers: no rank stops
    * before all have a host, and none starts before all have stopped.
@@ -238,7 +254,7 @@ public record Reconciler(
     if (isJoint && world.lacksHosts()) {
       return;
     }
-    launcher.stop(world, world.ranks().get(queue.readyToStop().take()));
+    launcher.stop(world, takeReadyToStop(world));
     boolean isStopping = world.ranks().count(Stopping.class) > 0;
     if (!world.group().isHeld() && !(isJoint && isStopping)) {
       launcher.start(world, world.ranks().get(queue.readyToStart().take()), now);
